@@ -15,7 +15,7 @@ export interface AccessOptions {
    * {@link AccessOptions.tlsTerminatedByProxy}.
    */
   readonly host: string;
-  /** Port the server binds to. It only appears in errors. */
+  /** Port the server binds to. Only used in error messages. */
   readonly port?: number;
   /**
    * Tokens and their scopes. Without any, callers on this machine can emit and observe, and control
@@ -23,36 +23,36 @@ export interface AccessOptions {
    */
   readonly tokens?: TokenEntry | readonly TokenEntry[];
   /**
-   * Token of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs
-   * a request from this machine, to a loopback address. With this token alone, the endpoint cannot
-   * listen on another address: that needs `tokens`. Default: nobody has the right `owner`.
+   * Token for whoever runs the endpoint. It grants every scope including `owner`, which only works
+   * for requests from this machine to a loopback address. It isn't enough to listen on other
+   * addresses; that requires `tokens`. Default: nobody has the `owner` scope.
    */
   readonly ownerToken?: string | undefined;
   /**
-   * Token of the same person that can only emit and observe. It is the one to put into a file,
-   * because agents can read the files of their user. Default: none.
+   * A second owner token that can only emit and observe. This is the one to write to a file, since
+   * agents can read their user's files. Default: none.
    */
   readonly limitedOwnerToken?: string | undefined;
   /**
-   * Scopes of callers on this machine that send no token: `emit`, `observe` or both, never
-   * `control` (AEP-0004 §4.1). A wrong token is still rejected. An endpoint with such callers
-   * accepts no requests from other machines. Default: none if there are tokens, otherwise `emit`
-   * and `observe`.
+   * Scopes granted to local callers without a token: `emit`, `observe` or both, but never `control`
+   * (AEP-0004 §4.1). A wrong token is still rejected. An endpoint that allows anonymous callers
+   * refuses requests from other machines. Default: none if there are tokens, otherwise `emit` and
+   * `observe`.
    */
   readonly anonymous?: readonly Scope[];
   /**
-   * Highest capture level of what callers without a token may read. Default `metadata`: other users
-   * of the machine see names and numbers, but no text.
+   * Highest capture level that anonymous callers can read. Default `metadata`, so other users on
+   * the machine see names and numbers but no text.
    */
   readonly anonymousCeiling?: Capture | undefined;
-  /** The server itself speaks TLS. Default `false`. */
+  /** Whether the server terminates TLS itself. Default `false`. */
   readonly tls?: boolean;
-  /** A proxy in front of the server handles TLS. Default `false`. */
+  /** Whether a proxy in front of the server terminates TLS. Default `false`. */
   readonly tlsTerminatedByProxy?: boolean;
   /**
-   * Absolute URLs under which clients reach the endpoint. Their hosts are accepted as `Host`, their
-   * origins as `Origin`. A URL that is not on this machine needs `tokens` or `ownerToken`. With
-   * `ownerToken`, it turns `anonymous` off.
+   * Absolute URLs that clients use to reach the endpoint. Their hosts are accepted as `Host` and
+   * their origins as `Origin`. A non-local URL requires `tokens` or `ownerToken`; with
+   * `ownerToken`, it disables `anonymous`.
    */
   readonly publicUrls?: readonly string[];
   /**

@@ -29,7 +29,7 @@ export interface AdmitOptions {
 }
 
 /**
- * Decides who may emit, observe and control, by the rules of AEP-0003 §8.1. It has no I/O.
+ * Decides who may emit, observe and control, by the rules of AEP-0003 §8.1. It does no I/O.
  *
  * If there are tokens, every caller needs one, except for the scopes in `anonymous`. Without
  * tokens, callers on this machine can emit and observe, and control is rejected (AEP-0004 §4.1).
@@ -61,10 +61,8 @@ export class Access {
   }
 
   /**
-   * Accepts tokens that come and go while the endpoint runs, besides the configured ones. `find`
-   * should look a token up by its hash, so that the duration of a look-up says nothing about the
-   * tokens.
-   *
+   * Adds a source of tokens that come and go at runtime, alongside the configured ones. `find`
+   * should look tokens up by hash, so that timing reveals nothing about them.
    * @param findByName finds these callers for {@link Access.findCaller}. Default: it finds none
    */
   addTokens(
@@ -78,9 +76,8 @@ export class Access {
   }
 
   /**
-   * Replaces the configured tokens. From the first token on, every caller needs one. That stays so
-   * if the last token is removed.
-   *
+   * Replaces the configured tokens. Once there has been a token, every caller needs one, even after
+   * the last is removed.
    * @throws AccessConfigError. Then the old tokens stay.
    */
   setTokens(tokens: readonly TokenEntry[]): void {
@@ -91,8 +88,7 @@ export class Access {
   }
 
   /**
-   * Checks URLs for {@link Access.setPublicUrls}, and changes nothing.
-   *
+   * Validates URLs for {@link Access.setPublicUrls} without applying them.
    * @throws AccessConfigError
    */
   checkPublicUrls(publicUrls: readonly string[]): void {
@@ -100,8 +96,7 @@ export class Access {
   }
 
   /**
-   * Replaces the option `publicUrls`. Callers without a token lose or regain their rights with it.
-   *
+   * Replaces the `publicUrls` option. Anonymous callers lose or regain their rights accordingly.
    * @throws AccessConfigError. Then the old URLs stay.
    */
   setPublicUrls(publicUrls: readonly string[]): void {
@@ -120,7 +115,7 @@ export class Access {
 
   /**
    * Returns the current rights of an earlier caller, for work that outlasts its request. Undefined
-   * if its token or key is gone. It does not find the owner token, which nobody can revoke.
+   * if its token or key is gone. It doesn't cover the owner token, which can't be revoked.
    */
   findCaller({ name, tokenId }: CallerId): Principal | undefined {
     const configured = tokenId === undefined ? undefined : this.findPrincipal(tokenId);
@@ -142,9 +137,8 @@ export class Access {
   }
 
   /**
-   * Checks a request that needs a scope. Returns the caller. First it checks `Host` and `Origin`,
-   * then the token, then the scope.
-   *
+   * Admits a request that needs a scope, and returns the caller. It checks `Host` and `Origin`
+   * first, then the token, then the scope.
    * @throws AccessError; respond with its `status` and `wwwAuthenticate`.
    */
   admit(request: RequestInfo, scope: Scope, options: AdmitOptions = {}): Principal {
@@ -152,9 +146,8 @@ export class Access {
   }
 
   /**
-   * Like {@link Access.admit}, for a caller that its transport has proved. See
+   * Like {@link Access.admit}, for a caller authenticated by its transport. See
    * {@link Access.findPeer}.
-   *
    * @throws AccessError `invalid-token`, `insufficient-scope`, `proof-needed`
    */
   admitPeer(peer: ProvedPeer, scope: Scope): Principal {
@@ -168,7 +161,7 @@ export class Access {
   }
 
   /**
-   * Returns the rights of a caller that its transport has proved, or undefined if it has none.
+   * Returns the rights of a caller authenticated by its transport, or undefined if it has none.
    *
    * - A user or key with an entry in the tokens has the rights of that entry.
    * - The user of this process can emit and observe as the owner. It cannot control, because its
@@ -200,9 +193,9 @@ export class Access {
   }
 
   /**
-   * Returns whether a caller has lost a right since it was admitted: its token was removed, was
-   * restricted or has expired. A caller without a token loses its rights with the first token. Pass
-   * this to a hub, which then enforces it for every binding.
+   * Returns whether a caller has lost any right since it was admitted, because its token was
+   * removed, restricted or has expired. Anonymous callers lose their rights when the first token is
+   * added. Pass this to a hub, which enforces it for every binding.
    */
   isRevoked(principal: Principal): boolean {
     const lookup = this.#lookups.get(principal);
@@ -233,8 +226,8 @@ export class Access {
   }
 
   /**
-   * Returns the value for `Access-Control-Allow-Origin`: the `Origin` of the request if it is one
-   * of `allowedOrigins`. Pages of the endpoint itself need no such header.
+   * Returns the value for `Access-Control-Allow-Origin`: the request's `Origin` if it's in
+   * `allowedOrigins`. The endpoint's own pages don't need this header.
    */
   crossOrigin(request: RequestInfo): string | undefined {
     const origin = headerOf(request, 'origin');

@@ -2,7 +2,7 @@ import { CodedError, isStatusError } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 /**
- * Reasons to reject a request. A new code is a breaking change.
+ * Reasons to reject a request. Adding a code is a breaking change.
  *
  * - `missing-token`: the request needs a token (401).
  * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is
@@ -32,8 +32,8 @@ const STATUS = {
 } as const;
 
 /**
- * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It contains no token and no header
- * value, so you can log it and send it to the client. `instanceof` also recognises errors of
+ * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It never contains a token or header
+ * value, so it's safe to log and to send to the client. `instanceof` also recognises errors from
  * another copy of this package.
  */
 export class AccessError extends CodedError<AccessErrorCode> {
@@ -82,7 +82,7 @@ export function streamRejection(thrown: unknown): RouteError {
 }
 
 /**
- * Reasons to reject a configuration. A new code is a breaking change.
+ * Reasons to reject a configuration. Adding a code is a breaking change.
  *
  * - `invalid-host`: the bound address is not a host name or IP address.
  * - `token-required`: other machines can reach the address, but there is no token.
@@ -121,7 +121,7 @@ export type AccessConfigErrorCode =
  */
 export class AccessConfigError extends CodedError<AccessConfigErrorCode> {
   override readonly name: string = 'AccessConfigError';
-  /** Line of the error in a token file, from 1. */
+  /** The 1-based line of the error in a token file. */
   readonly line?: number;
 
   constructor(code: AccessConfigErrorCode, message: string, line?: number) {

@@ -10,10 +10,9 @@ export interface FairBudgetOptions {
 }
 
 /**
- * Divides something scarce, such as connections or bytes, so that no caller can take it all. A
- * caller gets three quarters of what the others leave. The owner has the whole limit to itself, on
- * top of that of the others, so that no flood locks the owner out.
- *
+ * Shares out a scarce resource, such as connections or bytes, so that no caller can take all of it.
+ * Each caller can use three quarters of what the others leave. The owner has a separate budget of
+ * the full limit, so a flood can't lock them out.
  * @example
  * const streams = new FairBudget(100);
  * if (!streams.take(caller)) throw new Error('too many streams');
@@ -32,7 +31,10 @@ export class FairBudget {
     this.#minShare = minShare;
   }
 
-  /** Takes an amount for a caller. Returns false, and takes nothing, if it exceeds its share. */
+  /**
+   * Reserves an amount for a caller. Returns false, reserving nothing, if that would exceed its
+   * share.
+   */
   take(caller: Principal, amount = 1): boolean {
     if (!this.hasRoom(caller, amount)) return false;
     this.#add(senderOf(caller), amount);
@@ -46,7 +48,7 @@ export class FairBudget {
     return own + amount <= this.#findShare(sender, own);
   }
 
-  /** Gives back what {@link take} has taken. */
+  /** Releases an amount reserved with {@link take}. */
   release(caller: Principal, amount = 1): void {
     this.#add(senderOf(caller), -amount);
   }

@@ -23,10 +23,9 @@ interface CallerTasks {
 }
 
 /**
- * Keeps one caller from stalling the others with work on the main thread, such as queries. The
- * tasks of a caller take turns, and a long one is followed by a gap of the same length. Tasks of
- * the owner never wait.
- *
+ * Stops one caller from starving the others with main-thread work such as queries. Each caller's
+ * tasks run one at a time, and a long task is followed by an equally long pause. The owner's tasks
+ * never wait.
  * @example
  * const reports = new FairQueue();
  * const report = await reports.run(caller, () => buildReport(query));
@@ -36,8 +35,8 @@ export class FairQueue {
   readonly #callers = new Map<string, CallerTasks>();
 
   /**
-   * Runs a task in the turn of its caller. Rejects with RouteError `rate-limited` (429) if 256
-   * tasks of that caller wait already.
+   * Runs a task when it's the caller's turn. Rejects with RouteError `rate-limited` (429) if that
+   * caller already has 256 tasks waiting.
    */
   async run<T>(caller: Principal, task: () => Promise<T>): Promise<T> {
     const sender = senderOf(caller);

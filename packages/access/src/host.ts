@@ -68,11 +68,9 @@ export function isUnspecified(host: ParsedHost): boolean {
 }
 
 /**
- * Returns whether an address to bind to, or of a client, is loopback. These are: `localhost`, an
- * IPv4 address in `127.0.0.0/8`, `::1` (with or without brackets) or an IPv4-mapped loopback
- * address. `127.attacker.example`, `localhost.`, `a.localhost`, `127.1`, `0.0.0.0` and `::` are
- * not.
- *
+ * Returns whether a bind or client address is loopback: `localhost`, an IPv4 address in
+ * `127.0.0.0/8`, `::1` (with or without brackets) or an IPv4-mapped loopback address.
+ * `127.attacker.example`, `localhost.`, `a.localhost`, `127.1`, `0.0.0.0` and `::` are not.
  * @example
  * isLoopbackHost('127.0.0.1'); // true
  * isLoopbackHost('0.0.0.0');   // false: every interface

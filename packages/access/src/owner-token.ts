@@ -7,13 +7,13 @@ import { isPrivate, orMissing, readPrivateFile, replaceFile } from '@aepkit/util
 
 import { createSecret } from './secrets.js';
 
-/** Token of the owner of a running endpoint. */
+/** The owner token of a running endpoint. */
 export interface OwnerToken {
   /** Base URL of the endpoint. Send the token to this address only. */
   readonly url: string;
   /**
-   * The token in the file can emit and observe. That of {@link proveOwner} has all rights. Each
-   * start of the endpoint creates new ones.
+   * The token in the file can only emit and observe, while the one from {@link proveOwner} has
+   * every right. Both change each time the endpoint starts.
    */
   readonly token: string;
   /** Process of the endpoint. */
@@ -47,11 +47,11 @@ export function createOwnerToken(): string {
 }
 
 /**
- * Writes the file of an endpoint that has started, readable by its owner only. It replaces the file
- * of an earlier run.
+ * Writes the private token file for an endpoint that has just started, replacing the one from any
+ * earlier run.
  *
  * Unless the file is named `owner-token`, it rejects if the file has other content or is readable
- * by other users. Also rejects with the errors of the file system.
+ * by other users. File system errors are passed on.
  */
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
   // A relay takes the path from a setting, and a wrong one must not destroy an unrelated file.
@@ -75,12 +75,11 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
 }
 
 /**
- * Reads the file for a client of the owner. Returns `undefined` if there is none, if other users
- * can read it, if its process has ended, or if it belongs to another `url`.
+ * Reads the token file on behalf of one of the owner's clients. Returns `undefined` if the file is
+ * missing or readable by other users, if its process has exited, or if it belongs to another `url`.
  *
- * Use the `url` of the result, because `localhost` may lead to a different program. Set
- * `isRunning` to skip the check of the process, if you have other proof: a sandbox can hide it.
- *
+ * Use the returned `url`, because `localhost` may resolve to a different program. A sandbox can
+ * hide the process, so set `isRunning` to skip that check if you have other proof.
  * @example
  * const owner = await readOwnerToken(ownerTokenFile(folder), { url: 'http://localhost:8787' });
  * if (owner !== undefined) {
@@ -102,9 +101,9 @@ export async function readOwnerToken(
 
 /** Options of {@link proveOwner}. */
 export interface ProveOwnerOptions {
-  /** The address to ask, if the certificate of the endpoint is for that name only. */
+  /** The address to connect to, if the endpoint's certificate is only valid for that name. */
   readonly url?: string | undefined;
-  /** Sends the request, and follows no redirect. Default: the global `fetch`. */
+  /** Sends the request. It must not follow redirects. Default: the global `fetch`. */
   readonly fetch?: (
     address: string,
     init: { method: 'POST'; headers: Record<string, string>; signal: AbortSignal },
@@ -112,12 +111,12 @@ export interface ProveOwnerOptions {
 }
 
 /**
- * Like {@link readOwnerToken}, but returns the token with all rights, which is in no file. For
- * that, it proves to the endpoint that this process can write beside `file`. The sandboxes of
- * agents allow reading there, but not writing.
+ * Like {@link readOwnerToken}, but returns the token with full rights, which is never written to a
+ * file. To get it, this process proves that it can write next to `file`. Agent sandboxes allow
+ * reading there, but not writing.
  *
- * Returns `undefined` if no endpoint runs, if this process cannot write there, or if the endpoint
- * does not accept the proof within 10 seconds. Never rejects.
+ * Returns `undefined` if no endpoint is running, if this process cannot write there, or if the
+ * endpoint does not accept the proof within 10 seconds. Never rejects.
  */
 export async function proveOwner(
   file: string,
@@ -149,8 +148,8 @@ const fetchDirectly: NonNullable<ProveOwnerOptions['fetch']> = (address, init) =
   fetch(address, { ...init, redirect: 'error' });
 
 /**
- * Returns whether the sender of a secret has created its proof beside `file`. It removes the proof,
- * so that each counts once. Never rejects.
+ * Returns whether the sender of a secret has created the matching proof next to `file`. The proof
+ * is deleted, so it can only be used once. Never rejects.
  */
 export async function takeWriteProof(file: string, secret: string): Promise<boolean> {
   const proof = proofFile(file, secret);

@@ -1,14 +1,14 @@
 /**
- * A caller whose transport has proved who it is, so that it sends no token. It is the user at the
- * other end of a Unix socket, or the key of a TLS client as `sha256:` and 64 hex digits.
+ * A caller authenticated by its transport, which therefore needs no token: the user at the other
+ * end of a Unix socket, or a TLS client's key as `sha256:` and 64 hex digits.
  */
 export type ProvedPeer = { readonly uid: number } | { readonly fingerprint: string };
 
 const PEER_TOKEN = /^(?:user:(?:0|[1-9]\d{0,9})|key:sha256:[0-9a-f]{64})$/;
 
 /**
- * Returns what stands for a peer in the `token` of a `TokenEntry`: `user:1001` or `key:sha256:…`.
- * It is not secret, and it never works as a bearer token.
+ * Returns the placeholder for a peer in the `token` of a `TokenEntry`: `user:1001` or
+ * `key:sha256:…`. It is not secret, and it never works as a bearer token.
  */
 export function toPeerToken(peer: ProvedPeer): string {
   return 'uid' in peer ? `user:${peer.uid}` : `key:${peer.fingerprint}`;

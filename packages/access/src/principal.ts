@@ -1,28 +1,28 @@
 import type { Capture } from '@aepkit/envelope';
 
 /**
- * Right of a caller. `emit`: send Events. `observe`: read them. `control`: send commands to agents.
- * `metrics`: read the counters of the endpoint, which `observe` includes. `owner`: change the
- * settings and the stored data of the endpoint.
+ * Something a caller is allowed to do. `emit`: send Events. `observe`: read them. `control`: send
+ * commands to agents. `metrics`: read the endpoint's metrics, which `observe` includes. `owner`:
+ * change the endpoint's settings and stored data.
  */
 export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 
 /**
- * Scopes of a token with all rights. `metrics` is missing because `observe` includes it, and
- * `owner` because only the option `ownerToken` gives it.
+ * Scopes of a token with all rights. `metrics` is omitted because `observe` includes it, and
+ * `owner` because only the `ownerToken` option grants it.
  */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
 /** The user who runs the endpoint. Only their hooks store Events under this name. */
 export const OWNER = 'owner';
-/** Sender of the Events of the owner's other programs. See {@link emitsAs}. */
+/** Sender name for Events from the owner's other programs. See {@link emitsAs}. */
 export const LOCAL_PROGRAMS = 'local:agents';
 /** Name and sender of all callers without a token. */
 export const ANONYMOUS = 'anonymous';
 /** Sender of Events that a history stored before it recorded senders. */
 export const UNKNOWN = 'unknown';
 
-/** Restricts a caller to some Events. If there are two lists, an Event must be in both. */
+/** Restricts a caller to certain Events. If both lists are set, an Event must match both. */
 export interface Restriction {
   /** Allowed values of `agent`. Default: all. */
   readonly agent?: readonly string[];
@@ -30,19 +30,19 @@ export interface Restriction {
   readonly session?: readonly string[];
 }
 
-/** The {@link Restriction} of a token, and its limit to its own sessions. */
+/** A token's {@link Restriction}, plus any limit to its own sessions. */
 export interface CallerRestriction extends Restriction {
   /** Senders whose sessions the caller can read and control. Default: all. */
   readonly sender?: readonly string[];
 }
 
-/** Caller of a request. It contains no secret. */
+/** The caller behind a request. It contains no secrets. */
 export interface Principal {
   /** Name of the token, or `anonymous`. */
   readonly name: string;
-  /** Sender for which the caller acts, as a browser does for its token. Default: `name`. */
+  /** The sender that the caller acts for, as a browser does for its token. Default: `name`. */
   readonly sender?: string | undefined;
-  /** Rights of the caller. `control` needs a token (AEP-0004 §4.1). */
+  /** The caller's rights. `control` needs a token (AEP-0004 §4.1). */
   readonly scopes: ReadonlySet<Scope>;
   /** Whether the caller sent a known token. */
   readonly authenticated: boolean;
@@ -52,24 +52,24 @@ export interface Principal {
    * The only Events that the caller can send, read and control. The hub enforces it. Default: all.
    */
   readonly only?: CallerRestriction | undefined;
-  /** Identifies the configured token. A new token with the same name has another id. */
+  /** Identifies the configured token. A new token with the same name gets a different id. */
   readonly tokenId?: string;
-  /** Events or requests per second that this token may send. Default: the limit of the endpoint. */
+  /** Events or requests per second that this token may send. Default: the endpoint's limit. */
   readonly rate?: number | undefined;
   /** Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
   readonly needsProof?: true;
   /**
-   * Set for the hooks of the owner's agents, and never for a token. Only they can add to the
-   * owner's sessions, and name files and processes on this machine.
+   * Set for the hooks of the owner's agents, never for a token. Only hooks can append to the
+   * owner's sessions or refer to files and processes on this machine.
    */
   readonly isHook?: true;
 }
 
-/** Identifies a caller, also after a restart. It contains no secret. */
+/** Identifies a caller across restarts. It contains no secrets. */
 export type CallerId = Pick<Principal, 'name' | 'tokenId'>;
 
 /**
- * Returns whether the restriction of a caller includes an Event, or another object with `agent` and
+ * Returns whether a caller's restriction allows an Event, or any other object with `agent` and
  * `session`.
  */
 export function mayAccess(
@@ -109,45 +109,45 @@ export function toStranger(sender: string | undefined): string | undefined {
 }
 
 /**
- * Returns the sender of untrusted Events that another sender passes on, such as `anonymous@laptop`.
+ * Returns the sender of untrusted Events that another sender forwards, such as `anonymous@laptop`.
  */
 export function toKeylessSender(passedOnBy: string): string {
   return `${ANONYMOUS}@${passedOnBy}`;
 }
 
-/**
- * Returns the sender that has delivered the Events of a sender: `laptop` for `anonymous@laptop`.
- */
+/** Returns who delivered a sender's Events: `laptop` for `anonymous@laptop`. */
 export function findDeliverer(sender: string): string {
   return sender.slice(sender.indexOf('@') + 1);
 }
 
 const TOKEN_NAME = /^[A-Za-z0-9._-]{1,64}$/;
 
-/** Returns whether a value can name a token or a person. It must not name another sender. */
+/**
+ * Returns whether a value is a valid name for a token or a person. Reserved sender names aren't.
+ */
 export function isTokenName(name: unknown): boolean {
   const isReserved = name === OWNER || name === ANONYMOUS || name === UNKNOWN;
   return typeof name === 'string' && TOKEN_NAME.test(name) && !isReserved;
 }
 
 /**
- * Returns whether a sender has shown a key of this endpoint: the owner, their programs, or a token.
- * Anyone could be behind any other sender, such as a log file or an upstream, so its sessions must
- * not reach a phone, a model or a shell.
+ * Returns whether a sender has authenticated with this endpoint: the owner, their programs, or a
+ * token. Anyone could be behind any other sender, such as a log file or an upstream, so its
+ * sessions must not reach a phone, a model or a shell.
  */
 export function isTrusted(sender: string): boolean {
   return sender === OWNER || sender === LOCAL_PROGRAMS || isTokenName(sender);
 }
 
 /**
- * Returns whether a caller may read and control the sessions of a sender. If the sender is not
- * known, a caller that is limited to its own sessions may not.
+ * Returns whether a caller may read and control a sender's sessions. If the sender is unknown, a
+ * caller restricted to its own sessions may not.
  */
 export function mayAccessSender({ only }: Principal, sender: string | undefined): boolean {
   return only?.sender === undefined || (sender !== undefined && only.sender.includes(sender));
 }
 
-/** Returns whether the `current` rights of a caller include all that it was `granted`. */
+/** Returns whether a caller's `current` rights still include everything it was `granted`. */
 export function hasRightsOf(current: Principal | undefined, granted: Principal): boolean {
   if (current === undefined) return false;
   if (current === granted) return true;
@@ -169,8 +169,8 @@ function includesAll(
 }
 
 /**
- * Returns whether a caller gets no text only because it has no token. A binding then tells it so.
- *
+ * Returns whether text is withheld from a caller only because it has no token, so that a binding
+ * can say so.
  * @param capture the level that the caller asked for, if any
  */
 export function isTextWithheld({ authenticated, ceiling }: Principal, capture: unknown): boolean {

@@ -11,14 +11,11 @@ interface NodeRequest {
 /** The parts of a request that {@link Access} checks. {@link requestInfo} creates them for HTTP. */
 export interface RequestInfo {
   /**
-   * Returns the value of a header by its lower-case name. A header that was sent several times must
-   * arrive joined with `, `, so that it is rejected and not half read.
+   * Returns the value of a header by its lower-case name. A repeated header must be joined with
+   * `, `, so that it's rejected instead of partly read.
    */
   readonly header: (name: string) => string | null | undefined;
-  /**
-   * Lower-case names of the headers that are there. They save one lookup for each header that only
-   * a proxy writes.
-   */
+  /** Lowercase names of the headers that are present. This saves a lookup for each proxy header. */
   readonly headerNames?: readonly string[] | undefined;
   /**
    * The decoded `access_token` parameter of the URL, if it has one. Never log it (AEP-0003 §8.1).
@@ -30,17 +27,13 @@ export interface RequestInfo {
    * IP address of the client. Without one, the caller does not count as local, and needs a token.
    */
   readonly remoteAddress?: string | undefined;
-  /**
-   * The request of the Node server. With it, an endpoint finds the streams of a token that was
-   * revoked.
-   */
+  /** The underlying Node request, which lets an endpoint find the streams of a revoked token. */
   readonly incoming?: object;
 }
 
 /**
- * Returns the parts that {@link Access} checks, for a request of a Node server (HTTP/1.1 or HTTP/2)
- * or of a `fetch` handler. A `Request` has no address, so add `remoteAddress` to the result.
- *
+ * Returns the parts that {@link Access} checks, given a request from a Node server (HTTP/1.1 or
+ * HTTP/2) or a `fetch` handler. A `Request` has no address, so add `remoteAddress` to the result.
  * @param queryToken - The decoded `access_token` parameter, for a route that accepts one.
  * @example
  * server.on('request', (request) => access.admit(requestInfo(request), 'observe'));
@@ -78,7 +71,7 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
   };
 }
 
-/** A connection of a transport without HTTP headers. */
+/** A connection over a transport that has no HTTP headers. */
 export interface ConnectionDetails {
   /** The token that the caller has sent, if any. */
   readonly token?: string | undefined;
@@ -116,9 +109,8 @@ interface ServerBindings {
 }
 
 /**
- * Returns the parts that {@link Access} checks, for the context of a Hono handler. It finds the
- * address of the client in Node, Deno and Bun.
- *
+ * Returns the parts that {@link Access} checks, given a Hono context. It finds the client's address
+ * on Node, Deno and Bun.
  * @param queryToken - The decoded `access_token` parameter, for a route that accepts one.
  */
 export function honoRequestInfo(

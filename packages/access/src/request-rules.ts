@@ -42,8 +42,8 @@ export function headerOf(request: RequestInfo, name: string): string | undefined
 }
 
 /**
- * Returns whether a request was made on this machine, to a loopback address. A proxy that hides
- * itself still passes on a public `Host`.
+ * Returns whether a request was made on this machine, to a loopback address. Even a transparent
+ * proxy forwards a public `Host`.
  */
 export function isLocal(request: RequestInfo): boolean {
   const host = parseHostCached(headerOf(request, 'host') ?? '');

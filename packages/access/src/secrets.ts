@@ -3,16 +3,16 @@ import { hash, randomBytes } from 'node:crypto';
 import { BoundedMap } from '@aepkit/utils';
 
 /**
- * Returns random bytes in base64url, after `aepk_`. Redaction and secret scanners know a secret by
- * that prefix, wherever it appears.
+ * Returns random bytes in base64url, prefixed with `aepk_`. Redaction and secret scanners recognise
+ * that prefix wherever it appears.
  */
 export function createSecret(bytes = 32): string {
   return `aepk_${randomBytes(bytes).toString('base64url')}`;
 }
 
 /**
- * Random strings that each stand for a value, for a limited time. They are in memory only, so they
- * end with the collector.
+ * Short-lived random strings that each stand for a value. They're only kept in memory, so they
+ * don't survive a restart.
  */
 export class Secrets<T> {
   /**
@@ -25,8 +25,7 @@ export class Secrets<T> {
   readonly #holderOf: ((value: T) => unknown) | undefined;
 
   /**
-   * Stores at most `count` secrets. A further one replaces the secret that was unused for longest.
-   *
+   * Holds up to `count` secrets, evicting the least recently used.
    * @param holderOf says whose a secret is. Whoever holds the most then gives one up, so that one
    *   caller can't push out the secrets of another
    */
@@ -51,7 +50,7 @@ export class Secrets<T> {
     return entry !== undefined && Date.now() < entry.expiresAt ? entry.value : undefined;
   }
 
-  /** Returns the same as {@link find}, but only once. */
+  /** Like {@link find}, but consumes the secret. */
   take(secret: string): T | undefined {
     const value = this.find(secret);
     this.#entries.delete(hash('sha256', secret));

@@ -8,22 +8,21 @@ import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
 
 /**
  * The line that marks a token file as empty on purpose. Without it, an endpoint that has had tokens
- * takes them for lost, and stays closed.
+ * assumes they were lost, and stays closed.
  */
 export const NO_TOKENS_LINE = '# no tokens';
 
 /**
  * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs.
  * `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
- * `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand
- * for a caller that its transport proves. Limits can follow: `agent=a,b`,
- * `session=a,b` (percent-encoded), `expires=TIME`, `rate=N` (Events or requests per second),
- * `person=NAME` and `only=own` (only the sessions of this token and of its person).
- * Empty lines and lines that start with `#` are skipped.
+ * `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand for
+ * a caller authenticated by its transport. Restrictions can follow: `agent=a,b`, `session=a,b`
+ * (percent-encoded), `expires=TIME`, `rate=N` (Events or requests per second), `person=NAME` and
+ * `only=own` (only the sessions of this token and of its person). Empty lines and lines that start
+ * with `#` are skipped.
  *
- * Your program reads the file, and checks that only its owner can read it. The returned entries
+ * It's up to your program to read the file and check that it's private. The returned entries
  * contain hashes instead of tokens.
- *
  * @throws AccessConfigError with the line: `invalid-line`, `invalid-name`, `invalid-scope`,
  *   `invalid-token`, `invalid-limit`, `duplicate-name`, `duplicate-token`, `too-many-tokens`.
  * @example

@@ -44,8 +44,7 @@ export async function listTokens(file: string): Promise<readonly TokenEntry[]> {
 }
 
 /**
- * Adds the hash of a token to a file, whose folder must exist. Returns the new number of tokens.
- *
+ * Adds a token's hash to a file, whose folder must exist. Returns the new number of tokens.
  * @throws {@link TokenStoreError} `name-taken`, `locked`, `unusable-file`; and `AccessConfigError`
  */
 export async function addToken(file: string, entry: TokenEntry): Promise<number> {
@@ -60,8 +59,7 @@ export async function addToken(file: string, entry: TokenEntry): Promise<number>
 }
 
 /**
- * Removes a token from a file, and keeps all other lines. Returns the new number of tokens.
- *
+ * Removes a token from a file, leaving other lines untouched. Returns the new number of tokens.
  * @throws {@link TokenStoreError} `unknown-name`, `locked`, `unusable-file`
  */
 export function removeToken(file: string, name: string): Promise<number> {

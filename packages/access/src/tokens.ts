@@ -23,11 +23,11 @@ export const MAX_TOKENS = 1000;
 /** A token with its scopes. */
 export interface TokenEntry {
   /**
-   * Name of the sender, also for logs: 1 to 64 characters of `A-Z a-z 0-9 . _ -`, but not `owner`,
-   * `anonymous` or `unknown`.
+   * The sender's name, also used in logs: 1 to 64 characters of `A-Z a-z 0-9 . _ -`, but not
+   * `owner`, `anonymous` or `unknown`.
    */
   readonly name: string;
-  /** Person to whom the token belongs, by the same rules as `name`. Default: none. */
+  /** Who the token belongs to, with the same rules as `name`. Default: none. */
   readonly person?: string | undefined;
   /**
    * Whether the token reads and controls only its own sessions, and those of the other tokens of
@@ -36,17 +36,16 @@ export interface TokenEntry {
   readonly ownSessions?: boolean | undefined;
   /**
    * The token itself, or `sha256:` and the 64 lower-case hex digits of its SHA-256. For a caller
-   * that its transport proves, it is the result of {@link toPeerToken}.
+   * authenticated by its transport, it is the result of {@link toPeerToken}.
    */
   readonly token: string;
   readonly scopes: readonly Scope[];
   /** Default: all agents and sessions. A list has 1 to 100 values, without `*`. */
   readonly only?: Restriction | undefined;
-  /** Time from which the token is rejected, in milliseconds since 1970. Default: never. */
+  /** When the token expires, in milliseconds since the Unix epoch. Default: never. */
   readonly expiresAt?: number | undefined;
   /**
-   * Events or requests per second. `@aepkit/endpoint` enforces it. Default: the limit of the
-   * endpoint.
+   * Events or requests per second. `@aepkit/endpoint` enforces it. Default: the endpoint's limit.
    */
   readonly rate?: number | undefined;
 }

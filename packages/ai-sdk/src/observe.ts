@@ -17,7 +17,7 @@ type Target = Omit<LocalEmitterOptions, 'unref'> | { readonly session: Session }
 
 /**
  * Options of {@link observe}. With `agent` and the other options of `createLocalEmitter`, each call
- * is a session of its own. With `session`, each call is a turn of that session.
+ * gets its own session. With `session`, each call is a turn of that session.
  */
 export type ObserveOptions<Tools extends ToolSet = ToolSet> = Target & {
   /** Calls that wait for a person's approval, besides those of tools with `needsApproval`. */

@@ -27,12 +27,12 @@ import { createFilter, type Filter } from './filter.js';
 export interface FilterLimits {
   /**
    * Maximum size of the filter text in bytes of UTF-8. `compileFilter` counts keys, strings and
-   * bigints. Default 64 KiB. More throw `too-large`.
+   * bigints. Default 64 KiB. Anything larger throws `too-large`.
    */
   readonly maxTextBytes?: number;
   /**
-   * Maximum number of values and patterns in all members together. Default 1,000. More throw
-   * `too-many-values`.
+   * Maximum number of values and patterns in all members together. Default 1,000. Exceeding it
+   * throws `too-many-values`.
    */
   readonly maxValues?: number;
 }
@@ -55,10 +55,9 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code.
  * Use bigints for integers beyond ±(2^53−1). Only own properties count.
  *
- * A misspelt key does not compile. So name extension attributes as the type argument:
+ * A misspelt key does not compile. Declare extension attributes with the type argument:
  * `compileFilter<'region'>({ region: 'eu' })`. Throws {@link FilterError} if any part of the filter
  * is invalid, whatever its type says.
- *
  * @example
  * const filter = compileFilter({ type: ['error.*', 'tool.denied'], severity: { gte: 'warning' } });
  * filter.matches(event);

@@ -47,7 +47,9 @@ const LIMIT_CODES: ReadonlySet<FilterErrorCode> = new Set<FilterErrorCode>([
 /** Thrown for an invalid filter. It is rejected as a whole (AEP-0003 §6.1). */
 export class FilterError extends CodedError<FilterErrorCode> {
   override readonly name = 'FilterError';
-  /** Place of the problem, such as `$.severity.gte` or `$.agent[1]`. `$` is the filter itself. */
+  /**
+   * Location of the problem, such as `$.severity.gte` or `$.agent[1]`. `$` is the filter itself.
+   */
   readonly path: string;
   /** Code for the error response to the subscriber (AEP-0003 §6.5). */
   readonly wireCode: 'invalid-filter' | 'limit-exceeded';

@@ -20,7 +20,7 @@ export interface Filter {
    * received, not the level to which it is lowered for a consumer.
    */
   matches(event: object): boolean;
-  /** Returns the same result, with a reason for each member. */
+  /** Like `matches`, but gives a reason for each member. */
   explain(event: object): Explanation;
   /**
    * The only sessions that can match, if the filter names any, otherwise `undefined`. A replay can
@@ -96,7 +96,7 @@ function stringifyPredicate(predicate: FilterPredicate): string {
 }
 
 /**
- * Reason of the result for one member.
+ * Why one member did or didn't match.
  *
  * - `equal`: the value is one of those in the filter.
  * - `pattern`: the type matches a pattern.

@@ -32,16 +32,18 @@ export interface HttpEndpoints {
 
 /** Options of {@link httpBinding}. `Infinity` means no limit. */
 export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBounds> {
-  /** Receives the Events, and describes the endpoint for the discovery document. */
+  /** Receives the Events, and describes the endpoint in the discovery document. */
   readonly hub: Pick<Hub, 'ingest' | 'info'>;
   /** Decides who may emit, whether discovery is public, and which origins get CORS headers. */
   readonly access: Pick<Access, 'admit' | 'checkOrigin' | 'checkDiscovery' | 'crossOrigin'>;
   /**
-   * Other routes of the endpoint, for the discovery document. If they change or include further
-   * bindings, pass a function that returns all of them. It gets the path of the request.
+   * The endpoint's other routes, for the discovery document. If they change or include further
+   * bindings, pass a function that returns all of them. It receives the request path.
    */
   readonly endpoints?: HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>);
-  /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
+  /**
+   * Called once for every rejected request, typically to update metrics. Exceptions are ignored.
+   */
   readonly onRejection?: (rejection: HttpRejection) => void;
 }
 
@@ -81,10 +83,9 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  * and `GET /.well-known/aep`. Mount them with `app.route('/', httpBinding(…))`. If you use a
  * prefix, set the full paths in `endpoints`.
  *
- * A POST is checked for host and origin, the scope `emit`, version, content type, size, content and
- * the restrictions of its token, in this order. It is accepted as a whole or not at all. Throws
- * RangeError or TypeError for invalid options.
- *
+ * A POST is checked for host and origin, the `emit` scope, version, content type, size, content and
+ * its token's restrictions, in that order, and is accepted atomically. Throws RangeError or
+ * TypeError for invalid options.
  * @example
  * ```ts
  * serve({ fetch: httpBinding({ hub, access }).fetch, port: 4319, hostname: '127.0.0.1' });

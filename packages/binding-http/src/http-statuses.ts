@@ -47,7 +47,7 @@ export function bodyConsumed(): RouteError {
   );
 }
 
-/** Information about a rejected request. Contains no token and no content. */
+/** Describes a rejected request, without its token or content. */
 export interface HttpRejection extends RejectedRequest {
   /** The route that rejected it. */
   readonly route: 'events' | 'discovery';

@@ -48,21 +48,20 @@ export function resolveBodyOptions(
   return resolved;
 }
 
-/** Reads bodies of requests within common limits. */
+/** Reads request bodies under shared limits. */
 export interface BodyReader {
   /**
-   * Reads and decompresses a body, and calls `use` with its bytes. They count towards the limit of
-   * the caller until that settles. Rejects with a RouteError if the body is rejected. Respond with
-   * its `status`, `headers` and message.
+   * Reads and decompresses a body, and calls `use` with its bytes. They count towards the caller's
+   * limit until that settles. Rejects with a RouteError if the body is rejected. Respond with its
+   * `status`, `headers` and message.
    */
   take<T>(c: Context, caller: Principal, use: (bytes: Uint8Array) => T | Promise<T>): Promise<T>;
 }
 
 /**
- * Creates a reader for bodies of your own routes. It limits size and time, decompresses `gzip`,
+ * Creates a body reader for your own routes. It limits size and time, decompresses `gzip`,
  * `deflate` and `br`, and rejects incomplete bodies. Throws RangeError or TypeError for invalid
  * options.
- *
  * @example
  * const bodies = bodyReader({ maxBodyBytes: 65_536 });
  * app.post('/notes', async (c) => {

@@ -53,9 +53,9 @@ abstract class JsonlError<Code extends string> extends CodedError<Code> {
 export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   override readonly name = 'JsonlWriteError';
   /**
-   * Indexes, from 0, of the Events that may be missing in the file. All others were written.
-   * `undefined` if the call was rejected as a whole. With `sync-failed` these Events are in the
-   * file, but may not be on the disk. `append` sets this property after it creates the error.
+   * Zero-based indexes of the Events that may be missing from the file; all others were written.
+   * `undefined` if the whole call was rejected. With `sync-failed`, these Events are in the file
+   * but may not have reached the disk. `append` sets this after creating the error.
    */
   readonly failed: readonly number[] | undefined;
 }

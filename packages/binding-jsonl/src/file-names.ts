@@ -47,7 +47,7 @@ const CASE_MARK = '%=';
 const HASH_MARK = '%+';
 
 /**
- * Returns a safe name for a file or folder from an untrusted id (AEP-0003 §9.6). Different ids have
+ * Turns an untrusted id into a safe file or folder name (AEP-0003 §9.6). Different ids have
  * different names, even if the file system ignores case or normalizes Unicode:
  *
  * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lower-case

@@ -15,9 +15,9 @@ import { type Batches, Tail } from './tail.js';
 import { compareAge, type FoundFile, stableId, Watcher } from './watcher.js';
 
 /**
- * Follows a growing JSONL file (AEP-0003 §3.1). Continues after rotation, deletion, truncation and
- * changed symbolic links, and waits for a missing file. After a rotation, the old file is read to
- * its end and then checked for late lines during `lateMs`.
+ * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
+ * retargeted symlinks, and waits for a missing file to appear. After a rotation, the old file is
+ * read to its end and then checked for late lines for `lateMs`.
  *
  * The iteration ends when `signal` aborts or the caller leaves the loop; with `once`, after the
  * existing lines. All files are then closed. The follower does not read ahead of its caller. It

@@ -5,9 +5,7 @@ import { JsonlFollowError } from './errors.js';
 import type { JsonlItem } from './jsonl-reader.js';
 import type { LineReaderOptions } from './line-reader.js';
 
-/**
- * Position in a followed file, as plain JSON. Pass it as `from` to continue there (AEP-0003 §7).
- */
+/** Position in a followed file, as plain JSON. Pass it as `from` to resume there (AEP-0003 §7). */
 export interface JsonlPosition {
   /** Device and inode of the file. */
   readonly file: string;
@@ -69,7 +67,7 @@ export interface FollowOptions extends LineReaderOptions {
   readonly signal?: AbortSignal;
   /** Ends the iteration after the existing lines, instead of waiting for more. Default: `false`. */
   readonly once?: boolean;
-  /** Time between polls in milliseconds. `Infinity` turns polling off. Default: 1 s. */
+  /** Poll interval in milliseconds. `Infinity` disables polling. Default: 1 s. */
   readonly pollMs?: number;
   /** How long a rotated file is checked for late lines, in milliseconds. Default: 10 s. */
   readonly lateMs?: number;
@@ -81,7 +79,8 @@ export interface FollowOptions extends LineReaderOptions {
    */
   readonly isRotated?: (name: string, base: string) => boolean;
   /**
-   * Whether the system reports changes immediately. `false` means polling only. Default: `true`.
+   * Whether to use file system notifications. With `false`, the follower only polls. Default:
+   * `true`.
    */
   readonly watch?: boolean;
 }

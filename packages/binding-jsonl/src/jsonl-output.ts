@@ -108,8 +108,8 @@ export class JsonlOutput {
   }
 
   /**
-   * Writes one Event or several. Resolves after the stream has passed them on, so awaiting it
-   * limits memory.
+   * Writes one Event or several. Resolves once the stream has flushed them, so awaiting it applies
+   * backpressure.
    *
    * Rejects with {@link JsonlWriteError}, or with `EnvelopeError` for an invalid Event.
    */

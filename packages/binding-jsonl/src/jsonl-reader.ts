@@ -42,8 +42,8 @@ export type JsonlItem = JsonlLineRange &
         readonly message: string;
       }
     /**
-     * The first line of an unsupported version. Its further lines are only counted. `version` is
-     * untrusted, and cut after 64 characters.
+     * The first line of an unsupported version. Later ones are only counted. `version` is
+     * untrusted, and is truncated to 64 characters.
      */
     | { readonly type: 'skipped-version'; readonly version: string }
     /** A line that contains only white space. */
@@ -252,8 +252,7 @@ const STEP_BYTES = 65_536;
  * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no
  * line feed, the last item is a `tail`.
  *
- * Errors of the source are passed on. Throws RangeError for invalid options.
- *
+ * Errors from the source are passed on. Throws RangeError for invalid options.
  * @example
  * ```ts
  * for await (const item of readJsonl(createReadStream(path))) {

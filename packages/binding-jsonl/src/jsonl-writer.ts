@@ -149,10 +149,9 @@ abstract class Appender implements AsyncDisposable {
  * Appends Events to one JSONL file (AEP-0003 §3.1). Opens the file at the first append.
  *
  * Several processes can append to the same file, because each write is one system call with
- * complete lines. Events stay in the order of the calls. Calls that arrive during a write are
- * combined into the next one. The writer looks up the path before each write, so it continues in
- * the new file after another process has rotated.
- *
+ * complete lines. Events are written in call order. Calls that arrive during a write are combined
+ * into the next one. The writer looks up the path before each write, so it switches to the new file
+ * when another process rotates the log.
  * @example
  * ```ts
  * const writer = new JsonlWriter({ path: 'events.jsonl' });
@@ -186,8 +185,7 @@ export class JsonlWriter extends Appender {
 /**
  * Appends each Event to the file of its session, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1).
  * See {@link logPath} for the names and {@link JsonlWriter} for the guarantees. If more than
- * `maxOpenFiles` would be open, the log closes those unused for longest.
- *
+ * `maxOpenFiles` would be open, the log closes the least recently used.
  * @example
  * ```ts
  * const log = new JsonlLog({ root: 'logs', rotateBytes: 64 * 1024 * 1024 });

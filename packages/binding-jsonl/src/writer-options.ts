@@ -34,7 +34,7 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
   readonly directoryMode?: number;
   /** Called after each rotation by this writer. Exceptions are ignored. */
   readonly onRotate?: (rotation: JsonlRotation) => void;
-  /** Called for errors of rotation and delayed `fsync`. Exceptions are ignored. */
+  /** Called for errors from rotation and delayed `fsync`. Exceptions are ignored. */
   readonly onError?: (error: JsonlWriteError) => void;
 }
 

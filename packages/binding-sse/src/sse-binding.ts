@@ -29,7 +29,7 @@ export type SseRejectionError =
   | 'unavailable'
   | 'internal-error';
 
-/** Information about a rejected request. Contains no token and no content. */
+/** Describes a rejected request, without its token or content. */
 export type SseRejection = RejectedRequest<SseRejectionError>;
 
 /** Limits of the binding, with defaults. */
@@ -49,7 +49,9 @@ export interface SseBindingOptions extends Partial<Readonly<typeof LIMITS>> {
   readonly hub: Pick<Hub, 'connect'>;
   /** Decides who may observe, and which other origins may read. */
   readonly access: Pick<Access, 'admit' | 'crossOrigin'>;
-  /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
+  /**
+   * Called once for every rejected request, typically to update metrics. Exceptions are ignored.
+   */
   readonly onRejection?: (rejection: SseRejection) => void;
 }
 

@@ -111,7 +111,7 @@ function comment(text: string): Uint8Array {
 }
 
 /**
- * Creates the SSE message of an Event: `event`, `data` and, if the Event has a position, `id`. The
+ * Encodes an Event as an SSE message: `event`, `data` and, if the Event has a position, `id`. The
  * format is fixed: UTF-8, LF, one space after each colon, an empty line at the end (AEP-0003 §3.3).
  * `data` is the text of the Event, without line breaks between tokens.
  *

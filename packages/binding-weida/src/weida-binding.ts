@@ -18,17 +18,16 @@ export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
   readonly hub: Pick<Hub, 'connect' | 'ingest'>;
   /** Decides what a user or a key may do. */
   readonly access: Pick<Access, 'admitPeer'>;
-  /** Awaited before a stream starts. If several processes share a log, pass its `sync`. */
+  /** Awaited before a stream starts. If several processes share a log, pass that log's `sync`. */
   readonly sync?: (() => Promise<void>) | undefined;
-  /** Called once for every rejected request. Errors that it throws are ignored. */
+  /** Called once for every rejected request. Exceptions are ignored. */
   readonly onRejection?: (rejection: RejectedRequest, caller?: Principal) => void;
 }
 
 /**
- * Adds the paths `/events` and `/stream` to a weida server. They have the rules of `POST /events`
- * and `GET /stream` (AEP-0003 §3.2, §3.3). Close the hub before the server, so that each stream
- * can say why it ends.
- *
+ * Adds the paths `/events` and `/stream` to a weida server. They follow the rules of `POST /events`
+ * and `GET /stream` (AEP-0003 §3.2, §3.3). Close the hub before the server, so that each stream can
+ * say why it ends.
  * @throws RangeError for an invalid limit
  * @example
  * weidaBinding(await serve(unixAddress('/run/aep.sock')), { hub, access });
@@ -43,7 +42,9 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
   const admit = ({ peer }: IncomingRequest, scope: 'emit' | 'observe'): Principal =>
     access.admitPeer(toProvedPeer(peer), scope);
 
-  /** A rejection of weida has only a message, so ours is a reply with the members that HTTP has. */
+  /**
+   * A weida rejection can only carry a message, so we reply with the same members as HTTP instead.
+   */
   function describe(thrown: unknown, caller?: Principal): object {
     const rejection = toRejection(thrown);
     ignoreErrors(() => onRejection?.(rejection.describe(thrown), caller));

@@ -69,7 +69,7 @@ const FIXED_LIMITS = {
   maxUrlChars: 8_192,
 };
 
-/** An unexpected error that ended a connection, for the log of the app. */
+/** An unexpected error that ended a connection, for the app's log. */
 export interface WsIncident {
   /** Id of the connection in the hub. */
   readonly connection: string;
@@ -82,7 +82,7 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
   /** Decides who may connect, and from which web pages. */
   readonly access: Pick<Access, 'authenticate'>;
   /**
-   * `identity` in the `hello` of the endpoint. Default: agent `aepkit`, with the id of the hub as
+   * `identity` in the endpoint's `hello`. Default: agent `aepkit`, with the hub's id as the
    * instance.
    */
   readonly identity?: { readonly agent: string; readonly instance?: string };

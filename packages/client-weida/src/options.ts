@@ -4,6 +4,6 @@ import type { Identity } from '@aepkit/weida';
 /** Options of `connect`. `Infinity` turns a limit off. */
 export interface WeidaClientOptions
   extends Omit<ClientOptions, 'token' | 'headers' | 'endpoints'>, BatchOptions, StreamLimits {
-  /** The key that names this client at a `weida://` address. A Unix socket needs none. */
+  /** The key that identifies this client at a `weida://` address. A Unix socket needs none. */
   readonly identity?: Identity | undefined;
 }

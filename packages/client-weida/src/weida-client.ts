@@ -5,7 +5,7 @@ import { dial, readReply, type Reply, type Target, toFinalError, toTarget } from
 import type { WeidaClientOptions } from './options.js';
 import { WeidaSubscription } from './weida-subscription.js';
 
-/** A client that sends Events by weida requests, and reads them as streamed replies. */
+/** A client that sends Events as weida requests, and reads them as streamed replies. */
 export class WeidaClient extends RequestClient<WeidaSubscription> {
   protected readonly uploader: BatchUploader;
   readonly #target: Target;
@@ -36,9 +36,8 @@ export class WeidaClient extends RequestClient<WeidaSubscription> {
 }
 
 /**
- * Creates a client. It connects at its first use. Throws `RangeError` or `TypeError` for an invalid
+ * Creates a client. It connects on first use. Throws `RangeError` or `TypeError` for an invalid
  * address or option.
- *
  * @param address the path of a Unix socket, or a weida address such as
  *   `weida://FINGERPRINT@HOST:PORT`
  * @example

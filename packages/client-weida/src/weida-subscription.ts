@@ -25,7 +25,10 @@ const LF = 0x0a;
 /** Maximum size of a request for a stream at our endpoints, in bytes. */
 const MAX_REQUEST_BYTES = 1_048_576;
 
-/** Reads the reply of `/stream`. It reconnects, and continues where it was or reports a gap. */
+/**
+ * Reads the reply of `/stream`. It reconnects, and either resumes where it left off or reports a
+ * gap.
+ */
 export class WeidaSubscription extends StreamSubscription {
   readonly #target: Target;
   readonly #options: StreamOptions;
@@ -48,8 +51,8 @@ export class WeidaSubscription extends StreamSubscription {
   }
 
   /**
-   * Each stream has a connection of its own. Streams of one QUIC connection share its window, so a
-   * few whose readers are slow would stop all others.
+   * Each stream gets its own connection. Streams on one QUIC connection share its window, so a few
+   * slow readers would stall all the others.
    */
   protected async open(request: ResumeRequest, signal: AbortSignal): Promise<OpenedStream> {
     const peer = dial(this.#target);

@@ -9,7 +9,7 @@ export type Sendable = WireEvent | AepEvent | readonly (WireEvent | AepEvent)[];
 
 /** Options of `send`, with any transport. */
 export interface SendOptions {
-  /** Makes the call fail with `aborted`. Events in flight may still arrive. */
+  /** Aborts the call, which fails with `aborted`. Events in flight may still arrive. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -19,27 +19,27 @@ export interface Client extends AsyncDisposable {
   subscribe(options?: SubscribeOptions): Subscription;
   /** Resolves when the endpoint has stored the Events. Rejects with `ClientError`. */
   send(events: Sendable, options?: SendOptions): Promise<unknown>;
-  /** Ends all subscriptions. Calls of `send` that have not finished fail with `closed`. */
+  /** Ends all subscriptions. Pending `send` calls fail with `closed`. */
   close(): Promise<void>;
 }
 
-/** URLs of the routes of an endpoint. */
+/** URLs of an endpoint's routes. */
 export interface Endpoints {
   readonly events?: string;
   readonly stream?: string;
   readonly socket?: string;
 }
 
-/** Options of `connect` that are the same over WebSocket and HTTP. */
+/** Options of `connect` that WebSocket and HTTP have in common. */
 export interface ClientOptions extends MemoryOptions, ReconnectOptions {
   /** Access token. Never part of a status, an error or a frame. Default: none. */
   readonly token?: string | undefined;
-  /** Further request headers. A WebSocket of a browser cannot send any. */
+  /** Extra request headers. A browser's WebSocket can't send any. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Closes the client. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * URLs for an endpoint with other paths, such as those that `discover` returns. They can be
+   * URLs for an endpoint with custom paths, such as those that `discover` returns. They can be
    * relative to the base URL. Default: `events`, `stream` and `socket` below the base URL.
    */
   readonly endpoints?: Endpoints;

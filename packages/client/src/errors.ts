@@ -56,27 +56,30 @@ export type ClientErrorCode =
 /** Details of a {@link ClientError}. */
 export type ClientErrorDetails = Partial<Omit<ClientError, 'name' | 'code' | 'message' | 'stack'>>;
 
-/** Thrown by all clients. Contains no token and no URL. Do not trust strings of the endpoint. */
+/**
+ * Thrown by all clients. It never contains a token or URL. Treat any strings from the endpoint as
+ * untrusted.
+ */
 export class ClientError extends CodedError<ClientErrorCode> {
   override readonly name = 'ClientError';
   /** HTTP status of the last response, if there was one. */
   readonly status: number | undefined;
   /**
-   * Error code of the endpoint. With `disconnected` and `closed`, the client sets it instead:
+   * The endpoint's error code. With `disconnected` and `closed`, the client sets it instead:
    * `written` means that the Events may have arrived.
    */
   readonly reason: string | undefined;
   /** The `detail` member of an HTTP response. */
   readonly detail: string | undefined;
-  /** Zero-based index of the first rejected Event in the call of `send`, if it is known. */
+  /** Zero-based index of the first rejected Event in the `send` call, if known. */
   readonly index: number | undefined;
   /** Versions of the endpoint, for `unsupported-version`. */
   readonly versions: readonly string[] | undefined;
   /** Delay that the endpoint asked for, in milliseconds. */
   readonly retryAfterMs: number | undefined;
-  /** Over HTTP: number of Events of the call that were accepted, always the first ones. */
+  /** HTTP only: how many of the call's Events were accepted. These are always the leading ones. */
   readonly accepted: number = 0;
-  /** Over HTTP: number of requests for the failed batch. */
+  /** HTTP only: how many attempts were made for the failed batch. */
   readonly attempts: number = 0;
 
   constructor(
@@ -141,7 +144,7 @@ export function rejectionError(
   return new ClientError(code ?? 'rejected', message, { reason, status, index });
 }
 
-/** Returns the error for a call of a closed client. */
+/** Returns the error for a call on a closed client. */
 export function closedError(details?: ClientErrorDetails): ClientError {
   return new ClientError('closed', 'the client was closed. Create a new one', details);
 }

@@ -71,8 +71,7 @@ export function fromCloudEvent(
 
 /**
  * Returns the text of each CloudEvent in a batch, which is a JSON array (G-O-06). Any other text is
- * returned as the only one.
- *
+ * returned as a single item.
  * @throws EnvelopeError if a batch is not JSON, or exceeds a limit
  */
 export function splitBatch(text: string, limits?: ParseOptions): string[] {

@@ -23,7 +23,7 @@ export const RENAMED: ReadonlyMap<string, string> = new Map([
 
 /** Options of both directions. */
 export interface MappingOptions {
-  /** Called with the name of each extension attribute that the other side cannot have. */
+  /** Called with the name of each extension attribute that the other format can't represent. */
   readonly onDropped?: ((name: string) => void) | undefined;
 }
 

@@ -20,7 +20,8 @@ const MAX_INTEGER = 2 ** 31 - 1;
  * Returns an Event as a CloudEvent 1.0: JSON text on one line, in structured mode (AEP-0005 §1).
  * An integer attribute beyond 32 bits becomes a decimal string (G-O-02).
  *
- * It removes no content. Before you forward an Event, lower it with `gate` of `@aepkit/taxonomy`.
+ * It doesn't remove content, so before you forward an Event, lower it with `gate` from
+ * `@aepkit/taxonomy`.
  */
 export function toCloudEvent(wire: WireEvent, { onDropped }: MappingOptions = {}): string {
   const { event } = wire;

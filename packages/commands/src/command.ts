@@ -76,9 +76,9 @@ const atLeast =
     return value;
   };
 
-/** Parses the value of a flag: an integer of at least 1. */
+/** Parses a flag value as an integer of at least 1. */
 export const positive = atLeast(1);
-/** Parses the value of a flag: an integer of at least 0. */
+/** Parses a flag value as an integer of at least 0. */
 export const nonNegative = atLeast(0);
 
 const UNITS_MS: Readonly<Record<string, number | undefined>> = {
@@ -90,14 +90,14 @@ const UNITS_MS: Readonly<Record<string, number | undefined>> = {
 };
 
 /**
- * Parses the value of a flag: an RFC 3339 time, a day (from midnight, local time), or how long ago.
- * Returns milliseconds since 1970.
+ * Parses a flag value as an RFC 3339 time, a date (midnight, local time) or a duration ago. Returns
+ * milliseconds since the Unix epoch.
  */
 export function pastTime(text: string): number {
   return Math.max(0, parseTime(text, -1));
 }
 
-/** Like {@link pastTime}, but a duration leads into the future, and a past time is an error. */
+/** Like {@link pastTime}, but a duration counts forward, and a past time is an error. */
 export function futureTime(text: string): number {
   const time = parseTime(text, 1);
   if (time <= Date.now()) throw new InvalidArgumentError('Use a time in the future, such as 90d.');
@@ -124,7 +124,7 @@ function parseTime(text: string, direction: -1 | 1): number {
 /**
  * Adds subcommands to a command that also has flags and an action of its own. A flag in front of a
  * subcommand is rejected: Commander would give it to the parent, and the subcommand would then act
- * on another collector than the one that the user named.
+ * on a different collector from the one the user named.
  */
 export function addSubcommands(
   parent: CommandUnknownOpts,
@@ -193,7 +193,7 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
   return JSON.stringify({ ...base, ...clauses });
 }
 
-/** Parses the value of a flag: a JSON object. Throws CliError. */
+/** Parses a flag value as a JSON object. Throws CliError. */
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
   const value = tryParseJson(text);
   if (!isObject(value)) {

@@ -31,7 +31,7 @@ export interface Host {
 /** How many topics `sayOnce` remembers. Beyond that, a message can appear twice. */
 const MAX_REPORTED = 1000;
 
-/** Everything that one run of a command knows about the world outside. */
+/** A command's view of the outside world, for one run. */
 export class Context {
   /** A command sets this if it fails after printing its result. Otherwise it throws CliError. */
   exitCode = 0;
@@ -95,7 +95,7 @@ export class Context {
     if (!this.stdout.write(text)) await once(this.stdout, 'drain', { signal });
   }
 
-  /** Writes one line for people to standard error, with control characters escaped. */
+  /** Writes a human-readable line to standard error, with control characters escaped. */
   say(text: string): void {
     this.showProgress('');
     this.stderr.write(`${escapeText(text)}\n`);

@@ -91,7 +91,7 @@ const FILE_CODES: ReadonlySet<string> = new Set([
 ]);
 const FILE_ADVICE = 'Check the path, your rights there, and the free space';
 
-/** Returns any error with its message for people, and its exit code. */
+/** Converts any error to one with a human-readable message and an exit code. */
 export function toCliError(error: unknown): CliError {
   if (!(error instanceof Error)) return new CliError(String(error));
   if (own(error, 'syscall') === 'uv_cwd') {

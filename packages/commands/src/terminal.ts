@@ -32,10 +32,7 @@ export function stringWidth(text: string): number {
   return measure(text);
 }
 
-/**
- * Cuts a string to a number of columns, never inside a character. A cut string ends with an
- * ellipsis.
- */
+/** Truncates a string to a number of columns with an ellipsis, never splitting a character. */
 export function clip(text: string, columns: number): string {
   if (stringWidth(text) <= columns) return text;
   let kept = '';
@@ -49,7 +46,9 @@ export function clip(text: string, columns: number): string {
   return `${kept}…`;
 }
 
-/** Cuts or pads a string to exactly this many columns. Chinese characters and emoji take two. */
+/**
+ * Truncates or pads a string to exactly this many columns. Chinese characters and emoji take two.
+ */
 export function column(text: string, columns: number): string {
   const cut = clip(text, columns);
   return cut + ' '.repeat(Math.max(0, columns - stringWidth(cut)));
@@ -76,7 +75,7 @@ export function exactJson(value: object): string {
   );
 }
 
-/** Returns text of people and agents for a cell of a table: on one line, and escaped. */
+/** Escapes user or agent text and puts it on one line, for a table cell. */
 export function oneLine(text: string): string {
   return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());
 }

@@ -21,9 +21,8 @@ const LIST = String.raw`\[(?:${STRING}|#.*\r?\n|[\s,])*\]`;
 const VALUE = String.raw`(?:${STRING}|${LIST}|[^"'#\s]+)`;
 
 /**
- * Returns the text of a settings file with new values. Comments, order and all other lines stay as
- * they are.
- *
+ * Returns the text of a settings file with new values. Comments, order and all other lines are
+ * preserved.
  * @throws {@link ConfigError} for a file or a value that is not valid, and if a value cannot be
  *   replaced without touching others.
  */
@@ -70,8 +69,7 @@ function changeLine(text: string, key: string, value: SettingChanges[string]): s
 
 /**
  * Writes new values into a settings file, as {@link changeSettings} does. It follows a symbolic
- * link. Only its owner can read the file if it is new, or gets a secret.
- *
+ * link. The file is made private if it's new or gains a secret.
  * @param check gets the new text before it is written. If it rejects, the file stays as it is
  * @throws {@link ConfigError}, also `unwritable-file`
  */

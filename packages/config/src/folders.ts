@@ -24,7 +24,7 @@ export function dataFolder({ platform, env, home }: UserEnvironment = userEnviro
   return join(baseFolder(env.XDG_DATA_HOME) ?? join(home, '.local', 'share'), 'aepkit');
 }
 
-/** Returns the settings file that collector and commands of a user share. It may not exist. */
+/** Returns the settings file that a user's collector and commands share. It may not exist. */
 export function settingsFile({ platform, env, home }: UserEnvironment = userEnvironment()): string {
   if (platform === 'win32') {
     return join(env.APPDATA ?? join(home, 'AppData', 'Roaming'), 'aepkit', 'config.toml');
@@ -114,7 +114,7 @@ function toComparable(path: string): string {
   return process.platform === 'darwin' ? composed.toLowerCase() : composed;
 }
 
-/** Returns whether two paths have the same name on this system. Links are not followed. */
+/** Returns whether two paths have the same name on this system. Symlinks aren't followed. */
 export function isSamePath(one: string, other: string): boolean {
   return toComparable(one) === toComparable(other);
 }
@@ -142,7 +142,7 @@ export function withTilde(path: string): string {
     .join('')}`;
 }
 
-/** Returns the absolute form of a path that a person has typed. `~` is the home folder. */
+/** Returns the absolute form of a path that a user typed. `~` is the home folder. */
 export function expandPath(path: string): string {
   return resolve(isInFolder(path, '~') ? join(homedir(), path.slice(1)) : path);
 }

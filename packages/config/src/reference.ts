@@ -41,7 +41,7 @@ const withUnit = (amount: string, { unit }: Setting): string =>
   unit === undefined ? amount : `${amount} ${unit}`;
 
 /**
- * Returns the values in force and where they come from, one line each: `port = 8787 (default)`.
+ * Returns the effective values and where they come from, one line each: `port = 8787 (default)`.
  * Secrets show as `(set)`.
  */
 export function describeSettings<T extends Settings>(

@@ -5,8 +5,8 @@ import { ConfigError, type ConfigOrigin } from './errors.js';
 import { type Setting, type Settings, type Values, variableName } from './setting.js';
 
 /**
- * Where values come from. A flag beats the environment, the environment beats the file, the file
- * beats the default.
+ * Where values come from. Flags override the environment, which overrides the file, which overrides
+ * the defaults.
  */
 export interface Sources {
   /**
@@ -23,8 +23,8 @@ export interface Sources {
   /** Text of the settings file (TOML), and its name for messages. */
   readonly file?: { readonly text: string; readonly name: string } | undefined;
   /**
-   * Settings of other programs that share the file and the environment. They do not count as
-   * mistakes. Default: none.
+   * Settings of other programs that share the file and the environment. They aren't reported as
+   * unknown. Default: none.
    */
   readonly foreign?: Settings;
 }
@@ -33,7 +33,7 @@ export interface Sources {
 export interface Resolved<T extends Settings> {
   readonly values: Values<T>;
   readonly origins: { readonly [K in keyof T]: ConfigOrigin };
-  /** Variables that look like typing errors, as sentences for people. */
+  /** Human-readable warnings about variables that look like typos. */
   readonly warnings: readonly string[];
 }
 

@@ -12,21 +12,21 @@ export interface Row {
    * as `autostart`, has none either.
    */
   readonly flag?: false;
-  /** Whether the value is never shown. Default: false. */
+  /** Whether to hide the value everywhere. Default: false. */
   readonly secret?: true;
   /**
-   * For a secret: the key of an `editable` setting with the URL that gets it. The page can change
-   * the origin of that URL only together with the secret. Default: none.
+   * For a secret, the key of the `editable` URL setting that it's sent to. The page can only change
+   * that URL's origin together with the secret. Default: none.
    */
   readonly sentTo?: string;
   /** Whether a change of the settings file takes effect without a restart. Default: false. */
   readonly live?: true;
   /**
-   * Whether the owner can change the setting on the page. It counts only with `live`. Never use it
-   * for a setting that names code to run or a file to read. Default: false.
+   * Whether the owner can change the setting on the page. Requires `live`. Never use it for a
+   * setting that names code to run or a file to read. Default: false.
    */
   readonly editable?: true;
-  /** Default as people read it, if it depends on the machine. */
+  /** A description of the default, if it depends on the machine. */
   readonly defaultText?: string;
   /** Unit of a number. */
   readonly unit?: string;
@@ -121,7 +121,7 @@ export function choice<const T extends string>({
 const isText = (value: unknown): boolean =>
   typeof value === 'string' && value !== '' && !value.includes('\0');
 
-/** A string that is not empty. Without a default, its value can be undefined. */
+/** A non-empty string. Without a default, its value can be undefined. */
 export function string(row: Row & { default: string }): Setting<string>;
 export function string(row: Row): Setting<string | undefined>;
 export function string(row: Row): Setting {
@@ -147,7 +147,7 @@ export function folder(findDefault: () => string, row: Row): Setting<string> {
   );
 }
 
-/** Several strings, by default none. In a flag or a variable, commas separate them. */
+/** A list of strings, empty by default. In a flag or variable, separate them with commas. */
 export function list(row: Row & { default?: readonly string[] }): Setting<readonly string[]> {
   const parseText = (text: string): string[] => text.split(',').map((item) => item.trim());
   const isValid = (value: unknown): boolean => Array.isArray(value) && value.every(isText);

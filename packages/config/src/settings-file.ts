@@ -9,13 +9,13 @@ export interface SettingSources extends Omit<Sources, 'file'> {
   /** Path of the settings file. Default: the one in `AEP_CONFIG`. */
   readonly config?: string | undefined;
   /**
-   * Path of the settings file that counts if no other is named. It does not have to exist. Default:
+   * Path of the settings file to use if no other is named. It does not have to exist. Default:
    * none.
    */
   readonly userConfig?: string | undefined;
 }
 
-/** Returns the path of the settings file that counts. */
+/** Returns the path of the settings file in effect. */
 export function configPath({ config, userConfig, env = {} }: SettingSources): string | undefined {
   return config ?? (env.AEP_CONFIG === '' ? undefined : env.AEP_CONFIG) ?? userConfig;
 }

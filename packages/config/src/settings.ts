@@ -103,7 +103,7 @@ export const endpointSettings = {
   }),
 };
 
-/** Settings of an endpoint that stores Events on disk. They say where. */
+/** Settings for where an endpoint stores Events on disk. */
 export const dataSettings = {
   data: folder(dataFolder, {
     help: 'Folder for the history. If it is missing, it is created for its owner only.',

@@ -47,8 +47,8 @@ export interface RejectedCommand extends Refused {
 /** Options of {@link createRouter}. */
 export interface RouterOptions {
   /**
-   * Decides who may send commands to whom. Default: every authenticated sender may. Everything
-   * except `allow` denies, including an error.
+   * Decides who may send commands to whom. Default: every authenticated sender may. Any result
+   * other than `allow` denies, and so does an error.
    */
   readonly allow?: (request: PolicyRequest) => 'allow' | 'deny';
   /**
@@ -58,8 +58,8 @@ export interface RouterOptions {
   readonly findSender?: (session: string) => string | undefined;
   /**
    * Called if another connection claims the same session. Check whether this one still works, and
-   * close it if not (AEP-0004 §4.5). May be called again before you know. Default: the connection
-   * ends when its liveness check fails.
+   * close it if not (AEP-0004 §4.5). It may be called again while a check is in progress. Default:
+   * the connection ends when its liveness check fails.
    */
   readonly probe?: (connection: PeerConnection) => void;
   /** Called for each command that was not passed on. Must not throw. */
@@ -94,8 +94,8 @@ interface Peer {
 }
 
 /**
- * Creates the command side of an endpoint, for `createHub({ commands })`. Opens no connection and
- * starts no timer.
+ * Creates the command side of an endpoint, for `createHub({ commands })`. It doesn't open
+ * connections or start timers.
  *
  * A connection claims a session with its first Event that has a `seq`. The claim ends with the
  * session or the connection. A `session.started` after the end claims the session again. A command
@@ -124,7 +124,7 @@ export class Router implements Commands {
     this.#options = options;
   }
 
-  /** Adds a connection. It claims no session yet. */
+  /** Adds a connection. It doesn't claim any session yet. */
   hello(connection: PeerConnection): void {
     this.#add(connection);
   }
@@ -219,7 +219,7 @@ export class Router implements Commands {
     return result;
   }
 
-  /** Returns each claimed session of some senders or of all, with the capabilities of its agent. */
+  /** Returns the sessions claimed by certain senders, or by all, with each agent's capabilities. */
   roster(senders?: readonly string[]): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {
       const { agent, instance, capabilities } = connection;

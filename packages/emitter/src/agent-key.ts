@@ -2,7 +2,7 @@
 import { createHmac, hash } from 'node:crypto';
 import { join } from 'node:path';
 
-/** Content of {@link agentKeyFile}, as JSON. Each start of a collector writes a new one. */
+/** Content of {@link agentKeyFile}, as JSON. A collector writes a new one each time it starts. */
 export interface AgentKey {
   /** Base URL of the collector. */
   readonly url: string;
@@ -12,8 +12,8 @@ export interface AgentKey {
 
 /**
  * Path at which a collector proves that it has written a key: `GET` with the parameter `nonce`
- * returns `{ proof }`. While the collector does not run, another user may listen on its port, and
- * would allow everything.
+ * returns `{ proof }`. Otherwise, another user could listen on its port while it's down, and allow
+ * everything.
  */
 export const PROOF_PATH = '/agent-key/proof';
 

@@ -9,8 +9,8 @@ import type { Run, RunOptions } from './run-types.js';
 /** Optional attributes of all Events. */
 export interface EmissionAttributes {
   /**
-   * Identifier of the thing that the Event is about, such as the name of a tool. Never content. For
-   * the answer or end of a request: the id of the request.
+   * Identifies what the Event is about, such as a tool's name. Never content. For the answer or end
+   * of a request: the id of the request.
    */
   readonly subject?: string;
   readonly run?: string;
@@ -21,11 +21,11 @@ export interface EmissionAttributes {
    */
   readonly cause?: string;
   /**
-   * Default: `notice` for requests for attention, their answers and ends. Other Events have none,
-   * which means `info`.
+   * Default: `notice` for attention requests and the Events that answer or end them. Other Events
+   * have none, which means `info`.
    */
   readonly severity?: Severity;
-  /** Capture level of this Event. It cannot be higher than the ceiling of the emitter. */
+  /** Capture level of this Event. It can't exceed the emitter's ceiling. */
   readonly capture?: Capture;
   readonly traceparent?: string;
   /** RFC 3339 string or `Date`. Default: now. */
@@ -33,7 +33,7 @@ export interface EmissionAttributes {
   /** Extension attributes (AEP-0001 §5.4). If one is invalid, the Event is rejected. */
   readonly extensions?: Readonly<Record<string, ExtensionValue>>;
   /**
-   * Your own members for `data`. They are visible at `metadata`, so they must not have content
+   * Your own members for `data`. They are visible at `metadata`, so they must not contain content
    * (AEP-0002 §5.1).
    */
   readonly members?: JsonObject;
@@ -84,9 +84,7 @@ export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'tracepa
 /** Options of `session.end`. */
 export type SessionEnd = EmissionAttributes & {
   readonly data?: PayloadOf<'session.ended'>;
-  /**
-   * Event that closes open requests for attention. Default: `attention.resolved` with `dismissed`.
-   */
+  /** Event that closes open attention requests. Default: `attention.resolved` with `dismissed`. */
   readonly requests?: 'dismissed' | 'timeout';
 };
 
@@ -105,7 +103,7 @@ export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' 
   readonly run?: string;
   /** Id of the Event that led to the question, such as a `tool.requested`. */
   readonly cause?: string;
-  /** Longest wait for the decision, in milliseconds. Default: no limit. */
+  /** How long to wait for the decision, in milliseconds. Default: no limit. */
   readonly timeoutMs?: number;
   /** Takes the question back. */
   readonly signal?: AbortSignal;
@@ -113,7 +111,7 @@ export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' 
 
 /** Result of `session.ask`. Only an `answered` one has `option`, `text` or `values`. */
 export interface Decision extends EffectiveAnswer {
-  /** `dismissed`: the question was taken back, or its session was cancelled or has ended. */
+  /** `dismissed`: the question was withdrawn, or its session was cancelled or has ended. */
   readonly outcome: 'answered' | 'timeout' | 'dismissed';
 }
 
@@ -124,7 +122,7 @@ export interface Session {
   readonly epoch: number;
   /** Whether `session.ended` was emitted, in this process or before. */
   readonly ended: boolean;
-  /** Ids of the open requests for attention, oldest first. */
+  /** Ids of the open attention requests, oldest first. */
   readonly openRequests: readonly string[];
   /**
    * Aborts when a person cancels the session or one of its runs, unless the emitter has
@@ -159,15 +157,15 @@ export interface Session {
   /**
    * Resolves immediately, unless a person has paused the session. Then it reports the phase
    * `paused`, and resolves after a resume or a cancel. Await it wherever your program can stop. If
-   * the emitter has `onCommand`, that gets these commands instead.
+   * the emitter has `onCommand`, these commands go there instead.
    */
   resumed(): Promise<void>;
   /**
-   * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event.
-   * Then nothing was sent, and no position was used. Errors of the transport are not thrown.
+   * Queues an Event and returns its id. Throws {@link EmitterError} for an invalid Event, in which
+   * case nothing is sent and no position is used. Transport errors are never thrown.
    *
    * `data` is converted as `JSON.stringify` would. Cycles, bigints, getters that throw and content
-   * that is too large don't throw: they are replaced or cut, and reported to `onIssue`.
+   * that is too large don't throw: they are replaced or truncated, and reported to `onIssue`.
    *
    * `session.ended` closes open requests first, as `end` does.
    *
@@ -213,7 +211,7 @@ export interface CommandSession extends Session {
   settle(): void;
 }
 
-/** Decision of an agent about a command (AEP-0004 §3). */
+/** An agent's decision on a command (AEP-0004 §3). */
 export type CommandDecision =
   /**
    * The agent is going to try. `execute` runs once, after the ack. Events that it emits on its
@@ -227,9 +225,9 @@ export type CommandDecision =
   | Rejection;
 
 /**
- * Decides about a command for a session of the emitter. It is called once per command, even if the
- * command arrives again. It must only decide: put the work into `execute`. If it takes longer than
- * four fifths of `ackWindowMs`, the emitter answers `busy` and ignores the decision.
+ * Decides on a command for one of the emitter's sessions. It is called once per command, even if
+ * the command arrives again. It must only decide: put the work into `execute`. If it takes longer
+ * than four fifths of `ackWindowMs`, the emitter answers `busy` and ignores the decision.
  *
  * The emitter itself answers `invalid` in these cases. It checks them again when it creates the
  * ack:

@@ -27,7 +27,7 @@ export interface SessionOptions extends SessionAttributes {
 
 /**
  * Creates an emitter. It adds ids and positions to Events, removes content above the ceiling, and
- * sends them in batches. Errors of the transport are never thrown into your program.
+ * sends them in batches. Transport errors are never thrown into your program.
  *
  * Throws RangeError, TypeError and {@link EmitterError} `invalid-identifier` for invalid options.
  *
@@ -81,8 +81,9 @@ export class Emitter implements AsyncDisposable {
   }
 
   /**
-   * Opens a session. Without a name, it is a new one with a new id. With a name, it continues an
-   * earlier session with a new epoch. If that session is already open, the same object is returned.
+   * Opens a session. Without a name, it starts a new one with a fresh id. With a name, it resumes
+   * an earlier session in a new epoch. If that session is already open, the same object is
+   * returned.
    *
    * Rejects with {@link EmitterError} `no-epoch-memory`, `invalid-epoch`, `invalid-identifier`,
    * `invalid-extension`, `too-many-sessions`, `closed`, and with the errors of the epoch store.
@@ -133,17 +134,17 @@ export class Emitter implements AsyncDisposable {
   }
 
   /**
-   * Sends all queued Events immediately, then those in a spool. Resolves after the timeout at the
-   * latest, or earlier if the endpoint does not answer and all Events are in the spool. Errors of
-   * the transport do not reject it, but are in `issue`.
+   * Sends all queued Events immediately, followed by any in a spool. Resolves by the timeout, or
+   * sooner if the endpoint isn't responding and every Event is spooled. Transport errors are
+   * reported in `issue` instead of rejecting.
    */
   async flush({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
     return this.#uploader.flush(checkDuration('timeoutMs', timeoutMs, 0));
   }
 
   /**
-   * Stops accepting Events, flushes, and closes transport and epoch store. Events that are still in
-   * memory are lost.
+   * Stops accepting Events, flushes, and closes the transport and the epoch store. Events that are
+   * still in memory are lost.
    */
   async close({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
     for (const name of this.#open.keys()) this.#find(name)?.stopWaiting();

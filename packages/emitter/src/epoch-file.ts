@@ -21,12 +21,12 @@ const MAX_CLOSED_RUNS = 10_000;
 
 /** Options of {@link fileEpochs}. */
 export interface FileEpochsOptions {
-  /** Folder of the store. If it is missing, it is created for its owner only. */
+  /** The store's folder. If it's missing, it's created as a private folder. */
   readonly path: string;
   /**
-   * Number of sessions whose ends and open requests are remembered. Those that were unused for
-   * longest are forgotten first, but their epochs are never used again. `Infinity` turns the limit
-   * off. Default 10,000.
+   * Number of sessions whose ends and open requests are remembered. The least recently used are
+   * forgotten first, but their epochs are never reused. `Infinity` turns the limit off. Default
+   * 10,000.
    */
   readonly maxSessions?: number;
 }

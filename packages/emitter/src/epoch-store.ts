@@ -31,7 +31,7 @@ export interface EpochStore {
    */
   open(session: string, source: string, above?: number): Promise<SessionMemory>;
   /**
-   * Called in the tick in which an Event is created, before it is sent, so that an end is never
+   * Called in the same tick that an Event is created, before it is sent, so that an end is never
    * emitted twice after a crash. Its errors are passed to `onIssue`.
    */
   record?(session: string, change: SessionChange): void;

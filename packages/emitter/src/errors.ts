@@ -107,7 +107,7 @@ export type TransportErrorInfo = Pick<TransportError, 'retryable'> &
 /**
  * Thrown by a transport. Any other error counts as `retryable`.
  *
- * A wrong token or address is also `retryable`: the Events wait until the configuration is
+ * A wrong token or address is also `retryable`: the Events stay queued until the configuration is
  * corrected.
  */
 export class TransportError extends Error {

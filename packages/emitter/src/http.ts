@@ -3,10 +3,7 @@ import { ClientError, connect, type HttpClientOptions } from '@aepkit/client/htt
 import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
 
-/**
- * Options of {@link httpTransport}. Set the options for queue and retries on the emitter that uses
- * the transport.
- */
+/** Options of {@link httpTransport}. Queue and retry options belong to the emitter. */
 export type HttpTransportOptions = Pick<
   HttpClientOptions,
   | 'token'
@@ -24,7 +21,7 @@ export type HttpTransportOptions = Pick<
 /**
  * Creates a transport that sends Events by HTTP POST (AEP-0003 §3.2). If the endpoint rejects one
  * Event, only that Event is lost. After other errors, such as a wrong token or path, the Events
- * wait, and the transport tries again. `issue` in the outcome of `flush` and `close` names the
+ * stay queued and the transport retries. `issue` in the outcome of `flush` and `close` names the
  * error (`unauthorized`, `forbidden`, `not-found`, `network`).
  *
  * Throws RangeError or TypeError for invalid options.

@@ -12,8 +12,8 @@ import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
 
 /**
- * Target of the lines: one file (`path`), one log per session (`root`), or a stream such as
- * standard output (`output`). The other options are those of `@aepkit/binding-jsonl/writer`.
+ * Where to write: one file (`path`), one log per session (`root`), or a stream such as standard
+ * output (`output`). The other options are those of `@aepkit/binding-jsonl/writer`.
  */
 export type JsonlTransportOptions =
   | JsonlWriterOptions
@@ -24,7 +24,7 @@ export type JsonlTransportOptions =
 
 /**
  * Creates a transport that writes Events as JSON lines (AEP-0003 §3.1). If the disk is full or a
- * file cannot be opened, the Events wait.
+ * file cannot be opened, the Events stay queued.
  *
  * Throws RangeError or TypeError for invalid options.
  *

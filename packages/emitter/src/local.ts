@@ -41,17 +41,16 @@ const MAX_BACKOFF_MS = 2000;
 const PREVIEW_RETRY_MS = 500;
 
 /**
- * Creates an emitter that finds the collector of this user, also after its restart. It signs in
- * with the agent key, which can send Events and ask, but neither read nor answer. Its sessions
- * obey answers, cancel, pause and resume: see `ask`, `signal` and `resumed` of a session.
+ * Creates an emitter that finds this user's collector, even after it restarts. It signs in with the
+ * agent key, which can send Events and ask, but neither read nor answer. Its sessions obey answers,
+ * cancel, pause and resume: see `ask`, `signal` and `resumed` of a session.
  *
  * Questions are stored redacted, but whoever may answer one sees its real text.
  *
  * `AEP_DATA` names another data folder. With `AEP_URL` and `AEP_TOKEN`, it uses that collector
  * instead. The emitter keeps your program running until you close it.
  *
- * Throws like `createEmitter`. While no collector runs, Events wait in memory.
- *
+ * Throws like `createEmitter`. While no collector is running, Events are queued in memory.
  * @example
  * const emitter = createLocalEmitter({ agent: 'night-shift' });
  * const session = await emitter.session();

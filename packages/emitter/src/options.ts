@@ -77,9 +77,9 @@ export interface EmitterOptions
    */
   readonly accepts?: readonly string[];
   /**
-   * Decides about commands for sessions of this emitter, except the answers to `session.ask`.
-   * Without it, cancel, pause and resume go to `session.signal` and `session.resumed`. Other
-   * commands need it.
+   * Decides on commands for this emitter's sessions, except the answers to `session.ask`. Without
+   * it, cancel, pause and resume go to `session.signal` and `session.resumed`. Other commands need
+   * it.
    */
   readonly onCommand?: CommandHandler;
   /**
@@ -90,22 +90,22 @@ export interface EmitterOptions
   /**
    * Source of epochs for sessions that continue after a restart. Default: none, so
    * `emitter.session(name)` cannot continue a session. `'clock'` uses the system time and remembers
-   * nothing, so pass the earlier Events to `emitter.session` as `history`. If the clock can be set
-   * back between two runs, use `fileEpochs`.
+   * nothing, so pass the earlier Events to `emitter.session` as `history`. If the clock might go
+   * backwards between runs, use `fileEpochs`.
    */
   readonly epochs?: EpochStore | 'clock';
   /**
-   * Handling of an Event of `notice` or above, or an ack, if the queue is full of such Events.
-   * `report`, the default: the Event is lost, counted and reported to `onLoss`. `throw`: `emit`
-   * throws {@link EmitterError} `queue-full`.
+   * What to do with an ack, or an Event of `notice` or above, when the queue is full of such
+   * Events. `report`, the default: the Event is lost, counted and reported to `onLoss`. `throw`:
+   * `emit` throws {@link EmitterError} `queue-full`.
    */
   readonly whenFull?: 'report' | 'throw';
-  /** Receives every loss of Events, once per tick and reason. Its errors are ignored. */
+  /** Receives every loss of Events, once per tick and reason. Exceptions are ignored. */
   readonly onLoss?: (loss: Loss) => void;
-  /** Receives every failed attempt to send. Its errors are ignored. */
+  /** Receives every failed attempt to send. Exceptions are ignored. */
   readonly onError?: (failure: TransportFailure) => void;
   /**
-   * Receives the problems that the emitter works around instead of throwing. Its own errors are
+   * Receives the problems that the emitter works around instead of throwing. Exceptions are
    * ignored.
    */
   readonly onIssue?: (issue: EmitterIssue) => void;

@@ -53,7 +53,7 @@ export interface Run {
   readonly signal: AbortSignal;
   /**
    * Calls `execute(args, { signal })`, and reports the call with its duration and outcome. You get
-   * the very value that `execute` returned or threw. It passes a {@link checkpoint} first.
+   * exactly the value that `execute` returned or threw. It passes a {@link checkpoint} first.
    *
    * With `ask`, it rejects like {@link ToolCall.ask} unless a person allows the call.
    *

@@ -49,28 +49,28 @@ export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<ty
   readonly maxBatchEvents?: number;
   /** Maximum size of a delivery from the spool in bytes. Default 1 MiB. */
   readonly maxBatchBytes?: number;
-  /** Receives the error of every failed delivery. Its own errors are ignored. */
+  /** Receives the error of every failed delivery. Exceptions are ignored. */
   readonly onError?: (error: unknown) => void;
   /**
    * Receives the number of Events that were dropped because the spool was full. All of them are
-   * `debug` or `info`. Its own errors are ignored.
+   * `debug` or `info`. Exceptions are ignored.
    */
   readonly onDropped?: (events: number) => void;
   /**
-   * Receives the number of Events from the spool that the endpoint rejects for good, and of invalid
-   * lines. Its own errors are ignored.
+   * Receives the number of spooled Events that were permanently rejected, plus any invalid lines.
+   * Exceptions are ignored.
    */
   readonly onRejected?: (events: number, error: unknown) => void;
 }
 
 /**
- * Adds a spool on disk to a transport. If the transport cannot deliver, Events are written to the
- * spool until it is empty again, so that their order stays. Events of an earlier process are sent
- * first. Several processes can share a folder.
+ * Wraps a transport with a disk spool. If the transport cannot deliver, Events are written to the
+ * spool until it is empty again, which preserves their order. Events left by an earlier process are
+ * sent first. Several processes can share a folder.
  *
- * `flush` and `close` of the emitter also deliver the Events in the spool. If the spool is full,
- * `debug` and `info` Events are dropped, and others stay in the queue of the emitter. `close`
- * leaves the spool on disk.
+ * The emitter's `flush` and `close` also deliver the Events in the spool. If the spool is full,
+ * `debug` and `info` Events are dropped, and others stay in the emitter's queue. `close` leaves the
+ * spool on disk.
  *
  * Rejects with `SpoolError` if the folder is unusable.
  *

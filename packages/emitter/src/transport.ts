@@ -3,7 +3,7 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
 
-/** Options of a call of a transport. */
+/** Options for a single transport call. */
 export interface TransportOptions {
   /** Aborted when the emitter stops waiting. */
   readonly signal: AbortSignal;
@@ -82,15 +82,15 @@ export interface TransportFailure {
   readonly events: number;
 }
 
-/** Reason why Events were not delivered. It is safe to print. */
+/** Why Events were not delivered. It is safe to print. */
 export interface TransportIssue {
   /**
-   * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `rejected` (a wrong path) or
+   * The transport's error code. For HTTP: `unauthorized`, `forbidden`, `rejected` (a wrong path) or
    * `network`. `timeout` if there was no response in time. `failed` for other errors.
    */
   readonly code: string;
   /**
-   * Message of the transport in one line, up to 300 characters. It may contain text from the
+   * The transport's message on one line, up to 300 characters. It may contain text from the
    * endpoint.
    */
   readonly detail: string;
@@ -145,14 +145,14 @@ function oneLine(text: string, length: number): string {
  * own Events.
  */
 export interface MemoryTransport extends Transport {
-  /** All Events in order. Their number is not limited, so remove those that you have read. */
+  /** All Events in order. The array is unbounded, so remove the ones you've read. */
   readonly events: WireEvent[];
   /** Number of Events in each batch. */
   readonly batches: number[];
   closed: boolean;
   /**
-   * Makes all batches fail with this error until `fail(undefined)`. `true` stands for an error that
-   * can be retried.
+   * Makes all batches fail with this error until `fail(undefined)`. `true` stands for a retryable
+   * error.
    */
   fail(error: true | Error | undefined): void;
 }

@@ -45,7 +45,7 @@ export interface FlushOutcome {
    * `onDropped` and `onRejected`.
    */
   readonly lost: number;
-  /** Last error of the transport, if Events are undelivered or were lost because of it. */
+  /** The last transport error, if Events are undelivered or were lost because of it. */
   readonly issue?: TransportIssue;
 }
 

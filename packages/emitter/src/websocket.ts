@@ -33,7 +33,7 @@ type ReservedOption =
   | 'maxReceivedBytes'
   | 'requestTimeoutMs';
 
-/** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
+/** Options of {@link webSocketTransport}. Queue and retry options belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, ReservedOption> {
   /** Base URL of the endpoint, such as `http://127.0.0.1:8787`, or a function that finds it. */
   readonly url: string | URL | AddressLookup;
@@ -41,9 +41,9 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
   readonly instance?: string;
   /** Identity document (AEP-0003 §8.3). */
   readonly card?: unknown;
-  /** Categories of the emitted Events, for `capabilities.emits`. Default: not stated. */
+  /** Categories of the emitted Events, for `capabilities.emits`. Default: omitted. */
   readonly emits?: readonly string[];
-  /** Time for the endpoint to confirm a batch, in milliseconds. Default 30,000. */
+  /** How long the endpoint has to confirm a batch, in milliseconds. Default 30,000. */
   readonly confirmTimeoutMs?: number;
 }
 
@@ -52,10 +52,10 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
  * (AEP-0004). It connects when an emitter uses it, and stays connected until the emitter is closed.
  * Until then, it keeps the program running.
  *
- * A pong of the endpoint confirms a batch. If the endpoint rejects one Event, only that Event is
- * lost. After other errors, such as a wrong token, the transport tries again. If the emitter
- * accepts commands, the last Event of each open session is sent again after a reconnect, so that
- * the endpoint knows where to send commands.
+ * A pong from the endpoint confirms a batch. If the endpoint rejects one Event, only that Event is
+ * lost. After other errors, such as a wrong token, the transport retries. If the emitter accepts
+ * commands, the last Event of each open session is sent again after a reconnect, so that the
+ * endpoint knows where to send commands.
  *
  * Throws RangeError or TypeError for invalid options.
  *

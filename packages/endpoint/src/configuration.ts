@@ -75,9 +75,7 @@ export function collectSettings({ store, plugins }: EndpointDefinition): Setting
 }
 
 /**
- * Returns a definition without the plugins of the setting `disable-plugins`, and with those of
- * `plugins`.
- *
+ * Returns a definition minus the plugins in the `disable-plugins` setting, plus those in `plugins`.
  * @throws EndpointError `plugin-unusable`, ConfigError
  */
 export async function resolvePlugins(options: EndpointOptions): Promise<EndpointDefinition> {
@@ -161,9 +159,8 @@ export async function checkValues(
 }
 
 /**
- * Rejects as the start of the endpoint would, but changes nothing. It does not try the port or the
- * lock of the store, because the endpoint may be running.
- *
+ * A dry run that rejects the way startup would. It doesn't bind the port or lock the store, because
+ * the endpoint may already be running.
  * @throws EndpointError, ConfigError, AccessConfigError
  */
 export async function checkConfiguration(options: EndpointOptions): Promise<Configuration> {

@@ -19,9 +19,9 @@ export interface EndpointDefinition {
   /** Its role in the discovery document, and its name in messages. */
   readonly role: 'collector' | 'relay';
   readonly store: Store;
-  /** In the order in which they start. Those of the setting `plugins` come after them. */
+  /** In startup order. Plugins from the `plugins` setting come after these. */
   readonly plugins: readonly Plugin[];
-  /** Names of the plugins that the setting `disable-plugins` may turn off. Default: none. */
+  /** Names of the plugins that the `disable-plugins` setting may turn off. Default: none. */
   readonly optional?: readonly string[];
 }
 
@@ -45,7 +45,7 @@ export interface Store<S extends Settings = Settings> {
   readonly provides?: readonly Service[];
   /** Returns the files for tokens. Default: none. */
   tokenFiles?(values: PluginValues<S>): TokenFiles;
-  /** Throws if the store cannot open with these values. It must change nothing. */
+  /** Throws if the store cannot open with these values. It must have no side effects. */
   check?(values: PluginValues<S>): void | Promise<void>;
   /** Yields its part of `aep doctor`, as a plugin does. */
   doctor?(
@@ -81,7 +81,7 @@ export interface OpenStore {
   readonly services?: Readonly<Record<string, unknown>>;
   /** What the owner should know about the opening, such as that the history was lost. */
   readonly notices?: readonly Notice[];
-  /** Maximum number of sessions in a replay of everything. Default: 0, for unknown. */
+  /** Maximum number of sessions in a full replay. Default: 0, for unknown. */
   readonly sessions?: number;
   /** Returns how far each session is stored from earlier runs. Default: nothing is stored. */
   readonly positions?: () => Promise<readonly StoredSession[]>;

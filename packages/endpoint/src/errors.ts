@@ -30,7 +30,7 @@ export type EndpointErrorCode =
   | 'plugin-failed'
   | 'upstream-unusable';
 
-/** An endpoint could not start. The message says what helps. */
+/** An endpoint could not start. The message suggests a fix. */
 export class EndpointError extends CodedError<EndpointErrorCode> {
   override readonly name = 'EndpointError';
 }

@@ -14,7 +14,7 @@ const INTERRUPTED = 130;
 
 /** Options of {@link runEndpoint}. */
 export interface RunOptions extends Omit<EndpointOptions, 'log'> {
-  /** What people need to know at the start, in addition to the URL. */
+  /** Extra text for the startup message, after the URL. */
   readonly description?: string;
   /**
    * Returns a greeting that replaces the start message if standard error is a terminal. It never
@@ -24,8 +24,8 @@ export interface RunOptions extends Omit<EndpointOptions, 'log'> {
 }
 
 /**
- * Runs an endpoint until SIGINT, SIGTERM or `POST /stop` of the owner, and resolves with the exit
- * code. A further signal ends the process immediately. Messages and the log (JSON lines) go to
+ * Runs an endpoint until SIGINT, SIGTERM or a `POST /stop` from the owner, and resolves with the
+ * exit code. A second signal ends the process immediately. Messages and the log (JSON lines) go to
  * standard error. SIGHUP reloads the settings, and streams stay open.
  *
  * The global `Request` and `Response` become the lighter ones of `@hono/node-server`.

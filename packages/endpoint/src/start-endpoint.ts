@@ -36,7 +36,7 @@ export const RELOADED_SETTINGS = ['token', 'rate-limit', 'max-memory-mb', 'min-f
 
 /** An endpoint that serves. */
 export interface Endpoint {
-  /** Base URL, with the port that was taken. */
+  /** Base URL, with the port that was actually bound. */
   readonly url: string;
   readonly port: number;
   /** Its identity, stated to consumers. */
@@ -53,8 +53,8 @@ export interface Endpoint {
    */
   reload(): Promise<void>;
   /**
-   * Stops the plugins, commits what was accepted, ends the streams of consumers, and closes plugins
-   * and store. It cuts open connections after `shutdown-ms`.
+   * Stops the plugins, commits what was accepted, ends consumers' streams, and closes the plugins
+   * and the store. Remaining connections are dropped after `shutdown-ms`.
    */
   close(): Promise<void>;
 }

@@ -2,8 +2,7 @@
 import { MAX_TIMER_MS, own } from '@aepkit/utils';
 
 /**
- * Default time for an ack, in milliseconds, if the `hello` of the target does not state one
- * (AEP-0004 §3).
+ * Default ack deadline in milliseconds, if the target's `hello` doesn't state one (AEP-0004 §3).
  */
 export const DEFAULT_ACK_WINDOW_MS = 10_000;
 
@@ -18,10 +17,9 @@ export function parseAccepts(capabilities: unknown): ReadonlySet<string> | undef
 }
 
 /**
- * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, as an integer
- * of milliseconds, limited to what a timer can count. Default {@link DEFAULT_ACK_WINDOW_MS}, also
- * for an invalid value (AEP-0004 §3).
- *
+ * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, as an integer of
+ * milliseconds, clamped to the range of a timer. Default {@link DEFAULT_ACK_WINDOW_MS}, also for an
+ * invalid value (AEP-0004 §3).
  * @param control the `control` object as received
  */
 export function parseAckWindow(control: unknown): number {

@@ -66,8 +66,7 @@ const MAX_ECHOED_ID_LENGTH = 1024;
  * throws for invalid messages.
  *
  * An Event keeps its original text. Frames are checked as strictly as Events: duplicate members,
- * half surrogate pairs and too much nesting are invalid. Unknown members are ignored.
- *
+ * lone surrogates and excessive nesting are invalid. Unknown members are ignored.
  * @example
  * decodeMessage('{"type":"ping","t":1}')   // { type: 'frame', frame: { type: 'ping', t: 1 } }
  */

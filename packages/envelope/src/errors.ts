@@ -54,22 +54,22 @@ export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze(
 export interface EnvelopeIssue {
   readonly code: EnvelopeErrorCode;
   /**
-   * Place of the problem: `$` for the whole Event, `$.data.a[0]`, `$["odd name"]`. Long paths are
-   * cut and end in `…`.
+   * Location of the problem: `$` for the whole Event, `$.data.a[0]`, `$["odd name"]`. Long paths
+   * are truncated and end in `…`.
    */
   readonly path: string;
   /** Section of the specification with the rule, for example `AEP-0001 §5`. */
   readonly section: string;
   /**
-   * Explanation for people. Starts with the path. Contains names of members, but never their
-   * values.
+   * A human-readable explanation that starts with the path. It includes member names, but never
+   * their values.
    */
   readonly message: string;
 }
 
 /**
  * Thrown if an Event or another value cannot be parsed, serialised or digested. `instanceof` also
- * recognises errors of another copy of this package.
+ * recognises errors from another copy of this package.
  */
 export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   override readonly name = 'EnvelopeError';

@@ -58,7 +58,7 @@ export interface AepEvent {
   readonly id: string;
   /** Type such as `tool.completed` or `x.acme.session.synced`, registered or not. */
   readonly type: string;
-  /** Identifier of the thing that the Event is about. Never content. */
+  /** Identifies what the Event is about. Never content. */
   readonly subject?: string;
   /** RFC 3339 with a time zone. Do not use it to order a session. */
   readonly time: string;
@@ -66,9 +66,9 @@ export interface AepEvent {
   readonly source: string;
   /** Logical name of the emitting agent. */
   readonly agent: string;
-  /** Session of the emitter: any string that is not empty. Unique only within one emitter. */
+  /** The emitter's session: any non-empty string. It's only unique within one emitter. */
   readonly session?: string;
-  /** Run in the session: one prompt and all that the agent does for it. */
+  /** A run within the session: one prompt and everything the agent does for it. */
   readonly run?: string;
   /** Step in the run. */
   readonly step?: string;
@@ -91,7 +91,7 @@ export interface AepEvent {
 }
 
 /**
- * An Event with its text. Forward `json`, not a new serialisation of `event`.
+ * An Event with its text. Forward `json` instead of reserialising `event`.
  *
  * If the Event was parsed from a part of a larger string, `json` may keep that string in memory.
  */
@@ -115,7 +115,7 @@ export interface WireEvent {
 }
 
 /**
- * The attributes that an endpoint reads of every Event that it forwards. If a store saves these
+ * The attributes that an endpoint reads from every Event that it forwards. If a store saves these
  * attributes beside the JSON text, a replay does not need to parse that text.
  */
 export interface EventHead {
@@ -175,7 +175,7 @@ export function isAgentScoped(type: string): boolean {
 }
 
 /**
- * Whether Events of this type come from another emitter than the owner of the session: commands and
+ * Whether Events of this type come from an emitter other than the session's owner: commands and
  * `attention.routed`. They have a `session` but no `seq` (AEP-0001 §5.2). The acknowledgements
  * `control.accepted` and `control.rejected` come from the owner.
  */

@@ -15,7 +15,7 @@ export interface Identity {
   readonly card?: unknown;
 }
 
-/** First frame in both directions (AEP-0003 §4). */
+/** First frame in each direction (AEP-0003 §4). */
 export interface HelloFrame {
   readonly type: 'hello';
   /** Client: supported versions, newest first. Endpoint: the selected version. */

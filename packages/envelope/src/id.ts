@@ -8,11 +8,11 @@ const MAX_TIME = 2 ** 48 - 1;
 
 /**
  * Creates a function that returns ULIDs for `id` (AEP-0001 §5.1): 26 characters that sort by time.
- * Each id is greater than the one before, even within a millisecond or after the clock was set
- * back.
+ * Each id is greater than the one before, even within a millisecond or after the clock goes
+ * backwards.
  *
- * The function accepts a time in milliseconds since 1970, by default the current one. It throws a
- * RangeError unless that is from 0 to 2^48−1.
+ * The function accepts a time in milliseconds since the Unix epoch, and defaults to now. It throws
+ * a RangeError unless that is from 0 to 2^48−1.
  */
 export function createIdFactory(): (now?: number) => string {
   let lastTime = -1;

@@ -29,7 +29,7 @@ export function sessionKey({
   return dedupeKey({ source, id: session });
 }
 
-/** Parts of a {@link sourceUri}. Any strings that are not empty. */
+/** Parts of a {@link sourceUri}. Each can be any non-empty string. */
 export interface SourceParts {
   readonly host: string;
   readonly agent: string;

@@ -89,7 +89,7 @@ function restoreIntegers(event: AepEvent, text: string): void {
 /**
  * Validates and serialises an Event that was built in code (AEP-0001 §10).
  *
- * The result contains the Event as a receiver reads it, so later changes of the argument have no
+ * The result contains the Event as a receiver reads it, so later changes to the argument have no
  * effect. Members that are `undefined` are left out. No defaults are filled in.
  *
  * Throws {@link EnvelopeError} with the codes of `validateEvent`, `not-json` for values without a
@@ -108,8 +108,8 @@ export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
 }
 
 /**
- * Like {@link wireEvent} with the default limits, in half the time: the result may contain the
- * argument itself. So nothing may change the Event or its data afterwards.
+ * Like {@link wireEvent} with the default limits, but twice as fast because it doesn't copy. Don't
+ * modify the Event or its data afterwards.
  */
 export function wireOwnEvent(event: AepEvent): WireEvent {
   const { maxDepth, maxBytes } = resolveParseLimits(undefined);
@@ -188,7 +188,7 @@ export function oneLine(text: string): string {
  * again, because the rules may have become stricter. Large integers in extension attributes are
  * exact, as with `parseEvent`.
  *
- * Never pass text from outside. Throws SyntaxError if the text is not JSON.
+ * Never pass untrusted text. Throws SyntaxError if the text is not JSON.
  */
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;

@@ -28,8 +28,8 @@ export interface ParseOptions {
    */
   readonly maxBytes?: number;
   /**
-   * Maximum number of nested arrays and objects. Default {@link DEFAULT_MAX_DEPTH}. More throw
-   * `too-deep`.
+   * Maximum number of nested arrays and objects. Default {@link DEFAULT_MAX_DEPTH}. Deeper nesting
+   * throws `too-deep`.
    */
   readonly maxDepth?: number;
 }
@@ -57,9 +57,9 @@ export interface ParseJsonOptions extends ParseOptions {
 const MAYBE_UNSAFE = /[0-9]{16}|[0-9][eE]/;
 
 /**
- * Parses JSON as strictly as an Event (AEP-0001 §5). Use it for filters and all other JSON from
- * outside. Rejects duplicate members, byte-order marks, lone surrogates, invalid UTF-8 and too many
- * levels.
+ * Parses JSON as strictly as an Event (AEP-0001 §5). Use it for filters and any other untrusted
+ * JSON. Rejects duplicate members, byte-order marks, lone surrogates, invalid UTF-8 and excessive
+ * nesting.
  *
  * Throws {@link EnvelopeError}: `too-large`, `invalid-utf8`, `byte-order-mark`, `invalid-json`,
  * `too-deep`, `duplicate-member` or `lone-surrogate`. Throws RangeError for an invalid limit.

@@ -12,7 +12,7 @@ export type SeqPosition = Pick<Position, 'epoch' | 'seq'>;
 
 /** Position of a stored Event in its session, with its offset in the log. */
 export interface StoredPosition extends SeqPosition {
-  /** Order of arrival. Decides between two Events at one position (AEP-0001 §7.2). */
+  /** Order of arrival. Breaks ties between Events at the same position (AEP-0001 §7.2). */
   readonly offset: number;
 }
 
@@ -63,7 +63,7 @@ export function isNextPosition(position: SeqPosition, previous: SeqPosition): bo
 
 /**
  * Returns the lowest position of each session. If a consumer names a session twice, the lower
- * position is safe: it can repeat Events, but loses none.
+ * position is safe: it may repeat Events, but never loses any.
  */
 export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
   const lowest = new Map<string, Position>();

@@ -22,7 +22,7 @@ export interface Encoder {
 }
 
 /**
- * One Event without the content above one {@link Ceiling}. Shared by all consumers that get it in
+ * An Event with its content lowered to a {@link Ceiling}. Shared by all consumers that get it in
  * this form.
  */
 export interface Delivery {
@@ -30,7 +30,7 @@ export interface Delivery {
 }
 
 /**
- * Events of one write. Consumers of the same Events get the same object, so frames are made and
+ * The Events in one write. Consumers of the same Events get the same object, so frames are made and
  * joined once per binding, not once per consumer.
  */
 export interface DeliveryBatch {
@@ -50,11 +50,11 @@ export type CloseReason =
   | 'revoked'
   | 'internal-error';
 
-/** One connection or stream to a consumer. A binding implements it. */
+/** One connection or stream to a consumer. Implemented by a binding. */
 export interface Sink {
   /**
-   * Writes the batch. `false` means: written, but now full. The hub then waits for
-   * {@link Sink.drained}.
+   * Writes the batch. Return `false` if it was written but the sink is now full. The hub then waits
+   * for {@link Sink.drained}.
    */
   write(batch: DeliveryBatch): boolean;
   /** Resolves when a full sink can accept more, or has closed. */
@@ -99,7 +99,7 @@ export interface IngestReceipt {
   readonly admissions: readonly Admission[];
 }
 
-/** A peer whose connection works in both directions (duplex), as {@link Commands} gets it. */
+/** A peer with a duplex connection, as passed to {@link Commands}. */
 export interface PeerConnection {
   readonly id: string;
   readonly principal: Principal;
@@ -130,11 +130,10 @@ export interface PeerConnection {
   probe?(): void;
 }
 
-/** A rule of one deployment for who may send which Events. It applies to every binding. */
+/** A deployment-specific rule for who may send which Events. It applies to every binding. */
 export interface Policy {
   /**
-   * Throws a `HubError` to reject a batch. After `overloaded`, the sender or its binding tries
-   * again.
+   * Throws a `HubError` to reject a batch. After `overloaded`, the sender or its binding retries.
    */
   check(events: readonly WireEvent[], from: Ingress): void;
   /** Called when a peer has connected. Must not throw. */
@@ -160,8 +159,8 @@ export interface Routed {
 }
 
 /**
- * The endpoint did not pass the command on, and has not stored it. This differs from
- * `control.rejected`, which is a response of the agent.
+ * The endpoint neither forwarded nor stored the command. This differs from `control.rejected`,
+ * which is the agent's response.
  */
 export interface Refused {
   readonly type: 'refused';
@@ -169,13 +168,13 @@ export interface Refused {
   readonly detail: string;
 }
 
-/** Handles the commands of an endpoint. Without it, the hub rejects every command. */
+/** Handles an endpoint's commands. Without it, the hub rejects every command. */
 export interface Commands {
   /** Called when a peer has connected. */
   hello(connection: PeerConnection): void;
   /**
-   * Called for each numbered Event of an emitter connection. The first one of a session claims the
-   * session for its `sender`. Default: the sender of the connection.
+   * Called for each sequenced Event on an emitter connection. A session's first Event claims it for
+   * `sender`, which defaults to the connection's sender.
    */
   seen(connection: PeerConnection, event: WireEvent, sender?: string): void;
   /** Called if the log has rejected an Event after `seen`, because its session is taken. */
@@ -197,20 +196,21 @@ export type Ceiling = Capture | undefined;
 export type FilterRequest = { readonly text: string } | { readonly value: unknown };
 
 /**
- * Start of a subscription: `'all'`, positions, or either of them as text or as a parsed JSON value.
+ * Where a subscription starts: `'all'`, positions, or either of them as text or as a parsed JSON
+ * value.
  */
 export type FromRequest =
   'all' | readonly Position[] | { readonly text: string } | { readonly value: unknown };
 
-/** Request of a consumer. `subscribe` checks all of it. */
+/** A consumer's request. `subscribe` validates all of it. */
 export interface SubscribeRequest {
   /** Name of the subscription on its connection. Must not be empty. */
   readonly id: string;
-  /** A filter of attr-match (AEP-0003 §6). Default: every Event. */
+  /** An attr-match filter (AEP-0003 §6). Default: every Event. */
   readonly filter?: FilterRequest;
   /** Capture ceiling (AEP-0003 §6.4). Default: Events as stored. */
   readonly capture?: string;
-  /** Default, and if the list is empty: no replay. */
+  /** Default: no replay. An empty list means the same. */
   readonly from?: FromRequest;
   /** `false` ends the subscription after the replay. Default true. */
   readonly live?: boolean;
@@ -236,8 +236,8 @@ export interface ConnectOptions {
    */
   readonly positions?: boolean;
   /**
-   * The peer, if the connection is duplex. It is passed to `Commands`. With the role `emitter` it
-   * may not subscribe.
+   * The peer, if the connection is duplex. It is passed to `Commands`. A peer with the `emitter`
+   * role can't subscribe.
    */
   readonly peer?: PeerConnection;
 }
@@ -251,7 +251,7 @@ export interface Connection {
    * §8.4).
    */
   readonly dropped: number;
-  /** Size of the Events that wait for this consumer, in bytes. */
+  /** Size of the Events queued for this consumer, in bytes. */
   readonly queuedBytes: number;
   /**
    * Starts a subscription. Returns before anything is written for it.

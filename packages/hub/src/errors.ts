@@ -43,7 +43,7 @@ export type HubErrorCode = keyof typeof STATUS;
 export interface HubErrorContext {
   /** Zero-based index of the Event in its batch. */
   readonly index?: number;
-  /** For `session-taken`: all sessions of the batch that belong to other senders. */
+  /** For `session-taken`: all sessions in the batch that belong to other senders. */
   readonly sessions?: readonly string[];
   /** Why a command was not passed on to an agent. */
   readonly refusal?: Refused;
@@ -52,18 +52,20 @@ export interface HubErrorContext {
 }
 
 /**
- * Thrown when the hub rejects something. `instanceof` also recognises errors of another copy of
+ * Thrown when the hub rejects something. `instanceof` also recognises errors from another copy of
  * this package.
  */
 export class HubError extends CodedError<HubErrorCode> {
   override readonly name = 'HubError';
-  /** HTTP status to respond with. After a 503 the client may try again. */
+  /** HTTP status to respond with. A 503 can be retried. */
   readonly status: 400 | 403 | 409 | 503;
-  /** Explanation for people. Names the member or the limit, and contains no content of Events. */
+  /**
+   * A human-readable explanation. It names the member or limit, and never includes Event content.
+   */
   readonly detail: string;
   /** Zero-based index of the invalid Event in its batch. */
   readonly index: number | undefined;
-  /** For `session-taken`: all sessions of the batch that belong to other senders. */
+  /** For `session-taken`: all sessions in the batch that belong to other senders. */
   readonly sessions: readonly string[];
   /** Why a command was not passed on to an agent. */
   readonly refusal: Refused | undefined;

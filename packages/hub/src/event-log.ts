@@ -10,11 +10,11 @@ import { addListener } from '@aepkit/utils';
 
 /** Sender of a batch, for `EventLog.append`. */
 export interface Sender {
-  /** Name to store beside each Event. A new session belongs to this name. */
+  /** Name to store with each Event. A new session belongs to this name. */
   readonly name: string;
-  /** Whether a session whose sender is `unknown` becomes one of this sender. */
+  /** Whether this sender takes over a session whose sender is `unknown`. */
   readonly mayAdopt: boolean;
-  /** Returns whether an Event may be about the session of another sender. */
+  /** Returns whether an Event may be about another sender's session. */
   readonly isExempt: (event: AepEvent) => boolean;
 }
 
@@ -22,21 +22,21 @@ export interface Sender {
 export type { Admission, Replayed, ReplayFrom, ReplayHint };
 
 /**
- * Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log.
- * Otherwise they are opaque.
+ * An Event's place in an {@link EventLog}. Offsets increase with each commit to the same log, and
+ * are otherwise opaque.
  */
 export type LogOffset = number;
 
-/** Events that were committed together, in the order of the log. */
+/** Events that were committed together, in log order. */
 export interface CommittedBatch {
   /**
-   * All Events of the commit, even those that were not stored, such as duplicates. Live consumers
+   * All Events in the commit, even those that were not stored, such as duplicates. Live consumers
    * get every Event.
    */
   readonly events: readonly WireEvent[];
   /** The result of storing each Event, such as `admitted` or `duplicate`, in the same order. */
   readonly admissions: readonly Admission[];
-  /** Name of the sender of each Event, in the same order. Missing if the log stores none. */
+  /** Each Event's sender, in the same order. Absent if the log doesn't track senders. */
   readonly senders?: readonly string[];
   /** The offset after this batch. A replay up to it includes the batch. */
   readonly offset: LogOffset;
@@ -50,24 +50,24 @@ export type Exhausted = Position;
 /**
  * The history of an endpoint: `memoryLog` in memory, or `@aepkit/history` on disk.
  *
- * Order: `append` calls are committed in the order of the calls, several of them in one group. For
- * each group the log calls its commit listeners synchronously. The callers of `append` continue
- * after that, in the same tick. If a group fails, all its `append` calls reject, no listener is
- * called, and other groups are not affected. A batch is never split. An `append` by a listener
- * belongs to a later group.
+ * Order: `append` calls are committed in call order, possibly several to a group. For each group
+ * the log calls its commit listeners synchronously. The callers of `append` continue after that, in
+ * the same tick. If a group fails, all its `append` calls reject, no listener is called, and other
+ * groups are not affected. A batch is never split. An `append` by a listener goes into a later
+ * group.
  */
 export interface EventLog {
   /**
-   * Stores a batch, or rejects it as a whole. Returns one {@link Admission} per Event, in the same
-   * order.
+   * Stores a batch atomically. Returns one {@link Admission} per Event, in the same order.
    *
-   * A log that stores senders rejects with `sessionTakenError` if the batch adds to a session of
-   * another sender, even with a duplicate. `memoryLog` stores none. Default sender: the owner.
+   * A log that stores senders rejects with `sessionTakenError` if the batch appends to another
+   * sender's session, even with a duplicate. `memoryLog` doesn't track senders. Default sender: the
+   * owner.
    */
   append(batch: readonly WireEvent[], sender?: Sender): Promise<readonly Admission[]>;
   /**
-   * Returns the sender to which a session belongs, or undefined if it has none. Optional for a log
-   * that stores no senders, and for a shared log, whose router asks the database.
+   * Returns the sender that owns a session, or undefined if it has none. Optional for a log that
+   * stores no senders, and for a shared log, whose router asks the database.
    */
   findSender?(session: string): string | undefined;
   /**
@@ -79,9 +79,8 @@ export interface EventLog {
   /** Registers the listener that starts fan-out. Returns a function that removes it. */
   onCommit(listener: (batch: CommittedBatch) => void): () => void;
   /**
-   * Reads stored Events in chunks. For `positions` and `all`: session by session, each in the order
-   * of its positions. For `offset`: in the order of the log. Returns nothing that was committed
-   * after `upTo`.
+   * Reads stored Events in chunks. For `positions` and `all`: session by session, each in position
+   * order. For `offset`: in log order. Returns nothing that was committed after `upTo`.
    *
    * A chunk stays in memory until the consumer has taken it, so its size in bytes is bounded.
    *
@@ -96,9 +95,9 @@ export interface EventLog {
    */
   missed?(earliest: Exhausted): void;
   /**
-   * For a log that several processes write: resolves when the commit listeners have got every Event
-   * that any process has acknowledged. Wait for it before a replay that does not continue with live
-   * Events. Such a log may report a batch in several parts.
+   * For a log that several processes write: resolves when the commit listeners have received every
+   * Event that any process has acknowledged. Wait for it before a replay that does not continue
+   * with live Events. Such a log may report a batch in several parts.
    */
   sync?(): Promise<void>;
   /**

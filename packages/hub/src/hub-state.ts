@@ -37,8 +37,8 @@ const DEFAULT_LIMITS = {
 };
 
 /**
- * An error that no caller waits for: a sink throws, a replay fails, or `commands` throws while the
- * hub reports a peer to it.
+ * An error that has no caller to be thrown to: a sink throws, a replay fails, or `commands` throws
+ * while the hub reports a peer to it.
  */
 export interface HubIncident {
   readonly type: 'sink-failed' | 'replay-failed' | 'commands-failed';
@@ -50,7 +50,7 @@ export interface HubIncident {
 export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   /** Storage of the endpoint. */
   readonly log: EventLog;
-  /** Identity of this endpoint. Must differ from those of endpoints that it is connected to. */
+  /** Identity of this endpoint. It must differ from that of every endpoint it's connected to. */
   readonly id: string;
   /** Role in the discovery document. Default `collector`. */
   readonly role?: 'collector' | 'relay';
@@ -65,11 +65,12 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   readonly experimental?: JsonObject | (() => JsonObject);
   /** `capabilities.control` (AEP-0004 §7). Default: not announced. */
   readonly control?: JsonObject;
-  /** Longest time that `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
+  /** How long `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;
   /**
    * Returns whether a caller has lost its rights, as `Access.isRevoked` does. The hub then rejects
-   * all that it sends or asks for. `Hub.closeRevoked` ends its connections. Default: never.
+   * everything that the caller sends or requests. `Hub.closeRevoked` ends its connections. Default:
+   * never.
    */
   readonly isRevoked?: (principal: Principal) => boolean;
   /** Called for each incident. Must not throw. `stats()` counts them as well. */
@@ -129,7 +130,7 @@ export type Counters = typeof INITIAL_COUNTERS;
 export interface HubStats extends Readonly<Counters> {
   readonly connections: number;
   readonly subscriptions: number;
-  /** Bytes that wait for consumers. Shared Events count once per consumer. */
+  /** Bytes queued for consumers. Shared Events count once per consumer. */
   readonly queuedBytes: number;
 }
 

@@ -88,13 +88,13 @@ export class Hub {
   }
 
   /**
-   * Accepts a whole batch or none of it, in the order of the calls. The promise resolves after
-   * commit and fan-out. A duplicate of a stored `(source, id)` counts as success (AEP-0003 §5).
+   * Accepts a batch atomically, in call order. The promise resolves after commit and fan-out. A
+   * duplicate of a stored `(source, id)` counts as success (AEP-0003 §5).
    *
    * Never throws. The promise rejects with `HubError`: `unauthorized`, `command-refused`,
-   * `invalid-event` (see `index`), `overloaded`, `closing`, `session-taken` if the batch adds to
-   * the session of another sender, or `unavailable` if the log could not store it. Then no Event of
-   * the batch is sent to consumers, unless a shared log has stored it but its confirmation was
+   * `invalid-event` (see `index`), `overloaded`, `closing`, `session-taken` if the batch appends to
+   * another sender's session, or `unavailable` if the log could not store it. In that case
+   * consumers get none of its Events, unless a shared log stored them and only the confirmation was
    * lost.
    */
   async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
@@ -126,8 +126,8 @@ export class Hub {
   }
 
   /**
-   * Returns Events in the form in which {@link ingest} would store them: redacted, if that happens
-   * at ingest. For a caller that changes the log itself. Rejects with HubError.
+   * Returns Events as {@link ingest} would store them, which means redacted if redaction happens at
+   * ingest. Use it when you write to the log directly. Rejects with HubError.
    */
   async prepare(events: readonly WireEvent[], caller: Principal): Promise<readonly WireEvent[]> {
     const { redaction } = this.#state;
@@ -136,9 +136,9 @@ export class Hub {
   }
 
   /**
-   * Sets how the log stores commands, for example without the secrets that a person typed. The
-   * target still gets each command as it came (AEP-0004 §4.4). This does not apply to a router
-   * that stores commands itself. `lower` must keep `source` and `id`.
+   * Controls how commands are logged, for example to strip secrets that someone typed. The target
+   * still receives the original (AEP-0004 §4.4). This does not apply to a router that stores
+   * commands itself. `lower` must keep `source` and `id`.
    */
   storeCommandsAs(lower: (command: WireEvent) => WireEvent): void {
     this.#lowerCommand = lower;
@@ -146,8 +146,8 @@ export class Hub {
 
   /**
    * Sets the redaction pipeline (AEP-0003 §6.4). Without one, a consumer with the ceiling
-   * `redacted` gets `full` Events at `metadata`. At ingest, only the batches of one sender keep
-   * their order.
+   * `redacted` gets `full` Events at `metadata`. When redacting at ingest, order is only preserved
+   * per sender.
    */
   redactWith(options: RedactionOptions): void {
     this.#state.redaction = new Redaction(options);
@@ -174,7 +174,7 @@ export class Hub {
   }
 
   /**
-   * Adds a peer. It gets no Events before it subscribes.
+   * Adds a peer. It receives no Events until it subscribes.
    * @throws HubError `unauthorized`, `limit-exceeded`, `closing`.
    */
   connect(options: ConnectOptions): Connection {
@@ -215,8 +215,8 @@ export class Hub {
   }
 
   /**
-   * Ends the connections of callers for whom the option `isRevoked` is true. Their sinks get the
-   * reason `revoked`. Call it when tokens have changed, and regularly if tokens expire.
+   * Ends the connections of callers for whom `isRevoked` returns true. Their sinks get the reason
+   * `revoked`. Call it when tokens have changed, and periodically if tokens can expire.
    */
   closeRevoked(): void {
     for (const connection of [...this.#connections.values()]) {

@@ -17,16 +17,16 @@ const OVERLOAD_WAIT_MS = 50;
 export interface IngestQueueOptions {
   /** Sender of all Events. */
   readonly from: Ingress;
-  /** Called for each Event that the hub rejects for good. The others are still stored. */
+  /** Called for each Event that the hub rejects permanently. The others are still stored. */
   readonly onRejected: (error: unknown, event: WireEvent) => void;
-  /** Ends the attempts to store Events in a hub that is overloaded or unavailable. */
+  /** Stops retrying when the hub is overloaded or unavailable. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Passes a stream of Events to the hub in their order, for a source that cannot be asked to send
- * them again, such as a file. Events that arrive during a commit form the next batch. If the hub is
- * overloaded or cannot store, the queue waits and tries again.
+ * Passes a stream of Events to the hub in order, for a source that can't be asked to resend them,
+ * such as a file. Events that arrive during a commit form the next batch. If the hub is overloaded
+ * or cannot store, the queue waits and retries.
  */
 export class IngestQueue {
   readonly #hub: Pick<Hub, 'ingest'>;

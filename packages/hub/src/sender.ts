@@ -43,8 +43,8 @@ export function findWrittenSessions(events: readonly WireEvent[], sender: Sender
 }
 
 /**
- * Returns the HubError `session-taken`, with which a log rejects a batch. It does not name the
- * other sender, because this one may have no right to read.
+ * Returns the HubError `session-taken`, which a log uses to reject a batch. It doesn't name the
+ * other sender, because the caller may not be allowed to know.
  */
 export function sessionTakenError(
   sessions: readonly string[],

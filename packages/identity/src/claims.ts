@@ -3,7 +3,7 @@ import { isNonEmptyString, own } from '@aepkit/utils';
 
 import { IdentityError } from './errors.js';
 
-/** Statements of an operator about an agent in an identity document (AEP-0003 §8.3). */
+/** An operator's claims about an agent in an identity document (AEP-0003 §8.3). */
 export interface IdentityClaims {
   /** `agent` of its Events. */
   readonly agent: string;
@@ -11,9 +11,9 @@ export interface IdentityClaims {
   readonly operator: string;
   /** URLs of the agent. */
   readonly endpoints: readonly string[];
-  /** Types of the commands that the agent accepts. */
+  /** The command types that the agent accepts. */
   readonly accepts: readonly string[];
-  /** End of the validity, in RFC 3339. */
+  /** Expiry time, in RFC 3339. */
   readonly valid_until: string;
 }
 

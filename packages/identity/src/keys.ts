@@ -6,7 +6,7 @@ import { IdentityError } from './errors.js';
 /** With a shared secret, each endpoint that can verify a document could also sign one. */
 const ALGORITHMS: readonly string[] = ['EdDSA', 'Ed25519', 'ES256', 'ES384', 'PS256', 'RS256'];
 
-/** A JSON Web Key (RFC 7517) with the operator for whom it speaks. */
+/** A JSON Web Key (RFC 7517) plus the operator that it belongs to. */
 export interface OperatorKey extends JWK {
   /** `EdDSA`, `Ed25519`, `ES256`, `ES384`, `PS256` or `RS256`. */
   readonly alg: string;
@@ -37,9 +37,8 @@ export async function createKeyPair(operator: string): Promise<KeyPair> {
 }
 
 /**
- * Returns the keys in a file's content: one key, a JSON Web Key Set, or one key on each line. The
- * functions that use a key check it.
- *
+ * Returns the keys in a file's content: one key, a JSON Web Key Set, or one key per line. Keys are
+ * validated when they're used.
  * @throws {@link IdentityError} `invalid-key`
  */
 export function parseKeys(text: string): [OperatorKey, ...OperatorKey[]] {

@@ -18,7 +18,7 @@ const MAX_CARD_CHARS = 16_384;
 /** Signatures of a detached document that are tried. */
 const MAX_SIGNATURES = 4;
 
-/** Statements of the holder of a document, as in its `hello`. */
+/** What the document's holder claims about itself, as in its `hello`. */
 export interface Expected {
   /** The document must be for this agent. Default: any. */
   readonly agent?: string | undefined;
@@ -29,9 +29,8 @@ export interface Expected {
 /** Checks identity documents against the keys that you trust. */
 export interface Verifier {
   /**
-   * Returns the claims of a document that a key of its operator has signed, and that is still
-   * valid. `card` is a compact JWS, or the claims with detached `signatures`.
-   *
+   * Returns the claims of a document that's signed by one of its operator's keys and hasn't
+   * expired. `card` is a compact JWS, or the claims with detached `signatures`.
    * @throws {@link IdentityError} `invalid-card`, `unknown-operator`, `bad-signature`,
    *   `card-expired`, `card-mismatch`
    */
@@ -39,8 +38,7 @@ export interface Verifier {
 }
 
 /**
- * Creates a {@link Verifier}. An operator can have several keys, so that it can replace one.
- *
+ * Creates a {@link Verifier}. An operator can have several keys, which allows key rotation.
  * @throws {@link IdentityError} `invalid-key`
  */
 export async function createVerifier(publicKeys: readonly OperatorKey[]): Promise<Verifier> {

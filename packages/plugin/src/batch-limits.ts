@@ -1,6 +1,6 @@
 import type { EndpointValues } from '@aepkit/config';
 
-/** The limits of a request with Events. They are the same for every binding and route. */
+/** Limits on a request that carries Events. They are the same for every binding and route. */
 export interface BatchLimits {
   readonly maxEventBytes: number;
   /** Maximum size of the request in bytes, after decompression. */
@@ -9,7 +9,7 @@ export interface BatchLimits {
   readonly maxLines: number;
 }
 
-/** Returns the limits that the settings of an endpoint give. */
+/** Returns the batch limits defined by an endpoint's settings. */
 export function toBatchLimits(values: EndpointValues): BatchLimits {
   return {
     maxEventBytes: values['max-event-bytes'],

@@ -1,8 +1,8 @@
 // Entry `@aepkit/plugin/doctor`: what a plugin needs for its part of `aep doctor`.
 
-/** What the `doctor` of a plugin or store knows about the run of `aep doctor`. */
+/** What a plugin's or store's `doctor` knows about the current `aep doctor` run. */
 export interface DoctorContext {
-  /** Address of the collector, and a token that can read. Undefined if it does not answer. */
+  /** Address of the collector, and a token that can read. Undefined if it isn't responding. */
   readonly collector: { readonly url: string; readonly token: string } | undefined;
   /** The collector that `AEP_URL` names instead. It may not answer. Default: none. */
   readonly remote?: { readonly url: string; readonly token: string | undefined } | undefined;
@@ -12,14 +12,15 @@ export interface DoctorContext {
   readonly mayBeSandboxed?: boolean;
 }
 
-/** Result of a check of `aep doctor`. */
+/** The result of one `aep doctor` check. */
 export interface Finding {
   /**
-   * With a `problem`, aepkit does not work. With a `warning` it does, but less well than it could.
+   * A `problem` means that aepkit doesn't work. A `warning` means that it works, but not as well as
+   * it could.
    */
   readonly level: 'ok' | 'warning' | 'problem';
   readonly text: string;
-  /** Action that helps. Missing if the level is `ok`. */
+  /** How to fix it. Absent if the level is `ok`. */
   readonly remedy?: string;
 }
 

@@ -10,7 +10,7 @@ export interface SettingsControl {
   readonly sources: SettingSources;
   /** Reads the settings file now, and applies the live settings. Rejects if they are invalid. */
   reload(): Promise<unknown>;
-  /** Returns the settings with `editable: true` of all plugins, with their current values. */
+  /** Returns every plugin's settings with `editable: true`, with their current values. */
   editable(): readonly EditableSetting[];
   /**
    * Changes settings with `editable: true`: it runs the plugins' checks, writes the settings file,
@@ -51,7 +51,7 @@ export const SERVICE_WORKERS: Service<ServiceWorkers> = defineService(
   '@aepkit/plugin/service-workers',
 );
 
-/** A request that the access rules refused. It contains nothing that the caller chose freely. */
+/** A request that the access rules refused. It contains nothing that the caller controls. */
 export interface RouteRejection {
   readonly code: AccessErrorCode;
   readonly method: string;

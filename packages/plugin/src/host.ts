@@ -14,13 +14,13 @@ import type { Notices, StateStore } from './state.js';
 /** Options of {@link Host.route}. */
 export interface RouteOptions {
   /**
-   * Lets tokens in that are limited to their own sessions. The handler must then obey
-   * `only.sender` of its caller: see `mayAccessSender` in `@aepkit/access`. Default `false`.
+   * Admits tokens that are restricted to their own sessions. The handler must then honor the
+   * caller's `only.sender`: see `mayAccessSender` in `@aepkit/access`. Default `false`.
    */
   readonly obeysSenders?: boolean;
 }
 
-/** The endpoint, as a plugin sees it. The plugins of aepkit get the same as any other. */
+/** The endpoint, as a plugin sees it. Built-in plugins get nothing more than yours does. */
 export interface Host {
   /** Identity of the endpoint. */
   readonly id: string;
@@ -37,15 +37,13 @@ export interface Host {
   readonly store: HostStore;
 
   /**
-   * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and
+   * Adds a route. `scope` is the scope that callers need, or `open` for anyone whose Host and
    * Origin are accepted. Other methods get 405.
    *
-   * If `handle` throws a `RouteError`, that is the response. Any other error is logged, and gives
-   * 500.
-   * A token that is restricted to some agents or sessions can only use routes with the scope
-   * `emit`, where the hub checks each Event. So can a token that is limited to its own sessions,
-   * unless `options` lets it in.
-   *
+   * If `handle` throws a `RouteError`, that is the response. Any other error is logged and results
+   * in a 500. A token that is restricted to some agents or sessions can only use routes with the
+   * scope `emit`, where the hub checks each Event. So can a token that is limited to its own
+   * sessions, unless `options` lets it in.
    * @throws TypeError if the path already has one of the methods
    */
   route(
@@ -58,25 +56,23 @@ export interface Host {
   /** Adds the routes of a Hono app below a path. The app must check its callers with `access`. */
   mount(path: string, app: Hono): void;
   /**
-   * Takes the requests to upgrade to a protocol, such as `websocket`, at a path. The handler must
+   * Handles requests to upgrade to a protocol, such as `websocket`, at a path. The handler must
    * check its callers with `access`.
-   *
    * @throws TypeError if the path already has a handler
    */
   upgrade(path: string, protocol: string, handle: UpgradeHandler): void;
-  /** Lets all routes respond with the result of `map` to errors that it knows. */
+  /** Lets `map` turn the errors it recognises into responses, on every route. */
   mapErrors(map: (error: unknown) => RouteError | undefined): void;
 
   /**
    * Adds a member to `endpoints` in the discovery document (AEP-0003 §3.4). It also works in
-   * `start`, when a port is known.
-   *
+   * `start`, once a port is known.
    * @param reference a path that starts with `/`, or a full URL
    */
   advertise(name: string, reference: string): void;
   /**
-   * Returns all that was advertised, for a document at `requestPath`. If a `public-url` has a path,
-   * paths become relative references, which are right both with and without the proxy.
+   * Returns everything that has been advertised, for a document at `requestPath`. If a `public-url`
+   * has a path, paths become relative references, which work both with and without the proxy.
    */
   endpoints(requestPath: string): Readonly<Record<string, string>>;
   /**
@@ -106,10 +102,10 @@ export interface Host {
   provide<T>(service: Service<T>, value: NoInfer<T>): void;
 }
 
-/** Returns the response to a request with the necessary scope. */
+/** Responds to a request that has the required scope. */
 export type RouteHandler = (c: Context, principal: Principal) => Response | Promise<Response>;
 
-/** Takes over a connection, like a listener for `upgrade` of a Node server. */
+/** Takes over a connection, like an `upgrade` listener on a Node server. */
 export type UpgradeHandler = (
   request: IncomingMessage,
   socket: Duplex,
@@ -118,7 +114,7 @@ export type UpgradeHandler = (
 
 /** What every store tells a plugin. */
 export interface HostStore {
-  /** Maximum number of sessions in a replay of everything. */
+  /** Maximum number of sessions in a full replay. */
   readonly sessions: number;
   /** Returns how far each session is stored from earlier runs. */
   positions(): Promise<readonly StoredSession[]>;
@@ -148,7 +144,7 @@ export interface Metric {
 
 type MetricValue = number | Readonly<Record<string, number>> | undefined;
 
-/** The log of an endpoint. It must never get a token, a query string, or content of an Event. */
+/** The log of an endpoint. Never log a token, a query string or an Event's content. */
 export interface Log {
   info(info: object, message: string): void;
   warn(info: object, message: string): void;

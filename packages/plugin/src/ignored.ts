@@ -12,7 +12,7 @@ export interface IgnoredInput {
   readonly count?: number;
   /** What happened and why, such as `skipped: not an Event`. */
   readonly reason: string;
-  /** Names one of them, such as `a.jsonl:12`. The latest is kept. */
+  /** One example, such as `a.jsonl:12`. The latest is kept. */
   readonly example?: string | undefined;
   /** What to do, as a full sentence. Leave it out if nothing was lost. */
   readonly remedy?: string | undefined;
@@ -26,9 +26,9 @@ export interface IgnoredTotal extends IgnoredInput {
 }
 
 /**
- * What an endpoint has ignored or rejected since its start, for `aep doctor`. It keeps 20 totals
+ * What an endpoint has ignored or rejected since it started, for `aep doctor`. It keeps 20 totals
  * for each of 50 senders, and forgets a total after a day without another occurrence. Strings are
- * cut at 200 characters.
+ * truncated to 200 characters.
  */
 export interface Ignored {
   /** Counts input. It logs nothing, and is cheap enough to call for every bad line. */

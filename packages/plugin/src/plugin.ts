@@ -8,41 +8,42 @@ import type { Needs, Service, Services } from './service.js';
 // eslint-disable-next-line @typescript-eslint/no-generated-empty-object-type -- it has no keys
 export type Empty = Record<never, never>;
 
-/** The values of the settings of a plugin, and of those that every plugin can read. */
+/** The values of a plugin's own settings, plus the shared ones. */
 export type PluginValues<S extends Settings> = Values<S> & EndpointValues;
 
 /**
- * A binding or a feature of an endpoint. A package exports it as its default.
+ * A binding or a feature of an endpoint. It's a package's default export.
  *
- * An endpoint calls `check` of all plugins, then `setup` of all plugins, in the order of their
- * list. Then it listens, and runs their {@link Lifecycle}.
+ * An endpoint calls every plugin's `check` and then every plugin's `setup`, in list order. It then
+ * starts listening and runs each {@link Lifecycle}.
  */
 export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> {
   /** Name in messages. Lower-case letters, digits and dashes. It must be unique in an endpoint. */
   readonly name: string;
   /**
-   * Its settings, made with `@aepkit/config`. The key `line-port` also gives the flag `--line-port`
-   * and the variable `AEP_LINE_PORT`. No two plugins can have the same key.
+   * Its settings, made with `@aepkit/config`. The key `line-port` also defines the flag
+   * `--line-port` and the variable `AEP_LINE_PORT`. No two plugins can use the same key.
    */
   readonly settings?: S;
   /**
-   * Services of earlier plugins that `setup` gets. If one is missing, the endpoint does not start.
+   * Services from earlier plugins, which are passed to `setup`. If one is missing, the endpoint
+   * does not start.
    */
   readonly needs?: N;
   /** Services that `setup` passes to {@link Host.provide}. */
   readonly provides?: readonly Service[];
   /**
-   * Throws if the plugin cannot start with these values. It must change nothing, because
-   * `aep config check` calls it, too.
+   * Throws if the plugin cannot start with these values. It must have no side effects, because
+   * `aep config check` calls it too.
    */
   check?(values: PluginValues<S>): void | Promise<void>;
-  /** Adds routes and services. It starts nothing: no server, no timer, and no change of data. */
+  /** Adds routes and services. It must not start servers or timers, or change any data. */
   setup(
     host: Host,
     values: PluginValues<S>,
     services: Services<N>,
   ): Lifecycle<S> | undefined | Promise<Lifecycle<S> | undefined>;
-  /** Yields its part of `aep doctor`. It runs in that command, and not in the endpoint. */
+  /** Yields its part of `aep doctor`. It runs in that command's process, not in the endpoint. */
   doctor?(
     values: PluginValues<S>,
     context: DoctorContext,
@@ -50,30 +51,28 @@ export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> 
 }
 
 /**
- * The work of a plugin, in the order of the calls. Plugins start in the order of their list, and
- * stop and close in reverse.
+ * A plugin's lifecycle hooks, in the order they're called. Plugins start in list order, and stop
+ * and close in reverse.
  *
- * If the start of the endpoint fails, it calls `stop` and `close` of every plugin that was set up.
- * So both must be safe without `start`.
+ * If startup fails, the endpoint calls `stop` and `close` on every plugin that was set up, so both
+ * must be safe to call without `start`.
  */
 export interface Lifecycle<S extends Settings = Settings> {
   /**
-   * Called when the endpoint listens at `url`. If it throws or takes more than 10 minutes, the
+   * Called once the endpoint is listening at `url`. If it throws or takes more than 10 minutes, the
    * endpoint does not start.
    */
   start?(url: string): void | Promise<void>;
-  /**
-   * Called when all plugins have started. Work that cannot be undone begins here, such as deleting.
-   */
+  /** Called once all plugins have started. Begin irreversible work, such as deleting, here. */
   ready?(): void;
-  /** Returns a few words for the start message, such as `reading from http://127.0.0.1:8787`. */
+  /** Returns a few words for the startup message, such as `reading from http://127.0.0.1:8787`. */
   describe?(): string | undefined;
   /**
    * Called when `public-url` or one of its settings with `live: true` has changed, and `check` has
-   * passed. If it throws, the old values stay in force.
+   * passed. If it throws, the old values stay in effect.
    */
   reload?(values: PluginValues<S>): void | Promise<void>;
-  /** Called first at the end. Consumers are still connected, and Events can still be stored. */
+  /** Called when shutdown begins. Consumers are still connected, and Events can still be stored. */
   stop?(): void | Promise<void>;
   /** Called when the hub has closed all sinks. A binding closes its server here. */
   close?(): void | Promise<void>;

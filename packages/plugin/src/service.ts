@@ -4,7 +4,7 @@
  */
 export interface Service<T = unknown> {
   readonly name: string;
-  /** Whether a plugin that needs this service also starts without it. */
+  /** Whether a plugin that needs this service can start without it. */
   readonly isOptional?: true;
   /** Carries the type of the value. It is never set. */
   readonly type?: () => T;
@@ -19,8 +19,7 @@ export type Services<N extends Needs> = {
 };
 
 /**
- * Creates a {@link Service}. Start the name with that of your package, so that it is unique.
- *
+ * Creates a {@link Service}. Prefix the name with your package's name to keep it unique.
  * @example
  * export const COUNTER = defineService<{ add(): void }>('aep-counter');
  */

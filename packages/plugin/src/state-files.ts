@@ -101,7 +101,7 @@ export async function writeState<T>(
   await orMissing(syncFolder(dirname(file)));
 }
 
-/** Returns the names of all stored states, and deletes the drafts that a crash has left. */
+/** Returns the names of all stored states, and deletes temporary files left by a crash. */
 export async function sweepStates(data: string): Promise<string[]> {
   const folder = pluginStateFolder(data);
   const files = (await orMissing(readdir(folder))) ?? [];

@@ -1,8 +1,8 @@
 // What a plugin remembers across restarts, and how it tells the owner that something was lost.
 
 /**
- * The part of [Standard Schema](https://standardschema.dev) that the store calls. Schemas of Zod,
- * Valibot and ArkType have it.
+ * The part of [Standard Schema](https://standardschema.dev) that the store calls. Zod, Valibot and
+ * ArkType all implement it.
  */
 export interface StandardSchema<T> {
   readonly '~standard': {
@@ -20,7 +20,7 @@ type SchemaResult<T> =
  * `session`. Those entries are removed when the session is deleted, even while your plugin is off.
  */
 export interface StateDefinition<T> {
-  /** Lower-case letters, digits and dashes, at most 64. Start it with the name of your plugin. */
+  /** Lower-case letters, digits and dashes, at most 64. Prefix it with your plugin's name. */
   readonly name: string;
   /** A Standard Schema or a type guard. A stored value that fails it counts as damaged. */
   readonly schema: StandardSchema<T> | ((value: unknown) => value is T);
@@ -41,7 +41,7 @@ export interface State<T> {
   onForget(listener: (session: SessionRef) => void): void;
 }
 
-/** An agent, and its own id of a session. */
+/** An agent and its own id for a session. */
 export interface SessionRef {
   readonly agent: string;
   readonly session: string;

@@ -14,9 +14,9 @@ import { connectSocket } from './socket.js';
 
 /** Options of {@link QuicClient}. */
 export interface ClientOptions extends Partial<Limits> {
-  /** Name of the application protocol. A server with another one fails the handshake. */
+  /** Name of the application protocol. The handshake fails if the server uses a different one. */
   readonly alpn: string;
-  /** Decides during the handshake whether the key of a server is right. Only `true` accepts it. */
+  /** Decides during the handshake whether to trust a server's key. Only `true` accepts it. */
   readonly isTrusted: (fingerprint: string) => boolean;
   /** Default: the client has no key. */
   readonly identity?: Identity | undefined;
@@ -24,7 +24,7 @@ export interface ClientOptions extends Partial<Limits> {
 
 /**
  * Opens connections. All its connections to one address share a socket and an instance of the
- * module, which end with the last of them.
+ * module, which are released when the last one closes.
  */
 export class QuicClient {
   readonly #options: ClientOptions;
@@ -39,9 +39,8 @@ export class QuicClient {
   }
 
   /**
-   * Connects to a UDP port of an IP address. A server checks the key of a client last, so it can
-   * still close the new connection with `untrusted`.
-   *
+   * Connects to a UDP port of an IP address. A server checks the client's key last, so it can still
+   * close the new connection with `untrusted`.
    * @param signal ends the handshake with `unreachable`
    * @throws {@link QuicError} `unreachable`, `untrusted`, `wrong-alpn`, `unavailable` and others;
    *   `RangeError` for an invalid address

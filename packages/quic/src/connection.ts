@@ -34,7 +34,7 @@ interface ConnectionOptions {
 export class QuicConnection {
   /** The IP address that the peer had during the handshake. */
   readonly remoteAddress: string;
-  /** The key that the peer has proved, or `undefined` for a client without one. */
+  /** The peer's authenticated key, or `undefined` for a client without one. */
   peerFingerprint: string | undefined;
   /** Why the connection has closed. Streams that arrived earlier can still be accepted and read. */
   closeReason: QuicError | undefined;
@@ -113,7 +113,7 @@ export class QuicConnection {
     return stream;
   }
 
-  /** Waits for the next stream of the peer. Resolves to `undefined` if no more can come. */
+  /** Waits for the peer's next stream. Resolves to `undefined` if no more can come. */
   async accept(kind: StreamKind): Promise<QuicStream | undefined> {
     for (;;) {
       const stream = this.tryAccept(kind);

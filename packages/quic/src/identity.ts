@@ -14,7 +14,7 @@ import { errorCode } from '@aepkit/utils/files';
 import { selfSign } from './certificate.js';
 import { QuicError } from './errors.js';
 
-/** A key by which peers know a program. Logging it does not show the private key. */
+/** The key that identifies a program to its peers. Logging it doesn't reveal the private key. */
 export interface Identity {
   /** `sha256:` and 64 hex digits: the hash of the public key (SPKI). Peers pin it. */
   readonly fingerprint: string;

@@ -19,12 +19,12 @@ export interface ListenOptions extends Partial<Limits> {
   readonly address?: string | undefined;
   /** UDP port. Default: any free port. */
   readonly port?: number | undefined;
-  /** Name of the application protocol. A client with another one fails the handshake. */
+  /** Name of the application protocol. The handshake fails if the client uses a different one. */
   readonly alpn: string;
   readonly identity: Identity;
   /**
-   * Decides during the handshake whether the key of a client may connect. Only `true` lets it in.
-   * Default: every client may connect, also without a key.
+   * Decides during the handshake whether to trust a client's key. Only `true` lets it in. Default:
+   * every client may connect, even without a key.
    */
   readonly isTrusted?: ((fingerprint: string) => boolean) | undefined;
   /** Called after each successful handshake. It must not throw. */

@@ -23,11 +23,14 @@ export interface StreamHost {
  */
 export class QuicStream implements AsyncIterable<Uint8Array> {
   readonly kind: StreamKind;
-  /** Set when nothing more can be read. It is `fin` if the sender has finished regularly. */
+  /** Set when nothing more can be read. It is `fin` if the sender finished normally. */
   readEnd: 'fin' | QuicError | undefined;
   /** Set when our direction has ended. It is `fin` if the peer has acknowledged all of it. */
   writeEnd: 'fin' | QuicError | undefined;
-  /** Called when `tryRead` or `tryWrite` may get further, or the peer has ended our direction. */
+  /**
+   * Called when `tryRead` or `tryWrite` may be able to make progress, or the peer has ended our
+   * direction.
+   */
   onChange: (() => void) | undefined;
   readonly #host: StreamHost;
   readonly #id: number;
@@ -74,8 +77,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   }
 
   /**
-   * Hands bytes to QUIC, as many as the peer has room for. Returns their number.
-   *
+   * Hands QUIC as many bytes as the peer has room for, and returns how many that was.
    * @param isLast ends our direction after these bytes, if all are taken. Default: false
    * @throws `TypeError` if our direction was finished before, or does not exist
    */
@@ -102,7 +104,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   }
 
   /**
-   * Writes the last bytes. Resolves when the QUIC of the peer has acknowledged the whole stream.
+   * Writes the last bytes. Resolves when the peer's QUIC stack has acknowledged the whole stream.
    */
   async end(bytes: Uint8Array = new Uint8Array()): Promise<void> {
     await this.#writeAll(bytes, true);
@@ -125,7 +127,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     }
   }
 
-  /** Gives up our direction, unless it has ended. The peer gets `reset` with this code. */
+  /** Aborts our direction, unless it has ended. The peer gets `reset` with this code. */
   reset(applicationCode: number): void {
     checkInteger('applicationCode', applicationCode);
     if (this.writeEnd !== undefined) return;

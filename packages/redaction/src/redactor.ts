@@ -54,14 +54,14 @@ export interface RedactorOptions {
   readonly tokenPrefixes?: readonly string[];
   /** Home folders besides `/home/…`, `/Users/…` and `X:\Users\…`. */
   readonly homes?: readonly string[];
-  /** Whether to remove e-mail addresses and telephone numbers. Default: true. */
+  /** Whether to remove email addresses and phone numbers. Default: true. */
   readonly pii?: boolean;
 }
 
 /**
  * Removes secrets, home folders and personal data (AEP-0003 §9.4). Placeholders such as
- * `[REDACTED:secret]` stay if you redact again. A secret that is found in one place is removed from
- * the rest of the same string or value too, unless it is short or could be ordinary text.
+ * `[REDACTED:secret]` survive a second redaction. A secret that is found in one place is removed
+ * from the rest of the same string or value too, unless it is short or could be ordinary text.
  */
 export interface Redactor {
   /** Redacts a string. JSON in it stays valid JSON. */

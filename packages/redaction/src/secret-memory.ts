@@ -20,8 +20,8 @@ const MAX_TOTAL_SECRETS = 5000;
 type Spellings = Readonly<Record<'text' | 'json', readonly string[]>>;
 
 /**
- * The 200 secrets that were found last in one session. Pass it to `Redactor.remembering`. Printing
- * or serializing it shows none of them.
+ * The last 200 secrets found in one session. Pass it to `Redactor.remembering`. Printing or
+ * serializing it shows none of them.
  */
 export class SecretMemory {
   readonly #secrets = new BoundedMap<Spellings>(MAX_SECRETS);

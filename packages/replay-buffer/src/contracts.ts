@@ -29,7 +29,7 @@ export interface ReplayBufferOptions {
   readonly evictedSessions?: number;
   /**
    * Whether `admit` copies the text of an Event. Default true. Without a copy, a substring keeps
-   * the whole original string in memory. `false` is faster, and right if each text was decoded
+   * the whole original string in memory. `false` is faster, and safe if each text was decoded
    * separately.
    */
   readonly copy?: boolean;
@@ -59,8 +59,8 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
 /**
- * Start of a replay: after the named positions, at the start of every stored session, or after an
- * offset in the order of arrival.
+ * Where a replay starts: after the named positions, at the start of every stored session, or after
+ * an offset in the order of arrival.
  */
 export type ReplayFrom =
   | { readonly type: 'positions'; readonly positions: readonly Position[] }

@@ -52,9 +52,8 @@ export interface ReplayBufferStats {
  * Stores the latest Events of each session in memory, within limits (AEP-0003 §5).
  *
  * If a session has too many Events, the one with the lowest position is evicted. If there are too
- * many sessions or bytes, the session without new Events for longest is evicted completely. If only
- * the session being written is left, it loses its lowest Events.
- *
+ * many sessions or bytes, the session that has been idle longest is evicted entirely. If only the
+ * session being written is left, it loses its lowest Events.
  * @throws RangeError at construction, for an invalid limit.
  * @example
  * const buffer = new ReplayBuffer({ perSession: 1000 });
@@ -115,8 +114,7 @@ export class ReplayBuffer {
   /**
    * Reads stored Events in chunks, up to an offset. New Events may be admitted between two chunks.
    * A replay from `positions` or of `all` ends each session with a `session-end`. A replay from an
-   * `offset` is in the order of arrival, and has only Events.
-   *
+   * `offset` is in arrival order, and yields only Events.
    * @param hint sessions to read. Others return neither Events nor markers.
    * @throws ReplayEvictedError from the iterator, if its next Event was evicted between two chunks
    */

@@ -36,7 +36,7 @@ export interface ServerOptions extends AccessRules, Limits {
    * every caller needs one.
    */
   readonly token?: string | undefined;
-  /** Further tokens, each with its own scopes. */
+  /** Additional tokens, each with its own scopes. */
   readonly tokens?: readonly TokenEntry[] | undefined;
   /** The prefix of all routes, such as `/aep`. Default: none. */
   readonly basePath?: string | undefined;

@@ -69,7 +69,7 @@ export interface BindingParts extends Limits {
   readonly log: Log;
   /** Returns `endpoints` of the discovery document that is served at `requestPath`. */
   readonly endpoints: (requestPath: string) => Readonly<Record<string, string>>;
-  /** Longest silence on a stream, in milliseconds. Default: 15,000. */
+  /** Heartbeat interval for idle streams, in milliseconds. Default: 15,000. */
   readonly heartbeatMs?: number | undefined;
   /** Called for each rejected upgrade or WebSocket message. Default: it is logged. */
   readonly onSocketRejection?: (rejection: RejectedRequest, caller?: Principal) => void;

@@ -30,8 +30,7 @@ export interface AppendOutcome {
   /** Number of stored lines of this call. */
   readonly stored: number;
   /**
-   * Number of lines dropped by this call: stored expendable ones, and lines of this call without
-   * room.
+   * Number of lines dropped by this call: stored expendable ones, and new lines that didn't fit.
    */
   readonly dropped: number;
 }

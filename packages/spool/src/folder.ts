@@ -10,14 +10,11 @@ import { SpoolError } from './errors.js';
 
 /** Options of {@link openSpool}. */
 export interface SpoolOptions {
-  /**
-   * Folder of the spool. It is created if necessary, with its parents, readable by their owner
-   * only.
-   */
+  /** The spool's folder. If necessary, it's created along with its parents, as a private folder. */
   readonly path: string;
   /**
-   * Maximum size on disk, in bytes. Each append takes whole blocks of 4,096 bytes. Appends at the
-   * same time may exceed the limit together. Default 64 MiB. `Infinity` turns it off.
+   * Maximum size on disk, in bytes. Each append takes whole blocks of 4,096 bytes. Concurrent
+   * appends may overshoot the limit. Default 64 MiB. `Infinity` turns it off.
    */
   readonly maxBytes?: number;
   /** Maximum size of a line, in bytes. Default 1 MiB. `Infinity` turns it off. */

@@ -34,9 +34,8 @@ export class Spool {
    * with `fsync` a power cut. If one append resolves before another starts, its lines are delivered
    * first.
    *
-   * If the spool is full, the oldest lines marked `expendable` make room for new lines without that
-   * mark. New lines that still do not fit are dropped and counted.
-   *
+   * If the spool is full, the oldest lines marked `expendable` are dropped to make room for lines
+   * that aren't. New lines that still do not fit are dropped and counted.
    * @param label name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. Default: none
    * @throws {@link SpoolError} After `line-too-long` or `invalid-line`, no line is stored. After
    *   `no-space`, `unavailable` or `closed`, the first lines may be stored. After `no-space`, the
@@ -53,8 +52,7 @@ export class Spool {
   /**
    * Delivers all lines in order, batch by batch. Removes each batch after its delivery resolves. If
    * a delivery rejects, the drain rejects with the same error, and the batch stays. If the process
-   * dies during a delivery, that batch is delivered again. So receivers have to recognise
-   * duplicates.
+   * dies during a delivery, that batch is redelivered, so receivers have to handle duplicates.
    */
   async drain(
     deliver: (lines: readonly string[]) => Promise<void>,
@@ -90,9 +88,8 @@ export class Spool {
   }
 
   /**
-   * Takes up this many bytes on the disk. If the disk is full, appends of all processes use that
-   * room. Call it again to fill it up.
-   *
+   * Sets this many bytes of disk space aside, which any process can append into once the disk is
+   * full. Call it again to top it up.
    * @throws {@link SpoolError} `no-space`, `unavailable` or `closed`
    */
   reserve(bytes: number): Promise<void> {
@@ -106,8 +103,8 @@ export class Spool {
   }
 
   /**
-   * Returns how many lines wait with each label. It does not read them. Lines without a label count
-   * for the empty string.
+   * Returns the number of queued lines per label, without reading them. Unlabelled lines are
+   * counted under the empty string.
    */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
     const { entries } = await this.#use(() => this.#folder.list());

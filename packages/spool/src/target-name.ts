@@ -1,8 +1,8 @@
 /**
- * Returns the folder name for the hook calls that wait for a collector at this URL. The hook
- * command and the collector both compute it. All URLs of this machine with the same port and path
- * have the same name, such as `local-8787`. Other names contain scheme, host, port and path.
- * Credentials and queries are left out.
+ * Returns the folder name for the hook calls spooled for a collector at this URL. The hook command
+ * and the collector both compute it. All local URLs with the same port and path have the same name,
+ * such as `local-8787`. Other names contain scheme, host, port and path. Credentials and queries
+ * are left out.
  */
 export function targetName(url: URL): string {
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');

@@ -75,9 +75,8 @@ export function compileFilter(value: unknown, options: CompileOptions = {}): Fil
 }
 
 /**
- * Like {@link compileFilter} for JSON text. Rejects duplicate members, half surrogate pairs and
- * invalid UTF-8.
- *
+ * Like {@link compileFilter} for JSON text. Rejects duplicate members, lone surrogates and invalid
+ * UTF-8.
  * @throws {@link FilterError}; RangeError for an invalid limit
  */
 export function parseFilter(text: string | Uint8Array, options: CompileOptions = {}): Filter {

@@ -21,7 +21,7 @@ export interface ConsumerOptions extends PeerOptions {
   /** Maximum number of event ids that are remembered to detect duplicates. Default: 10,000. */
   readonly maxRemembered?: number;
   /**
-   * Maximum number of events that are not processed yet. Further ones are reported as `postponed`.
+   * Maximum number of events still waiting to be processed. Any more are reported as `postponed`.
    * Default: 1,024.
    */
   readonly maxPending?: number;
@@ -44,7 +44,7 @@ export interface EventItem {
   readonly type: 'event';
   readonly message: Message;
   /**
-   * The message as received. Contains exact numbers above 2^53: use `parseJson` of
+   * The message as received. Contains exact numbers above 2^53: use `parseJson` from
    * `@aepkit/envelope` to read them.
    */
   readonly text: string;

@@ -141,7 +141,7 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Cancels a subscription (§3.4). Events that were already sent arrive as `late`. Throws
+   * Cancels a subscription (§3.4). Events already in flight arrive as `late`. Throws
    * {@link ConsumerError} `unknown-subscription`.
    */
   cancel(handle: ConsumerSubscription): void {
@@ -162,8 +162,8 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Call this after you processed an event. Acknowledges it if its mode requires that (C4), and
-   * moves the cursors.
+   * Call this once you've processed an event. It acknowledges the event if its mode requires that
+   * (C4), and advances the cursors.
    */
   processed({ message, mode }: EventItem): void {
     if (mode === 'best_effort') return;
@@ -175,7 +175,7 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Call this if you cannot process an event. The producer sends it again if the error is retryable
+   * Call this if you cannot process an event. The producer redelivers it if the error is retryable
    * (C4, C5). The cursor stays before the event until it is processed, or until the producer gives
    * up on it.
    */
@@ -189,7 +189,7 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Handles a message of the producer. Errors in it are answered and passed to `onItem`, never
+   * Handles a message from the producer. Errors in it are answered and passed to `onItem`, never
    * thrown.
    */
   receive(input: Incoming): void {

@@ -15,7 +15,7 @@ export interface TextDuplex {
   send(text: string): boolean;
   /** Resolves when a full transport accepts more data, or has closed. */
   drained(): Promise<void>;
-  /** Received data until the transport closes. Nothing is read before you ask for it. */
+  /** Yields received data until the transport closes. Nothing is read until you ask for it. */
   readonly incoming: AsyncIterable<Incoming>;
   /** Closes both directions. */
   close(): void;
@@ -23,9 +23,8 @@ export interface TextDuplex {
 
 /**
  * Serves a consumer over a transport until it closes. Does not read while the transport is full, so
- * responses cannot pile up for a peer that only sends. Errors of the transport are passed on after
- * its sessions have ended.
- *
+ * responses cannot pile up for a peer that only sends. Transport errors are passed on after its
+ * sessions have ended.
  * @example
  * await runProducer(producer, pipeDuplex(process.stdin, process.stdout), { transport: 'stdio' });
  */
@@ -69,9 +68,8 @@ export async function runProducer<I>(
 
 /**
  * Opens a session over a transport, and runs until the transport closes or the session ends. You
- * can then run the consumer again over another transport. `send` of the consumer must use the same
- * transport. Errors of the transport are passed on after the session has ended.
- *
+ * can then run the consumer again over another transport. The consumer's `send` must use the same
+ * transport. Transport errors are passed on after the session has ended.
  * @example
  * for (;;) {
  *   duplex = await connect();

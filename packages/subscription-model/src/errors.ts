@@ -123,7 +123,7 @@ export class StreamError extends CodedError<StreamErrorCode> {
 }
 
 /**
- * Why a call of a consumer failed.
+ * Why a call on a consumer failed.
  *
  * - `already-open`: the session is still open.
  * - `unknown-subscription`: the subscription has ended or belongs to another consumer.
@@ -131,8 +131,8 @@ export class StreamError extends CodedError<StreamErrorCode> {
 export type ConsumerErrorCode = 'already-open' | 'unknown-subscription';
 
 /**
- * Thrown if the state of a consumer does not allow a call. Errors of the producer go to the
- * consumer's option `onItem` instead.
+ * Thrown if a call isn't allowed in the consumer's current state. Errors from the producer go to
+ * its `onItem` option instead.
  */
 export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';

@@ -29,13 +29,16 @@ export type LogStep =
   | { readonly type: 'exhausted' | 'session-end' };
 
 /**
- * The functions of an event log that cursors need. The `EventLog` of `@aepkit/hub` has them, in
- * memory and on disk, but this package does not depend on it.
+ * The functions of an event log that cursors need. The `EventLog` in `@aepkit/hub` implements them,
+ * in memory and on disk, but this package does not depend on it.
  */
 export interface EventLogLike {
   /** Offset after the last committed batch. Offsets only increase. */
   offset(): number;
-  /** Calls the listener for each committed batch, in order. Returns a function that stops it. */
+  /**
+   * Calls the listener for each committed batch, in order. Returns a function that removes the
+   * listener.
+   */
   onCommit(listener: (batch: LogBatch) => void): () => void;
   /**
    * Returns all admitted Events between two offsets in log order. Throws `replay-evicted` if one

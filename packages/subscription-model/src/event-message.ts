@@ -31,7 +31,7 @@ export function eventToMessage(event: AepEvent): Message {
 
 /**
  * Returns the JSON text of {@link eventToMessage}, without any loss. Large numbers stay exact, and
- * the further member `aep_event` has the whole Event with `null` for its `data`.
+ * the extra member `aep_event` holds the whole Event with `null` for its `data`.
  */
 export function encodeEventMessage({ event, json }: WireEvent): string {
   const fields = JSON.stringify({ ...eventToMessage(event), payload: undefined }).slice(0, -1);

@@ -37,7 +37,7 @@ export interface StreamEntry extends StreamPosition {
   readonly stored: boolean;
 }
 
-/** Reads a stream in order, up to the position that was its end when the reader was created. */
+/** Reads a stream in order, up to where it ended when the reader was created. */
 export interface StreamReader {
   /** The last position to read. */
   readonly upTo: StreamPosition;
@@ -59,12 +59,12 @@ export interface EventStream {
   head(): StreamPosition;
   /**
    * Calls the listener for new events, in order and after `head` has moved. Returns a function that
-   * stops it.
+   * removes the listener.
    */
   onAppend(listener: (entries: readonly StreamEntry[]) => void): () => void;
   /**
-   * Reads after the cursor of a consumer (S-O15). Returns `undefined` if the cursor belongs to
-   * another stream or its events were dropped (S-O18).
+   * Reads after a consumer's cursor (S-O15). Returns `undefined` if the cursor belongs to another
+   * stream or its events were dropped (S-O18).
    */
   open(cursor: string): Promise<StreamReader | undefined> | StreamReader | undefined;
   /** Reads after a position of this stream. */

@@ -73,7 +73,7 @@ export const REPLAY_REPORT = 'replay_report';
 export interface Delivery {
   /** Delivery mode of this event (§4). */
   readonly mode?: DeliveryMode;
-  /** Position in the stream of the producer, from 0. A gap means filtered or lost events. */
+  /** Position in the producer's stream, from 0. A gap means filtered or lost events. */
   readonly sequence?: number;
   /** Opaque position after this event (§5). */
   readonly cursor?: string;
@@ -82,7 +82,7 @@ export interface Delivery {
 
 /** A message of the draft (C1). Not an Event of `@aepkit/envelope`. */
 export interface Message {
-  /** A message has this member or `spec_version`. If it has both, this one counts. */
+  /** A message has this member or `spec_version`. If it has both, this one wins. */
   readonly aep_version?: typeof MESSAGE_VERSION;
   readonly spec_version?: typeof MESSAGE_VERSION | typeof SPEC_VERSION;
   readonly id: string;

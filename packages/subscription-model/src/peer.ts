@@ -21,12 +21,12 @@ export interface PeerOptions {
   /** `source` of the messages of this side, for example `memory:main`. */
   readonly source: string;
   /**
-   * Time between heartbeats in milliseconds. They are only sent if the other side wants them too.
+   * Heartbeat interval in milliseconds. They are only sent if the other side wants them too.
    * Default: 0, for none. A consumer still sends them to a producer that asks for them.
    */
   readonly heartbeatIntervalMs?: number;
   /**
-   * Maximum size of a message in bytes. Default: 1 MiB. The default of a consumer is 64 KiB more,
+   * Maximum size of a message in bytes. Default: 1 MiB. Consumers allow an extra 64 KiB by default,
    * for fields that a producer adds.
    */
   readonly maxMessageBytes?: number;

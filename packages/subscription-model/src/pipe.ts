@@ -13,7 +13,7 @@ const LF = 0x0a;
 
 /** Options of {@link pipeDuplex}. */
 export interface PipeOptions {
-  /** Maximum size of a line in bytes. A longer one is skipped. Default: 1 MiB and 64 KiB. */
+  /** Maximum size of a line in bytes. A longer one is skipped. Default: 1 MiB plus 64 KiB. */
   readonly maxMessageBytes?: number;
 }
 

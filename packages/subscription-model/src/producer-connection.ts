@@ -34,7 +34,7 @@ export interface ConnectOptions<I = unknown> {
   /** Name of the transport in the capabilities. */
   readonly transport: string;
   /**
-   * Whether the transport supports cursors, and so replay (C6). Default: true, but false for
+   * Whether the transport supports cursors, and therefore replay (C6). Default: true, but false for
    * `stdio`, where the draft has no cursors.
    */
   readonly replay?: boolean;
@@ -50,7 +50,7 @@ export interface ProducerConnection {
    * description if the transport could not read the message.
    */
   receive(input: Incoming): void;
-  /** Call this when the transport accepts more data again. */
+  /** Call this when the transport is ready for more data. */
   drained(): void;
   /** Ends a session and its subscriptions (S-O35). Returns whether it existed. */
   endSession(sessionId: string, reason?: string): boolean;

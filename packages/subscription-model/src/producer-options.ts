@@ -55,7 +55,7 @@ export interface ProducerOptions<I = unknown>
   /** Lifetime of a subscription in milliseconds. Default: `Infinity`. */
   readonly lifetimeMs?: number;
   /**
-   * When to deliver an event again. Default: three deliveries, each with 30 seconds for its
+   * When to redeliver an event. Default: three deliveries, each with 30 seconds for its
    * acknowledgement.
    */
   readonly retry?: RetryPolicy;
@@ -65,13 +65,13 @@ export interface ProducerOptions<I = unknown>
    */
   readonly authorize?: (filter: Filter, subscriber: Subscriber<I>) => boolean | string;
   /**
-   * Decides whether a subscriber may receive an event, for example one of another tenant (C7).
+   * Decides whether a subscriber may receive an event, for example one from another tenant (C7).
    * Default: all events are visible.
    */
   readonly visible?: (message: Message, subscriber: Subscriber<I>) => boolean;
   /**
-   * Receives messages of a peer that do not concern subscriptions, with their original text. You
-   * can pass that text to `publish`.
+   * Receives a peer's messages that aren't about subscriptions, with their original text. You can
+   * pass that text to `publish`.
    */
   readonly onMessage?: (
     message: Message,
@@ -112,8 +112,8 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
 }
 
 /**
- * When to deliver an event again that was not acknowledged (C4, C5). Retry hints in events are
- * passed on, but not used.
+ * When to redeliver an unacknowledged event (C4, C5). Retry hints in events are passed on, but not
+ * used.
  */
 export interface RetryPolicy {
   /** Maximum number of deliveries. `Infinity` means no limit. Default: 3. */
@@ -125,8 +125,8 @@ export interface RetryPolicy {
   /** Longest delay in milliseconds. Default: 30,000. */
   readonly maxBackoffMs?: number;
   /**
-   * Time for an acknowledgement in milliseconds. With `Infinity`, only rejected events are
-   * delivered again. Default: 30,000.
+   * Acknowledgement timeout in milliseconds. With `Infinity`, only rejected events are delivered
+   * again. Default: 30,000.
    */
   readonly ackTimeoutMs?: number;
 }

@@ -34,10 +34,9 @@ export interface ProducerStats {
 
 /**
  * The producer side of the protocol. It answers requests, delivers events to matching
- * subscriptions, replays from cursors, and repeats events that were not acknowledged (§3 to §6, C2
- * to C5). It has no I/O: pass received messages to {@link ProducerConnection.receive}, and send the
- * strings that `send` gets.
- *
+ * subscriptions, replays from cursors, and redelivers unacknowledged events (§3 to §6, C2 to C5).
+ * It has no I/O: pass received messages to {@link ProducerConnection.receive}, and send the strings
+ * that `send` gets.
  * @throws RangeError or TypeError for invalid options
  *
  * @example

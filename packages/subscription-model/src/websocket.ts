@@ -16,9 +16,12 @@ const SUBPROTOCOLS = ['aep-0.1', 'harmovela-0.2'];
 
 /** Options of both sides. `Infinity` means no limit. */
 export interface WebSocketOptions {
-  /** Maximum size of a received message in bytes. Default: 1 MiB and 64 KiB. */
+  /** Maximum size of a received message in bytes. Default: 1 MiB plus 64 KiB. */
   readonly maxMessageBytes?: number;
-  /** Time after which a peer that answers no ping is dropped, in milliseconds. Default: 45 s. */
+  /**
+   * How long a peer can leave a ping unanswered before it's dropped, in milliseconds. Default: 45
+   * s.
+   */
   readonly idleTimeoutMs?: number;
 }
 
@@ -33,7 +36,7 @@ export interface OpenOptions extends WebSocketOptions {
   readonly token?: string | undefined;
   /** Further request headers. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Gives up the attempt. It has no effect on an open transport. */
+  /** Aborts the connection attempt. It has no effect on an open transport. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -46,10 +49,9 @@ export type AcceptWebSocket = (
 ) => void;
 
 /**
- * Returns a function that turns upgrades into transports. It closes a client without a
- * subprotocol of the draft with 1002. **It checks neither path nor `Origin` nor token**, so do that
+ * Returns a function that turns upgrades into transports. It closes a client with 1002 if it offers
+ * none of the draft's subprotocols. **It doesn't check the path, `Origin` or token**, so do that
  * first.
- *
  * @throws RangeError for an invalid limit
  * @example
  * const accept = webSocketAcceptor();
@@ -82,9 +84,8 @@ export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSock
 
 /**
  * Connects to a producer. If the server responds with an HTTP error, it rejects with a `RouteError`
- * of `@aepkit/utils/http`, which has `status` and `code`. Otherwise it rejects with the error of
- * the network.
- *
+ * from `@aepkit/utils/http`, which has `status` and `code`. Otherwise it rejects with the network
+ * error.
  * @example
  * await runConsumer(consumer, await openWebSocket('ws://127.0.0.1:8787/subscriptions', { token }));
  */

@@ -23,7 +23,7 @@ export interface FormField {
 }
 
 /**
- * Returns the `options` of a request, or the `choices` of a field, without other members. Skips
+ * Returns the `options` of a request, or the `choices` of a field, stripped of other members. Skips
  * items without an id. The id stands in for a missing label.
  */
 export function parseChoices(list: unknown): Choice[] {

@@ -21,9 +21,9 @@ import type { FieldSpec } from './generated/payloads.js';
 
 /** Information that only the emitter has. */
 export interface GateContext {
-  /** `agent` of the Event. Used in prompts that are made from structure. */
+  /** The Event's `agent`, used in generated prompts. */
   readonly agent: string;
-  /** `subject` of the Event. Used in prompts that are made from structure. */
+  /** The Event's `subject`, used in generated prompts. */
   readonly subject?: string | undefined;
   /** Prompt for `metadata`, without content. Default: `{agent} requests {kind}: {subject}`. */
   readonly prompt?: string | undefined;
@@ -38,10 +38,10 @@ export interface GateContext {
 /**
  * Lowers a payload to a level, before it becomes part of an Event (AEP-0002 §5.1, AEP-0003 §9).
  * Removes members above the level at any depth. At `metadata`, prompts and labels are replaced by
- * text made from structure. Members that the schema does not list stay, and so does everything in a
- * vendor type: the emitter has to know their level. To lower an existing Event, use {@link gate}.
+ * generated text. Members that the schema does not list stay, and so does everything in a vendor
+ * type: the emitter has to know their level. To lower an existing Event, use {@link gate}.
  *
- * It does not redact. For `redacted`, the payload has to be redacted before (AEP-0003 §9.4).
+ * It doesn't redact, so for `redacted`, redact the payload first (AEP-0003 §9.4).
  *
  * Returns the same object if nothing changes, and `undefined` at `none`. Throws {@link GateError}
  * `unknown-level`.

@@ -17,7 +17,7 @@ export interface LowerContext extends GateContext {
   readonly redactor?: Redactor | undefined;
   /**
    * Maximum size of the payload in bytes of JSON. Long strings that `metadata` would not show are
-   * cut to fit. Default: no limit.
+   * truncated to fit. Default: no limit.
    */
   readonly maxBytes?: number | undefined;
 }
@@ -27,7 +27,7 @@ export interface LoweredData {
   /** The lowest level that shows all of `data` (AEP-0003 §9.5). */
   readonly capture: Capture;
   readonly data: JsonObject | undefined;
-  /** Error of the pipeline. The payload is at `metadata` then. */
+  /** The pipeline's error, in which case the payload is at `metadata`. */
   readonly failure?: unknown;
 }
 
@@ -35,7 +35,7 @@ export interface LoweredData {
  * Lowers a full payload to a capture level, for emitters (AEP-0003 §9.1 to §9.5). Adds digests of
  * the original content and removes members above the level. At `redacted`, the rest of the content
  * goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and
- * ids. If the pipeline finds a secret in content, the digest of that is left out at every level.
+ * ids. If the pipeline finds a secret in content, that content's digest is omitted at every level.
  *
  * Throws {@link GateError} `unknown-level`.
  *

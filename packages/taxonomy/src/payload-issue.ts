@@ -61,11 +61,14 @@ export interface PayloadIssue {
   /** `error` if the specification requires the rule, `warning` if it recommends it. */
   readonly severity: 'error' | 'warning';
   /**
-   * Place in the Event: `$.data.tool.name`, `$.data.fields[0].choices`,
+   * Location in the Event: `$.data.tool.name`, `$.data.fields[0].choices`,
    * `$.data["gen_ai.usage.input_tokens"]`.
    */
   readonly path: string;
-  /** Explanation for people. Starts with the path. Contains names of members, but no values. */
+  /**
+   * A human-readable explanation that starts with the path. It includes member names, but never
+   * values.
+   */
   readonly message: string;
 }
 

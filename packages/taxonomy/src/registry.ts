@@ -2,7 +2,7 @@ import { isCommand } from '@aepkit/envelope';
 
 import type { CoreType } from './generated/payloads.js';
 
-/** How far consumers and emitters have to support a type (AEP-0002 §1). */
+/** To what extent consumers and emitters have to support a type (AEP-0002 §1). */
 export type TypeStatus = 'mandatory' | 'optional' | 'reserved';
 
 /**

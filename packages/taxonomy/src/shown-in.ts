@@ -27,8 +27,8 @@ export function shownIn(payload: unknown): ShownIn | undefined {
 }
 
 /**
- * Returns whether only someone who sees all of a request may choose an option. A program can name
- * the options of a permission as it likes, so that holds for all of them except `deny`.
+ * Returns whether only someone who sees all of a request may choose an option. A program can name a
+ * permission's options however it likes, so this applies to all of them except `deny`.
  */
 export function needsWholeText(payload: unknown, option: unknown): boolean {
   return own(payload, 'kind') === 'permission' ? option !== 'deny' : option === 'allow';

@@ -23,8 +23,8 @@ export class JsonLimitError extends CodedError<'too-many-values' | 'too-deep'> {
 }
 
 /**
- * `JSON.parse` for text from outside. Throws {@link JsonLimitError} before it allocates anything,
- * or SyntaxError, whose message may quote the text.
+ * `JSON.parse` for untrusted text. Throws {@link JsonLimitError} before it allocates anything, or
+ * SyntaxError, whose message may quote the text.
  */
 export function parseBoundedJson(text: string, limits?: JsonLimits): JsonValue {
   countJsonValues(text, limits);

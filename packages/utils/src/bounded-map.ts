@@ -20,8 +20,8 @@ interface Entry<V> {
 }
 
 /**
- * A map that drops its oldest entries at a limit. `set` makes an entry the newest; call `touch` on
- * each read for an LRU cache.
+ * A map that evicts its oldest entries when it's full. `set` makes an entry the newest; call
+ * `touch` on each read for an LRU cache.
  *
  * The entries form a linked list, because a plain `Map` finds its first key slowly after many
  * deletions.

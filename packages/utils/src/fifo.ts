@@ -1,6 +1,6 @@
 /**
- * A first-in, first-out queue. Its `shift` takes constant time on average. `shift` of a long array
- * does not.
+ * A first-in, first-out queue. Its `shift` takes amortized constant time, unlike that of a long
+ * array.
  */
 export class Fifo<T> {
   #newer: T[] = [];

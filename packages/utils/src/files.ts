@@ -39,8 +39,8 @@ export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
 }
 
 /**
- * Creates a folder and its missing parents, by default readable by their owner only. Returns the
- * outermost folder that it created. Throws the error of the file system.
+ * Creates a folder and its missing parents, private by default. Returns the outermost folder that
+ * it created. File system errors are passed on.
  *
  * It avoids `mkdir` with `recursive`, which never returns if the parent exists but cannot contain
  * folders, as in `/proc`.
@@ -63,8 +63,8 @@ function isFolder(path: string): boolean {
 }
 
 /**
- * Returns an absolute path without links. If the path does not exist yet, its nearest parent that
- * exists is resolved. So the result stays the same when the file is created.
+ * Returns an absolute path with symlinks resolved. If the path doesn't exist yet, its nearest
+ * existing parent is resolved instead, so the result won't change once the file is created.
  */
 export function realPath(path: string): string {
   const absolute = resolve(path);
@@ -79,9 +79,8 @@ export function realPath(path: string): string {
 
 /**
  * Renames a file or folder. On Windows that fails while a program has it or the target open, as
- * editors and virus scanners do for a moment. So there it tries for two seconds. Rejects with the
- * error of the file system.
- *
+ * editors and virus scanners briefly do, so it retries there for two seconds. File system errors
+ * are passed on.
  * @param check called before each attempt. If it rejects, nothing is renamed
  */
 export async function renameWithRetries(
@@ -116,11 +115,11 @@ interface ReplaceFileOptions {
 }
 
 /**
- * Writes a file in one step: a crash leaves either the old content or the new one. Rejects with the
- * error of the file system.
+ * Writes a file atomically, so a crash leaves either the old content or the new. File system errors
+ * are passed on.
  *
- * It replaces a symbolic link, and does not follow it. The README says why no library does this
- * job.
+ * It replaces a symlink instead of following it. The README explains why this isn't left to a
+ * library.
  */
 export async function replaceFile(
   path: string,
@@ -147,8 +146,8 @@ export async function replaceFile(
 }
 
 /**
- * Returns whether only this user, and the administrator, can read and change a file. Windows has no
- * such permissions: always true.
+ * Returns whether only this user, and the administrator, can read and change a file. Always true on
+ * Windows, which has no such permissions.
  */
 export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
   const user = process.getuid?.();
@@ -188,8 +187,8 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
 }
 
 /**
- * Flushes the names in a folder to the disk, if the system supports that. Rejects with other errors
- * of the file system.
+ * Flushes a folder's entries to disk, if the system supports that. Rejects with other errors of the
+ * file system.
  */
 export async function syncFolder(path: string): Promise<void> {
   try {

@@ -99,9 +99,9 @@ export async function isWebPage(response: Response): Promise<boolean> {
 }
 
 /**
- * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that
- * doubles with each failure. So clients that failed together do not retry together.
- *
+ * Returns a jittered exponential backoff in milliseconds: a random time in the upper half of a span
+ * that doubles with each failure. The jitter keeps clients that failed together from retrying
+ * together.
  * @param failures failures in a row before this one, from 0
  */
 export function backoffMs(
@@ -129,8 +129,8 @@ export function parseRetryAfter(header: string | null): number | undefined {
 }
 
 /**
- * Returns whether a request with this HTTP status may succeed later: it was too slow, too early or
- * one too many, or the server has failed.
+ * Returns whether a request with this HTTP status is worth retrying: it timed out, came too early
+ * or was rate limited, or the server failed.
  */
 export function isTemporaryStatus(status: number): boolean {
   return status === 408 || status === 425 || status === 429 || status >= 500;

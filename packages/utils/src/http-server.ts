@@ -2,15 +2,15 @@
 import { CodedError, isStatusError } from './errors.js';
 import { ignoreErrors } from './values.js';
 
-/** Information about a rejected request, for counters. Contains no token and no content. */
+/** Describes a rejected request for metrics, without its token or content. */
 export interface RejectedRequest<Code extends string = string> {
   /** HTTP status of the response. */
   readonly status: number;
   /** The `error` member of the response. */
   readonly error: Code;
-  /** The `code` member of the response, if it has one. It is more exact than `error`. */
+  /** The `code` member of the response, if it has one. It is more specific than `error`. */
   readonly code?: string;
-  /** The thrown error, if the status is 500 or higher. For the log of the app. */
+  /** The thrown error, if the status is 500 or higher. It's meant for the app's log. */
   readonly cause?: unknown;
 }
 
@@ -60,9 +60,9 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
 
 /**
  * Returns the parameters of a URL that have one of these names. Throws RouteError 400 with the
- * given code if one comes twice or is not percent-encoded UTF-8. `URLSearchParams` would accept
- * both. But the values are tokens and filters, so a wrong guess could let in the wrong caller or
- * send too much.
+ * given code if one is repeated or is not percent-encoded UTF-8. `URLSearchParams` would accept
+ * both, but these values are tokens and filters, where a wrong guess could let in the wrong caller
+ * or send too much.
  */
 export function queryParameters<Name extends string>(
   url: string,

@@ -7,8 +7,8 @@ const COMMA = 0x2c;
 const SCALAR = /[-+.\w]+/y;
 
 /**
- * Removes and replaces values in a JSON text. Every other character stays as it is: large numbers,
- * escapes, order and blanks.
+ * Removes and replaces values in a JSON text. Everything else is preserved exactly, including large
+ * numbers, escapes, order and whitespace.
  *
  * Reads the text once, from its start, in linear time. Pass valid JSON: it throws SyntaxError for a
  * broken structure, but does not check values.

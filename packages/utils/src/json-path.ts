@@ -6,8 +6,9 @@ const MAX_NAME_CHARS = 64;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /**
- * Returns a path as a string. Names come from the sender. They are shortened, quoted unless they
- * are identifiers, and made well-formed. So a path never contains a line break or half a character.
+ * Returns a path as a string. Names are untrusted, so they're truncated, quoted unless they're
+ * identifiers, and made well-formed. A path therefore never contains a line break or half a
+ * character.
  */
 export function formatPath(segments: readonly PathSegment[]): string {
   let path = '$';

@@ -14,7 +14,7 @@ export interface ProcessStat {
   readonly program: string;
   /** Id of the parent process. */
   readonly parent: number;
-  /** Hundredths of a second since the boot. It tells processes with the same id apart. */
+  /** Hundredths of a second since boot. It tells processes with the same id apart. */
   readonly start: number;
   /** Whether its main thread has ended. Linux lists it until its parent has noticed. */
   readonly hasExited: boolean;

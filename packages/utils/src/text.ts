@@ -2,8 +2,8 @@
 const MAX_EMOJI_LENGTH = 32;
 
 /**
- * Returns the beginning of a string, of at most `maxLength` UTF-16 units. It does not cut through
- * what a reader sees as one character, such as an emoji with a skin tone, or a flag.
+ * Truncates a string to `maxLength` UTF-16 units without splitting a grapheme, such as an emoji
+ * with a skin tone, or a flag.
  */
 export function cutText(text: string, maxLength: number): string {
   if (text.length <= maxLength) return text;

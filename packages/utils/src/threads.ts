@@ -37,9 +37,8 @@ export interface ThreadOptions<Notice> extends WorkerOptions {
 }
 
 /**
- * Returns the address of the module `name` beside another module of a package. A thread cannot load
+ * Returns the URL of the module `name` next to another module in a package. A thread cannot load
  * TypeScript, so a source file gets the built module in `dist`.
- *
  * @param base `import.meta.url` of a module directly in `src`
  */
 export function threadUrl(name: string, base: string): URL {
@@ -48,9 +47,8 @@ export function threadUrl(name: string, base: string): URL {
 }
 
 /**
- * A worker thread whose module calls {@link serveTasks}. It starts with the first call, and again
- * after it has ended. An idle thread does not keep the process alive.
- *
+ * A worker thread whose module calls {@link serveTasks}. It starts with the first call, and
+ * restarts if it has exited. An idle thread does not keep the process alive.
  * @example
  * const thread = new Thread<{ add(a: number, b: number): number }>(url, { name: 'sums' });
  * await thread.call('add', 1, 2); // 3
@@ -67,14 +65,14 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
     this.#options = options;
   }
 
-  /** Whether a call would find a thread, and need not start one. */
+  /** Whether the thread is running, so that a call wouldn't have to start it. */
   get isRunning(): boolean {
     return this.#running !== undefined;
   }
 
   /**
-   * Runs a task. The thread begins tasks in the order of the calls. If the task throws, the call
-   * rejects with a plain `Error` that has the same properties. Rejects with {@link ThreadError}.
+   * Runs a task. The thread starts tasks in call order. If the task throws, the call rejects with a
+   * plain `Error` that has the same properties. Rejects with {@link ThreadError}.
    */
   async call<Name extends keyof Tasks>(
     task: Name,
@@ -91,7 +89,9 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
     return (await call.promise) as Awaited<ReturnType<Tasks[Name]>>;
   }
 
-  /** Ends the thread, and frees its memory. Open calls reject. The next call starts another one. */
+  /**
+   * Ends the thread, and frees its memory. Pending calls reject. The next call starts another one.
+   */
   async stop(): Promise<void> {
     const worker = this.#running?.worker;
     this.#running = undefined;

@@ -4,7 +4,7 @@
  */
 export const MAX_TIMER_MS = 2_147_483_647;
 
-/** A kind of timers: {@link systemTimers} or {@link backgroundTimers}. */
+/** A timer implementation: {@link systemTimers} or {@link backgroundTimers}. */
 export interface Timers {
   setTimeout(callback: () => void, ms: number): unknown;
 }
@@ -14,7 +14,7 @@ export const systemTimers: Timers = {
   setTimeout: (callback, ms) => setTimeout(callback, ms),
 };
 
-/** The timers of the platform, without keeping a Node process alive. */
+/** The platform's timers, except that they don't keep a Node process alive. */
 export const backgroundTimers: Timers = {
   setTimeout(callback, ms) {
     const timer = setTimeout(callback, ms) as number | { readonly unref?: () => void };
@@ -43,7 +43,7 @@ export async function delay(timers: Timers, ms: number, signal?: AbortSignal): P
 
 /**
  * Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal
- * aborts. The work of the promise continues then.
+ * aborts. The underlying work isn't cancelled.
  */
 export function within<T>(
   timers: Timers,
@@ -66,7 +66,7 @@ export function within<T>(
 
 /**
  * Runs a task with a signal that aborts after `ms` milliseconds, or when the caller's signal
- * aborts. The task itself must stop then.
+ * aborts. It's up to the task to stop.
  */
 export async function withDeadline<T>(
   timers: Timers,

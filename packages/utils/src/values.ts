@@ -21,8 +21,8 @@ export function defined<const T extends object>(properties: T): Defined<T> {
 }
 
 /**
- * Returns the result of a call, or `undefined` if it throws. For example, an error in a callback of
- * the user must not stop our work.
+ * Returns the result of a call, or `undefined` if it throws. For example, an error in a user's
+ * callback must not stop our work.
  */
 export function ignoreErrors<T>(call: () => T): T | undefined {
   try {

@@ -63,8 +63,7 @@ const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => ({
 
 /**
  * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes of the header. The
- * result does not refer to them.
- *
+ * result doesn't keep a reference to them.
  * @param offset position of the header in the stream, for {@link WeidaDecodeError.offset}. Default:
  *   0
  * @throws {@link WeidaDecodeError} for an invalid header; `TypeError` if an argument has the wrong

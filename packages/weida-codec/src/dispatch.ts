@@ -21,7 +21,7 @@ export type Registration =
 export type TransferKind = 'uni' | 'bidi' | 'local';
 
 /**
- * Decision of the application about the peer. `hidden`: the peer must not learn that the path
+ * The application's decision about the peer. `hidden`: the peer must not learn that the path
  * exists.
  */
 export type Authorization = 'allowed' | 'rejected' | 'hidden';
@@ -31,7 +31,7 @@ export interface DispatchOptions {
   /** Whether the queue is full. Default: false. */
   readonly queueFull?: boolean | undefined;
   /**
-   * Decision of the application, based on the verified identity and the path. Default: `allowed`.
+   * The application's decision, based on the verified identity and the path. Default: `allowed`.
    */
   readonly authorization?: Authorization | undefined;
 }

@@ -2,7 +2,7 @@
 // OPEN-14 refer to spec/weida-wire-v0.md.
 
 /**
- * Why data of a peer, or a topic filter, is invalid. For data of a peer, close the connection with
+ * Why a peer's data or a topic filter is invalid. For a peer's data, close the connection with
  * `PROTOCOL_VIOLATION` (weida §3.2), except after `truncated-header`, which only affects its stream
  * (OPEN-14).
  *
@@ -77,7 +77,7 @@ export type WeidaDecodeErrorCode =
   | 'local-preamble'
   | 'pipe-chunk';
 
-/** Thrown for invalid data of a peer, and for invalid topic filters. */
+/** Thrown for invalid data from a peer, and for invalid topic filters. */
 export class WeidaDecodeError extends Error {
   override readonly name = 'WeidaDecodeError';
   readonly code: WeidaDecodeErrorCode;
@@ -162,9 +162,9 @@ const APPLICATION_CODES = {
 } as const;
 
 /**
- * Why a side closes a connection, gives up its own payload (reset) or declines that of the other
- * side (stop). See weida §7. QUIC calls these "application error codes". Their numbers differ from
- * those of {@link ERROR_CODE}.
+ * Why a side closes a connection, aborts its own payload (reset) or declines the other side's
+ * (stop). See weida §7. QUIC calls these "application error codes". Their numbers differ from those
+ * of {@link ERROR_CODE}.
  */
 export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICATION_CODES);
 

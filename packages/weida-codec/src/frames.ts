@@ -37,7 +37,7 @@ export interface HelloFrame {
   readonly versions: readonly Uint[];
   /** Maximum size in bytes of a header that the sender accepts. */
   readonly maxHeaderBytes: Uint;
-  /** Suggested number of simultaneous incoming transfers. Not enforced. */
+  /** Suggested number of concurrent incoming transfers. Not enforced. */
   readonly maxTransfers: Uint;
   /** Codes of the protocol extensions that the sender supports, at most 64. None is defined yet. */
   readonly capabilities: readonly Uint[];
@@ -108,7 +108,7 @@ export interface ErrorFrame {
   readonly kind: 'ERROR';
   /** One of {@link ERROR_CODE}. Unknown codes are errors too. */
   readonly code: Uint;
-  /** Explanation for people, at most 1024 bytes. */
+  /** A human-readable explanation, at most 1024 bytes. */
   readonly message?: string | undefined;
 }
 

@@ -60,7 +60,7 @@ export interface GuaranteeSet {
    * deduplication, and only allowed then.
    */
   readonly dedupWindowMs?: Uint | undefined;
-  /** The treatment of a slow receiver: one of {@link BACKPRESSURE}. Default: `block`. */
+  /** What happens to a slow receiver: one of {@link BACKPRESSURE}. Default: `block`. */
   readonly backpressure?: 0 | 1 | 2 | 3 | 4 | undefined;
   /**
    * How senders are identified: 0 by the fingerprint of their key, 1 by a stable name. Default: 0.

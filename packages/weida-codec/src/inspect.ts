@@ -23,7 +23,7 @@ export type InspectedPart =
   | { readonly type: 'error'; readonly at: number; readonly error: WeidaDecodeError };
 
 /**
- * Yields the parts of recorded streams with their offsets, up to the first error. A further stream
+ * Yields the parts of recorded streams with their offsets, up to the first error. Another stream
  * may follow a frame that has only a header, which is any frame but DATA and CURSOR. It is slow,
  * and meant for debugging.
  */

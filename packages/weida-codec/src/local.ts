@@ -39,9 +39,8 @@ export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
 
 /**
  * Decodes the start of a local connection, and returns views of its token and of the bytes after
- * the preamble. If the preamble is incomplete, it returns `undefined`. Then call it again with all
- * bytes so far.
- *
+ * the preamble. If the preamble is incomplete, it returns `undefined`. Call it again with all the
+ * bytes received so far.
  * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte. Close the connection
  *   and ignore its data.
  */
@@ -67,7 +66,7 @@ export function decodeLocalPreamble(
 }
 
 /**
- * Information of the operating system about the peer of a local connection. Not available for peers
+ * What the operating system reports about the peer of a local connection. Not available for peers
  * in the same process.
  */
 export interface LocalCredentials {

@@ -25,7 +25,7 @@ export const ALPN = 'weida/0';
 export interface HelloOptions {
   /** Maximum size of an accepted header in bytes. Default: {@link DEFAULT_MAX_HEADER_BYTES}. */
   readonly maxHeaderBytes?: Uint | undefined;
-  /** Suggested number of simultaneous incoming transfers. Default: 1024. */
+  /** Suggested number of concurrent incoming transfers. Default: 1024. */
   readonly maxTransfers?: Uint | undefined;
   /** The strongest guarantees that this side can give. Default: the default of each dimension. */
   readonly offered?: GuaranteeSet | undefined;

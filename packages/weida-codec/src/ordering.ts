@@ -31,8 +31,8 @@ function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T
 
 /**
  * Numbers the messages of each scope from 0 (OPEN-15). If a message goes to several subscribers,
- * all copies have the same number (weida §6.2). Above 1024 scopes, it forgets the one that was idle
- * for longest, which then starts at 0 again (weida §10).
+ * all copies have the same number (weida §6.2). Beyond 1024 scopes, it forgets the least recently
+ * used, which then starts at 0 again (weida §10).
  */
 export class SequenceCounter {
   readonly #next = new Map<string, number>();
@@ -85,8 +85,8 @@ interface Scope<T> {
 
 /**
  * Restores the order of messages in each scope (weida §9.5). Early messages wait for missing ones.
- * If there is no space, it releases the longest waiting message and reports the gap. Above 1024
- * scopes, it releases and forgets the one that was idle for longest.
+ * If there is no space, it releases the longest waiting message and reports the gap. Beyond 1024
+ * scopes, it releases and forgets the least recently used.
  */
 export class ReorderBuffer<T> {
   readonly #maxWaiting: number;
@@ -107,8 +107,8 @@ export class ReorderBuffer<T> {
   }
 
   /**
-   * Adds a message and returns those that continue now, in order. The first number of a scope is
-   * its start (OPEN-15). Late messages continue immediately.
+   * Adds a message and returns those that can now be delivered, in order. The first number of a
+   * scope is its start (OPEN-15). Late messages are released immediately.
    */
   push(scope: string, sequence: Uint, value: T): Released<T>[] {
     const number = BigInt(sequence);

@@ -23,16 +23,14 @@ export interface ReadOptions {
 
 /**
  * An incoming message. Read its payload once: as a whole, or with `for await` in chunks. If the
- * sender gives up or dies before the end, reading throws a {@link WeidaError}.
+ * sender aborts or dies before the end, reading throws a {@link WeidaError}.
  */
 export class Message implements AsyncIterable<Uint8Array> {
-  /** All header fields, such as `contentType`. The sender has set them, so they can be untrue. */
+  /** All header fields, such as `contentType`. The sender sets them, so don't trust them. */
   readonly header: DataFrame;
   /** The topic, or an empty string. */
   readonly topic: string;
-  /**
-   * The user and process of the sender, or its key over QUIC. `undefined` for `weida+inproc://`.
-   */
+  /** The sender's user and process, or its key over QUIC. `undefined` for `weida+inproc://`. */
   readonly peer: PeerIdentity | undefined;
   /**
    * With the option `ordering`: the number of messages of this topic that were skipped directly

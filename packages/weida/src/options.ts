@@ -52,7 +52,7 @@ export interface CommonOptions extends Partial<Limits> {
 }
 
 /**
- * The proved identity of a client: its user on a Unix socket, or its key over QUIC. A QUIC client
+ * A client's authenticated identity: its user on a Unix socket, or its key over QUIC. A QUIC client
  * without a key has the fingerprint `undefined`.
  */
 export type Caller =
@@ -74,18 +74,18 @@ export interface ServeOptions extends CommonOptions {
   /** Default: every client that can connect may use every path. */
   readonly authorize?: Authorize | undefined;
   /**
-   * Who may connect to `weida://`: the keys with these fingerprints, `any-key`, or `anyone`, also
+   * Who may connect to `weida://`: the keys with these fingerprints, `any-key`, or `anyone`, even
    * without a key. A function decides for each handshake. Default: `anyone` on loopback. Other
    * addresses have no default.
    */
   readonly clients?:
     readonly string[] | ((fingerprint: string) => boolean) | 'any-key' | 'anyone' | undefined;
-  /** Permissions of the socket file. Default: `0o600`, only its owner can connect. */
+  /** Permissions of the socket file. Default: `0o600`, so only its owner can connect. */
   readonly socketMode?: number | undefined;
 }
 
 /**
- * A change of the connection for one path or subscription. `disconnected` also reports each failed
+ * A change in the connection for one path or subscription. `disconnected` also reports each failed
  * attempt.
  */
 export type Status =

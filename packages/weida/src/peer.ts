@@ -35,8 +35,8 @@ export interface CallOptions extends Readonly<Metadata> {
   /** Cancels the call, and also the reading of its reply. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Time until the reply starts or the push is sent, in milliseconds. It includes the wait for a
-   * connection. Default: 30,000, not counting the upload of an async iterable.
+   * Timeout for the reply to start or the push to be sent, in milliseconds. It includes the wait
+   * for a connection. Default: 30,000, not counting the upload of an async iterable.
    */
   readonly timeoutMs?: number | undefined;
   /**
@@ -65,8 +65,7 @@ interface Call {
 }
 
 /**
- * Creates a client. It connects at the first call, so the server can start later.
- *
+ * Creates a client. It connects on the first call, so the server can start later.
  * @throws {@link WeidaError} `invalid-argument` or `unavailable` for the address; `RangeError` for
  *   an invalid option
  */
@@ -114,9 +113,9 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Sends a one-way message. Resolves when the transport of the server has all bytes, which does
-   * not mean that they were processed (weida §9.2). A later rejection goes to `onError`. Waits
-   * while the server is not reading.
+   * Sends a one-way message. Resolves when the server's transport has all bytes, which does not
+   * mean that they were processed (weida §9.2). A later rejection goes to `onError`. Waits while
+   * the server is not reading.
    */
   push(path: string, payload: Payload, options: CallOptions = {}): Promise<void> {
     return this.#call('uni', path, payload, options, async (call) => {

@@ -48,8 +48,9 @@ const unsentBytes = ({ head, body }: Copy): number =>
   MESSAGE_OVERHEAD_BYTES + head.length + body.length;
 
 /**
- * Sends each message to all subscribers whose filter matches. Each copy needs a free stream of its
- * subscriber, and space in its buffer. Otherwise, that subscriber loses the copy (weida §9.5).
+ * Sends each message to all subscribers whose filter matches. Each copy needs a free stream to its
+ * subscriber, and room in that subscriber's buffer. Otherwise, that subscriber loses the copy
+ * (weida §9.5).
  */
 export class Publisher {
   readonly #endpoints: Endpoints;

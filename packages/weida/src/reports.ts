@@ -30,7 +30,7 @@ export interface ReportOptions {
   readonly levels: readonly Uint[];
   /** Called when more bytes of the payload have reached a level. It must not throw. */
   readonly onRecord: (record: CursorRecord) => void;
-  /** Called when no more records will come, with an error if the report broke off. */
+  /** Called when no more records will come, with an error if the report was cut short. */
   readonly onEnd?: ((error?: WeidaError) => void) | undefined;
 }
 

@@ -13,9 +13,7 @@ import type { Link, Listener } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
 /**
- * Starts a server at one or more addresses. Register its paths directly afterwards, before the next
- * `await`.
- *
+ * Starts a server at one or more addresses. Register its paths right away, before the next `await`.
  * @throws {@link WeidaError} `invalid-argument` or `unavailable` for an address; `RangeError` for
  *   an invalid limit
  */
@@ -84,8 +82,8 @@ export class Server implements AsyncDisposable {
   }
 
   /**
-   * Answers the requests for a path. Handlers run concurrently. `close` of the result frees the
-   * path.
+   * Answers the requests for a path. Handlers run concurrently. Call `close` on the result to free
+   * the path.
    */
   reply(path: string, handler: RequestHandler): { close(): void } {
     return {

@@ -7,7 +7,7 @@ import type { Session, Transfer } from './session.js';
 import type { Connector } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
-/** The messages of a subscription. It subscribes again after each reconnect. */
+/** The messages of a subscription. It resubscribes after each reconnect. */
 export interface Subscription<M = Message> extends Messages<M> {
   /**
    * Resolves when the server has read the filters for the first time. Publications from then on are

@@ -29,9 +29,8 @@ export interface Log {
 const MAX_MERGED = 64;
 
 /**
- * Returns the logs that the paths name, in the order to read them. A folder stands for all logs
- * below it. Logs of one session, by different agents, are in one group.
- *
+ * Returns the logs at these paths, in reading order. A folder stands for every log under it. Logs
+ * that different agents wrote for the same session are grouped together.
  * @param onLeftOut receives each file that is not a log
  * @throws {@link JsonlLogsError} `unreadable`
  */

@@ -33,17 +33,17 @@ export type LogNote =
 /** Options of {@link followLogs}. */
 export interface FollowLogsOptions extends ReadLinesOptions {
   /**
-   * Where to start in an existing log that has no stored position. `oldest` includes its rotated
-   * files. Default: `start`.
+   * Where to start in an existing log with no saved position. `oldest` includes its rotated files.
+   * Default: `start`.
    */
   readonly from?: 'start' | 'oldest' | 'end';
-  /** Starts with this many of the last Events. Default: all. */
+  /** Starts this many Events from the end. Default: all. */
   readonly last?: number | undefined;
   /** Ends after the existing Events, instead of waiting for more. Default: `false`. */
   readonly once?: boolean;
   /** Selects Events. Only those count for `last`. Default: all. */
   readonly matches?: (event: WireEvent) => boolean;
-  /** Lets the next call continue where this one stopped. */
+  /** Lets the next call resume where this one stopped. */
   readonly positions?: LogPositionStore | undefined;
   /** Receives invalid lines, and changes such as a rotation. */
   readonly onNote?: (path: string, note: LogNote) => void;

@@ -3,10 +3,10 @@ import { isObject, serial } from '@aepkit/utils';
 import type { JsonlFollower } from '../follow-jsonl.js';
 import { type FollowItem, isPosition, type JsonlPosition } from '../follow-options.js';
 
-/** Positions by the path of their log, relative to the followed folder. */
+/** Positions keyed by log path, relative to the followed folder. */
 export type LogPositions = Readonly<Record<string, JsonlPosition>>;
 
-/** Stores how far logs have been read. */
+/** Persists how far each log has been read. */
 export interface LogPositionStore {
   /** Returns the positions to continue at. */
   load(): Promise<LogPositions>;

@@ -70,9 +70,8 @@ function openInput(file: string, { signal, stdin }: ReadLinesOptions): AsyncIter
 }
 
 /**
- * Merges logs of the same session by time, and keeps the order within each log. A command is in the
- * log of its sender, not in the log of the agent. The merge puts the command after the Event that
- * it answers.
+ * Merges logs of the same session by time, preserving the order within each log. A command is in
+ * its sender's log, not the agent's, so the merge places it after the Event that it answers.
  */
 export async function* mergeByTime(
   logs: readonly AsyncGenerator<Line, void>[],

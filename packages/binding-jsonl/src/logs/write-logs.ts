@@ -15,7 +15,8 @@ import { JsonlLog } from '../jsonl-writer.js';
 const MAX_PARALLEL_SYNCS = 16;
 
 /**
- * A folder that another call of {@link writeLogs} has left, because it was killed or still runs.
+ * A folder that another call of {@link writeLogs} left behind, because it was killed or is still
+ * running.
  */
 export interface Leftover {
   /** `partial`: its unfinished logs. `old`: the logs that it was replacing. */
@@ -33,8 +34,7 @@ export interface WriteLogsOptions {
 
 /**
  * Writes Events into a folder, in the layout of AEP-0003 §3.1, and returns the number of files. It
- * writes next to the folder and renames the result, so the folder never has a part of the Events.
- *
+ * writes next to the folder and renames the result, so the folder is never left half written.
  * @throws {@link JsonlLogsError} `not-empty`, `not-replaceable`; and `JsonlWriteError`
  */
 export async function writeLogs(

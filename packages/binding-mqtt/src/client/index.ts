@@ -45,10 +45,9 @@ class MqttClient extends RequestClient<MqttSubscription> {
 }
 
 /**
- * Creates a client for the endpoint at `mqtt://host:port` or `mqtts://host:port`. It connects when
- * it is first used, and again after each break. Throws `TypeError` or `RangeError` for an invalid
- * URL or option.
- *
+ * Creates a client for the endpoint at `mqtt://host:port` or `mqtts://host:port`. It connects on
+ * first use and reconnects automatically. Throws `TypeError` or `RangeError` for an invalid URL or
+ * option.
  * @example
  * await using client = connect('mqtt://127.0.0.1:1883', { token });
  * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);

@@ -29,8 +29,8 @@ export interface EffectiveAnswer {
 /** Options of {@link checkAnswer}. */
 export interface CheckAnswerOptions {
   /**
-   * `id` of the option that refuses a permission. If text matches no option, it selects this one,
-   * with the text as its reason. Default: such an answer is invalid (AEP-0008).
+   * `id` of the option that refuses a permission. Text that matches no option selects this one, and
+   * becomes its reason. Default: such an answer is invalid (AEP-0008).
    */
   readonly refusing?: string;
 }
@@ -40,9 +40,8 @@ export interface CheckAnswerOptions {
  * §5.3; AEP-0006, AEP-0008). The emitter that asked applies the result. Consumers and relays may
  * check an answer, but never change it.
  *
- * Text without an option counts as an option if it is the id or the label of exactly one, ignoring
- * case and surrounding space. Other text never grants a permission.
- *
+ * Text without an option counts as an option if it matches the id or label of exactly one, ignoring
+ * case and surrounding whitespace. Any other text never grants a permission.
  * @param request the `attention.requested` Event, or its `data`, with the labels and fields that
  *   were shown
  * @param answer `data.answer` of the command, unchecked

@@ -20,7 +20,7 @@ export interface Link {
   readonly via: 'command' | 'ack' | 'answered';
 }
 
-/** Finds the command of acks and results. */
+/** Matches acks and results to their commands. */
 export interface Correlation {
   /**
    * Adds the next Event of a stream, including commands. Returns the earlier command that it

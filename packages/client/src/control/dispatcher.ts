@@ -33,10 +33,7 @@ export interface SendRequest extends CommandRequest {
    * `source` of the target, if known. Acks from others are reported as misrouted (AEP-0004 §4.5).
    */
   readonly target?: string;
-  /**
-   * Ack window of the target in milliseconds, see `parseAckWindow`. Default: that of the
-   * dispatcher.
-   */
+  /** The target's ack window in milliseconds; see `parseAckWindow`. Default: the dispatcher's. */
   readonly ackWindowMs?: number;
 }
 
@@ -44,7 +41,7 @@ export interface SendRequest extends CommandRequest {
 export interface SentCommand {
   readonly id: string;
   /**
-   * First subscribe to the session, so that you get the ack. Then send this over an authenticated
+   * Subscribe to the session first so that you get the ack, then send this over an authenticated
    * WebSocket. For a retry, send it again unchanged.
    */
   readonly wire: WireEvent;
@@ -52,7 +49,7 @@ export interface SentCommand {
   readonly outcome: Promise<CommandOutcome>;
 }
 
-/** Meaning of an Event for a command of this dispatcher. */
+/** What an Event means for one of this dispatcher's commands. */
 export type Observation =
   /**
    * The ack. `late`: it arrived after a timeout or after an earlier copy was refused, and replaces
@@ -89,9 +86,8 @@ interface TrackedCommand {
 }
 
 /**
- * Creates a dispatcher of commands. It opens no connection. Pass it every Event of the addressed
- * sessions, and every `error` frame of the connection.
- *
+ * Creates a command dispatcher. It doesn't open a connection, so pass it every Event from the
+ * addressed sessions and every `error` frame from yours.
  * @throws RangeError for an invalid `ackWindowMs`.
  *
  * @example
@@ -195,7 +191,7 @@ export class Dispatcher {
     return this.#startWindow(command);
   }
 
-  /** Receives an Event of the addressed session, in any order, also several times. */
+  /** Takes an Event from the addressed session. Order and duplicates don't matter. */
   observe(event: AepEvent): Observation | undefined {
     if (isAck(event.type)) return this.#observeAck(event);
     const link = this.#correlation.push(event);
@@ -228,7 +224,7 @@ export class Dispatcher {
     return this.#commands.get(id)?.state;
   }
 
-  /** Ends all waiting commands as `timeout`, and accepts no more. */
+  /** Times out all pending commands with `timeout`, and stops accepting new ones. */
   close(): void {
     this.#closed = true;
     for (const command of this.#commands.values()) {

@@ -22,10 +22,10 @@ export type ControlErrorCode =
   | 'too-many-commands'
   | 'closed';
 
-/** Thrown for wrong use of this package. Rejected commands are outcomes, not errors. */
+/** Thrown when this package is misused. Rejected commands are outcomes, not errors. */
 export class ControlError extends CodedError<ControlErrorCode> {
   override readonly name = 'ControlError';
-  /** Explanation for people. Names the member, and contains no content of Events. */
+  /** A human-readable explanation. It names the member, and never includes Event content. */
   readonly detail: string;
 
   constructor(code: ControlErrorCode, detail: string, options?: ErrorOptions) {

@@ -29,14 +29,14 @@ const KEPT_WINDOWS = 6;
  */
 const DECISION_SHARE = 0.8;
 
-/** Decision of a target about a command (AEP-0004 §3). */
+/** A target's decision on a command (AEP-0004 §3). */
 export type Decision =
   /**
    * The target will try to execute the command. `execute` runs once, after the ack was sent. The
    * Events that it emits name the command or the ack as their cause.
    *
-   * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no
-   * longer right, for example because another client has answered the request.
+   * `confirm` is called in the same tick as the ack. It can return a rejection if the decision no
+   * longer holds, for example because another client has answered the request.
    */
   | {
       readonly type: 'accepted';
@@ -86,7 +86,7 @@ export type Received =
   /** The inbox is closed. */
   | 'closed';
 
-/** An error that no caller waits for. */
+/** An error that has no caller to be thrown to. */
 export interface InboxIncident {
   readonly type: 'decide-failed' | 'ack-failed' | 'emit-failed' | 'execute-failed';
   /** `id` of the command. */
@@ -101,7 +101,7 @@ export interface InboxOptions {
    * §4.2).
    */
   readonly accepts: readonly string[];
-  /** Maximum time for an ack, in milliseconds. Default {@link DEFAULT_ACK_WINDOW_MS}. */
+  /** Deadline for an ack, in milliseconds. Default {@link DEFAULT_ACK_WINDOW_MS}. */
   readonly ackWindowMs?: number;
   /** Returns whether a session belongs to this target. */
   readonly owns: (session: string) => boolean;
@@ -111,8 +111,8 @@ export interface InboxOptions {
    */
   readonly authorize?: (command: AepEvent) => boolean;
   /**
-   * Decides about a command. Must have no effect: if it takes longer than four fifths of the
-   * window, the sender gets a nack with the reason `busy`, and the decision is ignored.
+   * Decides on a command. It must have no side effects, because if it takes longer than four fifths
+   * of the window, the sender gets a nack with the reason `busy`, and the decision is ignored.
    */
   readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
   /** Creates the Event of an ack, with the next position of its session. */
@@ -206,15 +206,15 @@ export class Inbox {
   }
 
   /**
-   * Drops the decision about a command. Call it if the ack could not be stored, and so has reached
-   * nobody. The next copy of the command counts as new. A pending decision stays.
+   * Drops the decision about a command. Call it if the ack could not be stored, and so never
+   * reached anyone. The next copy of the command counts as new. A pending decision stays.
    */
   forget({ event }: WireEvent): void {
     const key = dedupeKey(event);
     if (this.#entries.get(key) !== 'pending') this.#entries.delete(key);
   }
 
-  /** Drops pending decisions without ack or effect, and accepts no more commands. */
+  /** Drops pending decisions without acking or executing them, and stops accepting commands. */
   close(): void {
     this.#closed = true;
     for (const cancelTimeout of this.#pending) cancelTimeout();

@@ -30,7 +30,7 @@ const MAX_REQUESTS = 10_000;
 /**
  * Finds the open questions in a stream of Events. An answer closes its question even if the answer
  * arrives first. `session.ended` closes only questions that have already arrived. Only the source
- * of a question can close it. Otherwise any emitter could hide a question.
+ * of a question can close it. Otherwise, any emitter could hide one.
  *
  * A question also stops being open at its `expires_at`, and with a `control.accepted` that has it
  * as its subject: an answer is then on its way. `@aepkit/activity` has the same rule.
@@ -155,8 +155,8 @@ export function isAnswerable(event: AepEvent): boolean | undefined {
 export const RESPOND = 'control.attention.respond';
 
 /**
- * Returns whether an Event is a request that a command may answer. At the level `none` there is
- * no data to tell by.
+ * Returns whether an Event is a request that a command may answer. At the level `none` there is no
+ * data to go on.
  */
 export function acceptsRespond({ event: { type, data } }: WireEvent): boolean {
   return (

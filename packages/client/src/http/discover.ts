@@ -30,11 +30,11 @@ const LIMITS = {
 export interface Discovery {
   /** URL of the document, after redirects. */
   readonly url: string;
-  /** The `aep` member: protocol versions of the endpoint. */
+  /** The `aep` member: the protocol versions that the endpoint supports. */
   readonly versions: readonly string[];
   /**
-   * Full URLs. `socket` starts with `ws:` or `wss:`. They may have another origin than `url`, so
-   * check them before you send a token there.
+   * Full URLs. `socket` starts with `ws:` or `wss:`. They may have a different origin from `url`,
+   * so check them before you send a token there.
    */
   readonly endpoints: Endpoints;
   readonly role?: string;

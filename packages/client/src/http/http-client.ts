@@ -27,9 +27,8 @@ export class HttpClient extends RequestClient<SseSubscription> {
 }
 
 /**
- * Creates a client for the endpoint at a base URL. It needs only `fetch`. Commands need the client
- * over WebSocket. Throws `RangeError` or `TypeError` for an invalid URL or option.
- *
+ * Creates a client for the endpoint at a base URL. It needs only `fetch`. To send commands, use the
+ * WebSocket client. Throws `RangeError` or `TypeError` for an invalid URL or option.
  * @example
  * const client = connect('http://127.0.0.1:8787');
  * for await (const event of client.subscribe({ from: 'all', live: false })) {

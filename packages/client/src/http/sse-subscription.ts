@@ -14,8 +14,8 @@ import {
 } from './stream-request.js';
 
 /**
- * Reads an event stream (AEP-0003 §3.3). Reconnects after each break, and continues where it was or
- * reports what is missing. Runs in browsers and Node.
+ * Reads an event stream (AEP-0003 §3.3). It reconnects automatically, and either resumes where it
+ * left off or reports the gap. Runs in browsers and Node.
  */
 export class SseSubscription extends StreamSubscription {
   readonly #settings: StreamSettings;

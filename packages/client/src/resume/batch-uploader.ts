@@ -47,7 +47,7 @@ const LIMITS = {
   maxBackoffMs: 10_000,
 };
 
-/** A failed attempt that will be repeated. */
+/** A failed attempt that will be retried. */
 export interface Retry {
   /** Number of attempts so far. */
   readonly attempt: number;
@@ -59,11 +59,11 @@ export interface Retry {
 
 /** Options for sending. */
 export interface BatchOptions extends Partial<Readonly<typeof LIMITS>> {
-  /** Called before each repeated attempt. For counters. Errors that it throws are ignored. */
+  /** Called before each retry, typically to update metrics. Exceptions are ignored. */
   readonly onRetry?: (retry: Retry) => void;
 }
 
-/** The response of an endpoint, with the status and the members that HTTP has (AEP-0003 §3.2). */
+/** An endpoint's response, with the same status and members as over HTTP (AEP-0003 §3.2). */
 export interface EndpointResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
@@ -72,7 +72,7 @@ export interface EndpointResponse {
 
 /**
  * Sends one request with the JSON texts of Events. If it rejects with a {@link ClientError}, its
- * code decides about another attempt. Any other error means that there was no response.
+ * code decides whether to retry. Any other error means that there was no response.
  */
 export type PostBatch = (
   lines: readonly string[],
@@ -90,7 +90,7 @@ export interface Receipt {
 }
 
 /**
- * Sends Events in requests, one at a time, in the order of the calls.
+ * Sends Events one request at a time, in call order.
  *
  * If there is no response, or its status is 408, 429 or 5xx, the same bytes are sent again, with
  * the same ids. Endpoints and consumers drop duplicates. Every other error is final. A batch is
@@ -103,7 +103,7 @@ export class BatchUploader {
   #queuedBytes = 0;
   readonly #postBatch: PostBatch;
 
-  /** Throws RangeError for invalid options. `token` is only removed from messages. */
+  /** Throws RangeError for invalid options. `token` is only used to scrub it from messages. */
   constructor(options: BatchOptions & Pick<ClientOptions, 'token'>, postBatch: PostBatch) {
     this.#settings = { ...options, ...resolveLimits(options, LIMITS) };
     this.#postBatch = postBatch;
@@ -119,8 +119,8 @@ export class BatchUploader {
    * validated and serialised first.
    *
    * Throws {@link ClientError}. Its `accepted` is the number of Events that were accepted before
-   * the error. Send the later ones again. Throws `EnvelopeError` for an invalid Event, and sends
-   * nothing. After an error, later calls continue.
+   * the error. Resend the rest. Throws `EnvelopeError` for an invalid Event, and sends nothing. An
+   * error doesn't affect later calls.
    */
   async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
     const { maxQueuedBytes, maxBatchEvents, maxBatchBytes } = this.#settings;

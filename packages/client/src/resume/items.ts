@@ -4,7 +4,7 @@ import type { Missing, Verdict } from './memory.js';
 import type { ResumeMode } from './resume-plan.js';
 
 /**
- * Reason why Events may be missing. `after` is the position in the {@link GapItem}.
+ * Why Events may be missing. `after` is the position in the {@link GapItem}.
  *
  * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
  * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one,
@@ -29,7 +29,7 @@ export interface EventItem {
   readonly redelivered?: true;
 }
 
-/** Gap marker of the endpoint: it has no earlier Events of this session. A `gap` follows. */
+/** The endpoint's gap marker: it has no earlier Events from this session. A `gap` follows. */
 export interface ExhaustedItem extends Position {
   readonly type: 'exhausted';
 }

@@ -44,7 +44,7 @@ export type MemoryOptions = Partial<Readonly<typeof MEMORY_LIMITS>>;
  */
 export type Verdict = 'new' | 'replaces' | 'redelivered' | 'duplicate';
 
-/** Events of one session that are missing in a replay of everything. */
+/** Events of one session that were missing from a full replay. */
 export interface Missing {
   readonly source: string;
   readonly session: string;
@@ -93,11 +93,11 @@ interface SeenEvent {
 
 /**
  * Remembers received Events: recent `(source, id)` pairs, and a position per `(source, session)`.
- * Both are limited.
+ * Both are bounded.
  *
- * A known id shows that an Event is a duplicate. If its id was forgotten, the position decides, but
- * only during a replay of everything. Live, an Event before the highest position is new, and was
- * only delivered late (AEP-0003 §7).
+ * A known id marks an Event as a duplicate. Once the id has been forgotten, the position decides,
+ * but only during a full replay. On a live stream, an Event before the highest position is new and
+ * merely late (AEP-0003 §7).
  *
  * Call {@link Memory.connected} for each connection, {@link Memory.judge} for each Event, and
  * {@link Memory.taken} after it was handled.
@@ -138,7 +138,7 @@ export class Memory {
     this.#sessions = new BoundedMap(maxSessions);
   }
 
-  /** Continues from the positions that an earlier subscription saved. */
+  /** Resumes from the positions that an earlier subscription saved. */
   restore(saved: readonly SavedPosition[]): void {
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
@@ -184,7 +184,7 @@ export class Memory {
     return missing === undefined ? { verdict } : { verdict, missing };
   }
 
-  /** Records that the Event was handled, and moves its position. */
+  /** Records that the Event was handled, and advances its position. */
   taken({ event }: WireEvent): void {
     const position = positionOf(event);
     const seen = this.#seenEvents(position);

@@ -21,7 +21,7 @@ const STABLE_MS = 30_000;
 /** Options of a {@link Reconnector}. */
 export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
 
-/** Connects again after each break. The delay doubles until a connection was useful. */
+/** Reconnects with exponential backoff, which resets once a connection has proved useful. */
 export class Reconnector {
   /**
    * The `retry` field of an event stream, in milliseconds. It raises `minBackoffMs` for all later
@@ -46,16 +46,16 @@ export class Reconnector {
   }
 
   /**
-   * Call this if a connection was useful, for example if it delivered an Event. The next delay is
-   * then short again.
+   * Call this if a connection was useful, for example if it delivered an Event. This resets the
+   * backoff.
    */
   reset(): void {
     this.#failures = 0;
   }
 
   /**
-   * Plans the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the
-   * `Retry-After` of the endpoint.
+   * Schedules the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the
+   * endpoint's `Retry-After`.
    */
   schedule(retryAfterMs?: number): number {
     const { minBackoffMs, maxBackoffMs: maxMs } = this.#options;

@@ -5,7 +5,7 @@ import type { BatchUploader, Receipt } from './batch-uploader.js';
 import type { StreamOptions } from './stream-parts.js';
 import type { Subscription } from './subscription.js';
 
-/** A client of a transport with requests: one for each batch, and one for each stream. */
+/** A client for a request-based transport, with one request per batch and one per stream. */
 export abstract class RequestClient<Stream extends Subscription> implements Client {
   protected abstract readonly uploader: BatchUploader;
   /** Aborts when the client is closed, by `close` or by the signal in its options. */
@@ -17,7 +17,7 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   }
 
   /**
-   * Subscribes to Events, over a stream of its own. Throws {@link ClientError} `closed`, or
+   * Subscribes to Events, on a dedicated stream. Throws {@link ClientError} `closed`, or
    * `RangeError` or `TypeError` for invalid options. A filter on `type` narrows the Events to
    * {@link EventOf} that type.
    */
@@ -31,8 +31,8 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   }
 
   /**
-   * Sends Events in the order of the calls, and resolves when all are stored. After no response,
-   * 408, 429 or 5xx, it sends the same bytes again. Large batches are split.
+   * Sends Events in call order, and resolves once all are stored. It retries with the same bytes
+   * after a 408, 429, 5xx or no response. Large batches are split.
    *
    * Rejects with {@link ClientError}. Its `accepted` is the number of Events that were accepted
    * before the error. Rejects with `EnvelopeError` for an invalid Event, and sends nothing.
@@ -46,7 +46,7 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
     }
   }
 
-  /** Ends all subscriptions. Calls of `send` that have not finished fail with `closed`. */
+  /** Ends all subscriptions. Pending `send` calls fail with `closed`. */
   close(): Promise<void> {
     this.#stop.abort();
     return Promise.resolve();

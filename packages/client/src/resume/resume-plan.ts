@@ -51,10 +51,9 @@ export interface ResumeOptions {
  * Returns the possible requests, best first. If the endpoint rejects one as malformed or too long,
  * try the next.
  *
- * A list of positions does not contain sessions that started meanwhile. So it is exact only if the
- * wanted sessions are known and each has a position. Otherwise the plan asks for everything, and
- * the client drops duplicates (AEP-0003 §7).
- *
+ * A list of positions does not contain sessions that started in the meantime, so it's exact only if
+ * the wanted sessions are known and each has a position. Otherwise the plan asks for everything,
+ * and the client drops duplicates (AEP-0003 §7).
  * @example
  * const plan = resumePlan({ resuming: true, positions: [{ session: 'a', epoch: 0, seq: 7 }] });
  * plan.map(({ resume }) => resume); // ['all', 'positions', 'live']

@@ -7,7 +7,7 @@ import type { Closed, Rejected } from './items.js';
 import type { SubscribeOptions } from './subscription.js';
 
 /**
- * Reason for the end of a stream.
+ * Why a stream ended.
  *
  * - `ended`: the endpoint ended it. `detail` has its reason, for example `slow-consumer` or
  *   `shutting-down`.
@@ -72,7 +72,7 @@ export interface ChunkStream<Chunk = Uint8Array> {
 /** Result of one request for a stream. */
 export type OpenedStream<Chunk = Uint8Array> = ChunkStream<Chunk> | Rejected | Ending;
 
-/** Returns what follows from an error response to a request for a stream. */
+/** Returns how to handle an error response to a stream request. */
 export function toStreamFailure({
   status,
   body,

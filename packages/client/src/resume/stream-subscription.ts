@@ -187,7 +187,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     }
   }
 
-  /** The stream has lasted until a ping, so the next delay before a reconnect is short again. */
+  /** The stream stayed up long enough to get a ping, so the backoff resets. */
   protected receivePing(): void {
     this.reconnector.reset();
   }

@@ -34,23 +34,23 @@ export interface SubscribeOptions {
   /** Maximum capture level of received Events. Default: as stored. */
   readonly capture?: Capture;
   /**
-   * How to resume if a session may have started during the break. `all` requests all stored Events
-   * and drops known ones. This misses nothing, but it also brings Events from before the start of
-   * the subscription. `positions` only requests known sessions, and reports a `gap`. Default: `all`
-   * with `from: 'all'`, otherwise `positions`.
+   * How to resume if a session may have started while disconnected. `all` requests all stored
+   * Events and drops known ones. This misses nothing, but it also brings Events from before the
+   * start of the subscription. `positions` only requests known sessions, and reports a `gap`.
+   * Default: `all` with `from: 'all'`, otherwise `positions`.
    */
   readonly resume?: 'all' | 'positions';
   /**
-   * Also deliver Events that their emitter has sent again, but not those that a replay repeats. A
-   * relay needs this (AEP-0003 §5). Default: `false`.
+   * Also deliver Events that their emitter resent, but not those repeated by a replay. A relay
+   * needs this (AEP-0003 §5). Default: `false`.
    */
   readonly redeliveries?: boolean;
   /** Stores positions, to resume after a restart. Default: none. */
   readonly positions?: PositionStore;
-  /** Ends the subscription. The loop over it finishes without an error. */
+  /** Ends the subscription. The loop finishes without an error. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called between the Events of the loop, if a connection opens or ends, a message is invalid, or
+   * Called between iterations of the loop when a connection opens or ends, a message is invalid, or
    * Events may be missing (`gap`). Throw to end the loop. `items()` does not call it.
    */
   readonly onStatus?: (status: SubscriptionStatus) => void;
@@ -75,11 +75,11 @@ export interface SubscriptionStats {
 type Options = SubscribeOptions & MemoryOptions & Pick<ResumeOptions, 'live'>;
 
 /**
- * A subscription that continues where it was after each break, or reports what is missing. A
- * subclass adds the transport.
+ * A subscription that resumes where it left off after a disconnect, or reports the gap. A subclass
+ * adds the transport.
  *
- * Iterate over it once. An item counts as processed when you ask for the next one. Only then its
- * position is saved. Leaving the loop ends the subscription. A reconnect continues after the last
+ * Iterate over it once. An item counts as processed when you ask for the next one. Only then is its
+ * position saved. Leaving the loop ends the subscription. A reconnect resumes after the last
  * received Event, because unread items stay in the queue.
  */
 export abstract class Subscription<
@@ -150,7 +150,7 @@ export abstract class Subscription<
   }
 
   /**
-   * Yields the Events. One that the endpoint later stores with more content comes a second time.
+   * Yields the Events. One that the endpoint later stores with more content is yielded again.
    * Throws {@link ClientError} if the endpoint rejects the subscription, or `store-failed`.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<AepEvent, void, undefined> {
@@ -264,7 +264,7 @@ export abstract class Subscription<
     if (unlisted) this.push({ type: 'gap', reason: 'not-listed' });
   }
 
-  /** From now on, a new connection has to make up for the break before it, or report a gap. */
+  /** From now on, a new connection has to catch up on what was missed, or report a gap. */
   protected markStarted(): void {
     this.#isResuming = true;
   }

@@ -27,7 +27,7 @@ export type ClosedReason =
 /** An item of a subscription. */
 export type SocketItem = ResumeItem<ClosedReason>;
 
-/** The `hello` of the endpoint, with the selected version (AEP-0003 §4). */
+/** The endpoint's `hello`, with the selected version (AEP-0003 §4). */
 export type EndpointHello = HelloFrame & { readonly version: string };
 
 /** State of the connection for sending and commands. */
@@ -77,8 +77,8 @@ export interface Address {
 }
 
 /**
- * Returns the address before each attempt to connect, for a token or a port that changes. If it
- * rejects, the attempt has failed, and the message of its error is the `detail` of that status.
+ * Returns the address before each connection attempt, for a token or port that can change. If it
+ * rejects, the attempt fails, and the error's message becomes the `detail` of that status.
  */
 export type AddressLookup = () => Promise<Address>;
 

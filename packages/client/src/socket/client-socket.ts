@@ -54,7 +54,7 @@ export interface WebSocketLike {
   ): unknown;
   /** Destroys the connection, if supported. */
   terminate?(): void;
-  /** Stops reading, if supported. Unread data then stays in the network. */
+  /** Stops reading, if supported. This applies backpressure to the endpoint. */
   pause?(): void;
   resume?(): void;
 }

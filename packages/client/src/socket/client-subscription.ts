@@ -98,7 +98,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     return candidates.length;
   }
 
-  /** Stops or continues reading, so that unread items stay below `maxReceivedBytes`. */
+  /** Pauses or resumes reading, so that unread items stay below `maxReceivedBytes`. */
   protected override onQueueChange(): void {
     const load = this.queuedBytes / this.#maxBytes;
     if (load <= RESUME_BELOW) this.#connection.resume();

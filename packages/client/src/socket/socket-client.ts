@@ -19,7 +19,7 @@ import { SocketSubscription } from './client-subscription.js';
 import { SendQueue, type SocketSendOptions } from './send-queue.js';
 
 /**
- * Result of sending a command. The response of its target arrives as Events (AEP-0004 §3).
+ * Result of sending a command. The target's response arrives as Events (AEP-0004 §3).
  *
  * - `sent`: the endpoint has accepted it.
  * - `rejected`: the endpoint has rejected it. `code` is the error code of the endpoint, and can be
@@ -41,11 +41,11 @@ export interface SocketClientStats extends Readonly<SubscriptionStats> {
 }
 
 /**
- * A client of an endpoint (AEP-0003 §3.5). It reconnects after each break and resumes its
+ * A client of an endpoint (AEP-0003 §3.5). It reconnects automatically and resumes its
  * subscriptions. `await using` closes it.
  *
- * Each subscription has its own connection, because Events do not name their subscription. Another
- * connection is for sending, commands and the roster, so that a slow reader never delays them.
+ * Each subscription has its own connection, because Events do not name their subscription. Sending,
+ * commands and the roster share a separate connection, so that a slow reader never delays them.
  */
 export class SocketClient implements Client {
   readonly #settings: SocketClientSettings;
@@ -92,15 +92,15 @@ export class SocketClient implements Client {
     if (settings.signal?.aborted === true) this.#abort();
   }
 
-  /** The `hello` of the endpoint, or `undefined` while no connection is open. */
+  /** The endpoint's `hello`, or `undefined` while no connection is open. */
   get endpoint(): EndpointHello | undefined {
     const open = this.#allConnections().find(({ endpoint }) => endpoint !== undefined);
     return open?.endpoint;
   }
 
   /**
-   * Subscribes to Events, over a connection of its own. Throws {@link ClientError} `closed`,
-   * or `RangeError` or `TypeError` for invalid options. A filter on `type` narrows the Events to
+   * Subscribes to Events, on a dedicated connection. Throws {@link ClientError} `closed`, or
+   * `RangeError` or `TypeError` for invalid options. A filter on `type` narrows the Events to
    * {@link EventOf} that type.
    */
   subscribe<const Type extends string>(
@@ -118,8 +118,8 @@ export class SocketClient implements Client {
   }
 
   /**
-   * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them.
-   * After a reconnect, unconfirmed Events are sent again with the same text.
+   * Sends Events in call order. Resolves when the endpoint has confirmed all of them. After a
+   * reconnect, unconfirmed Events are sent again with the same text.
    *
    * Rejects with {@link ClientError}: it has `index` and `reason` of the first rejected
    * Event. All earlier ones were accepted, and later ones may have been. Rejects with
@@ -188,7 +188,7 @@ export class SocketClient implements Client {
     return entries;
   }
 
-  /** Returns counters of all connections and subscriptions. */
+  /** Returns counters across all connections and subscriptions. */
   stats(): SocketClientStats {
     return { ...this.#counts, queuedBytes: this.#queue.bytes };
   }
@@ -264,9 +264,8 @@ export class SocketClient implements Client {
 
 /**
  * Creates a client for the endpoint at a base URL (AEP-0003 §3.5). It reconnects until you close it
- * or the endpoint rejects it permanently. In Node, the client uses the package `ws`, which can send
- * the token as a header, stop reading, and limit the size of messages.
- *
+ * or the endpoint rejects it permanently. In Node, the client uses the `ws` package, which can send
+ * the token as a header, apply backpressure and limit message size.
  * @example
  * const client = connect('http://127.0.0.1:8787');
  * for await (const event of client.subscribe({ filter: { type: 'attention.*' } })) {

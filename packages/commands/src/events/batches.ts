@@ -4,8 +4,8 @@ import { delay, systemTimers } from '@aepkit/utils';
 const LINGER_MS = 20;
 
 /**
- * Yields items in lists. A list is complete when the sizes of its items reach `batchSize`, or when
- * the source pauses, as a pipe does. If the source throws, the items before the error come first.
+ * Yields items in batches. A batch ends when its total size reaches `batchSize`, or when the source
+ * pauses, as a pipe does. If the source throws, the items before the error come first.
  */
 export async function* inBatches<T>(
   items: AsyncIterable<T>,

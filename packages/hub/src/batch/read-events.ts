@@ -21,8 +21,8 @@ export const EVENT_LIMITS = {
    */
   maxLines: 10_000,
   /**
-   * Maximum number of sessions in one request. A batch is stored in one commit, for which all other
-   * senders wait, and each session adds to that time. Default: 500.
+   * Maximum number of sessions in one request. A batch is stored in one commit, which blocks all
+   * other senders, and each session adds to that time. Default: 500.
    */
   maxSessions: 500,
 };

@@ -5,7 +5,7 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { HubError } from '../errors.js';
 
-/** Place of an Event in its request: `index` from 0, `line` from 1. */
+/** Location of an Event in its request: `index` from 0, `line` from 1. */
 export interface EventLocation {
   readonly index: number;
   readonly line: number;

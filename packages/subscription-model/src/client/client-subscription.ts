@@ -17,10 +17,10 @@ const EARLIEST = 'earliest';
 type Options = Omit<AttemptSettings, 'request' | 'live'> & SubscribeOptions;
 
 /**
- * A subscription that continues at its cursor after each break, or reports what is missing.
+ * A subscription that resumes at its cursor after a disconnect, or reports the gap.
  *
  * Iterate over it once. An event counts as processed when you ask for the next one. Only then is it
- * acknowledged, and does the cursor pass it. Leaving the loop ends the subscription.
+ * acknowledged and the cursor advanced. Leaving the loop ends the subscription.
  */
 export class ClientSubscription implements AsyncIterable<Message> {
   readonly #settings: AttemptSettings & SubscribeOptions;
@@ -53,7 +53,7 @@ export class ClientSubscription implements AsyncIterable<Message> {
     return this.#opened.promise;
   }
 
-  /** The position after the last processed event. Pass it as `from` to continue there. */
+  /** The position after the last processed event. Pass it as `from` to resume there. */
   get cursor(): string | undefined {
     return this.#cursor.value;
   }

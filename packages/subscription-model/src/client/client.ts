@@ -19,8 +19,7 @@ export class SubscriptionClient implements AsyncDisposable {
   }
 
   /**
-   * Subscribes to events, over a connection of its own.
-   *
+   * Subscribes to events, on a dedicated connection.
    * @throws ClientError `closed`; FilterError for an invalid filter
    */
   subscribe(options: SubscribeOptions = {}): ClientSubscription {

@@ -38,35 +38,35 @@ export interface CursorStore {
 
 /** Options of `subscribe`. */
 export interface SubscribeOptions {
-  /** A filter of this draft, without its options for delivery. Default: `{ types: '*' }`. */
+  /** A filter as defined by this draft, without its delivery options. Default: `{ types: '*' }`. */
   readonly filter?: FilterSource;
   /** Default: `replayable`. */
   readonly delivery?: DeliveryMode;
   /**
-   * Where to start without a saved cursor: after a cursor, or with `all` that an aepkit collector
-   * has stored. Default: only new events.
+   * Where to start without a saved cursor: after a cursor, or `all` for everything that an aepkit
+   * collector has stored. Default: only new events.
    */
   readonly from?: 'all' | { readonly cursor: string };
   /** Highest capture level that an aepkit collector may send. Default: as stored. */
   readonly capture?: Capture;
   /**
-   * `false` ends the subscription after the replay. If the producer doesn't mark that end, it is
-   * after `connectTimeoutMs` without an event. Default: `true`.
+   * `false` ends the subscription after the replay. If the producer doesn't mark its end, the
+   * replay is over after `connectTimeoutMs` without an event. Default: `true`.
    */
   readonly live?: boolean;
   /** Default: the cursor is only in memory. */
   readonly cursorStore?: CursorStore;
-  /** Ends the subscription. The loop over it finishes without an error. */
+  /** Ends the subscription. The loop finishes without an error. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called between the events of the loop, if a connection opens or ends, or events may be missing
+   * Called between iterations of the loop when a connection opens or ends, or events may be missing
    * (`gap`). Throw to end the loop. `items()` does not call it.
    */
   readonly onStatus?: (status: SubscriptionStatus) => void;
 }
 
 /**
- * Reason for the end of a connection.
+ * Why a connection ended.
  *
  * - `ended`: the producer ended the session or the subscription. `detail` has its reason.
  * - `cut`: the connection broke.

@@ -11,8 +11,8 @@ export interface CeilingOptions {
    */
   readonly ceiling?: Capture | undefined;
   /**
-   * Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category is the
-   * first part of a type, or the part after `x.{vendor}`.
+   * Per-category levels that override `ceiling`: `{ tool: 'none' }`. The category is the first part
+   * of a type, or the part after `x.{vendor}`.
    */
   readonly ceilings?: Readonly<Partial<Record<string, Capture>>> | undefined;
 }
@@ -50,7 +50,7 @@ export function lowerLevel(one: Capture, other: Capture): Capture {
   return captureRank(one) < captureRank(other) ? one : other;
 }
 
-/** Returns for each category the lower of two ceilings. */
+/** Returns the lower of two ceilings for each category. */
 export function lowerCeilings(one: Ceilings, other: Ceilings): Ceilings {
   const categories = Object.keys({ ...one.ceilings, ...other.ceilings });
   return {

@@ -19,7 +19,7 @@ export const TOOL_ENDS: ReadonlySet<string> = new Set([
   'tool.failed',
   'tool.denied',
 ]);
-/** Types that close a request for attention. */
+/** Types that close an attention request. */
 export const REQUEST_ENDS: ReadonlySet<string> = new Set([
   'attention.resolved',
   'attention.timeout',
@@ -111,7 +111,7 @@ export interface RequestMemory {
   readonly fields?: readonly FieldSpec[];
 }
 
-/** A request for attention that is not closed. */
+/** An attention request that's still open. */
 export interface OpenRequest {
   readonly memory: RequestMemory;
   /** Id of the `tool.requested` that it is about. */
@@ -123,7 +123,7 @@ export interface OpenRequest {
 }
 
 /**
- * Everything that has started and ended in one session. It follows from the Events of the session.
+ * Everything that has started and ended in one session. It's derived from the session's Events.
  * `SessionRules` adds the checks for programs, and `HookSession` what is needed to link hook calls.
  */
 export class SessionState {

@@ -61,7 +61,7 @@ export interface StreamIssue {
   readonly code: StreamIssueCode;
   /** `error` if the specification requires the rule, `warning` if it recommends it. */
   readonly severity: 'error' | 'warning';
-  /** Explanation for people. Names from the sender are quoted and shortened. */
+  /** A human-readable explanation. Names from the sender are quoted and shortened. */
   readonly message: string;
   /**
    * `source` of the Event with the problem. Empty if the issue is not about one Event, as for

@@ -14,13 +14,13 @@ import type { StreamIssue, StreamIssueCode } from './stream-issue.js';
 export interface StreamOptions {
   /**
    * Order of the Events. `emission` (default): as they were emitted, for the log of an emitter.
-   * `arrival`: as a consumer received them. Late Events are valid then, and open requests are
-   * reported at the end.
+   * `arrival`: as a consumer received them. In that case late Events are valid, and open requests
+   * are reported at the end.
    */
   readonly order?: 'emission' | 'arrival';
   /**
    * Whether copies of an Event took different paths. Their `capture`, `data` and extension
-   * attributes may differ then. Default false.
+   * attributes may then differ. Default false.
    */
   readonly merged?: boolean;
   /**
@@ -35,7 +35,7 @@ export interface StreamOptions {
   readonly maxSessions?: number;
   /**
    * Maximum number of remembered runs, tool calls, steps, tasks and subagents together. Default:
-   * 100,000. A second end of an older one is not noticed. Commands and acks each have a separate
+   * 100,000. An older one that ends twice goes unnoticed. Commands and acks each have a separate
    * limit of the same size.
    */
   readonly maxUnits?: number;

@@ -38,7 +38,7 @@ function checkInSession(
 }
 
 /**
- * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and
+ * Checks rules that span several Events: order, ends, requests to people, answers to forms, and
  * acknowledgements of commands (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3). For single
  * payloads, see {@link validatePayload} and {@link checkEmission}.
  *
@@ -46,8 +46,8 @@ function checkInSession(
  * identified by `(source, session)`. A check is skipped if it needs an Event that is not in the
  * stream.
  *
- * Memory is limited, see {@link StreamOptions}. Throws RangeError or TypeError for invalid options.
- *
+ * Memory use is bounded; see {@link StreamOptions}. Throws RangeError or TypeError for invalid
+ * options.
  * @example
  * const validator = new StreamValidator();
  * for (const event of events) for (const issue of validator.push(event)) report(issue);

@@ -269,8 +269,8 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
 
 /**
  * JSON Schema 2020-12 for the `data` of the 44 types that have one, with `x-aep-capture` on every
- * member (AEP-0002 §5). Further members are allowed, and count as `metadata`.
- * {@link validatePayload} does not use these objects, but code that is generated from them.
+ * member (AEP-0002 §5). Additional members are allowed, and count as `metadata`.
+ * {@link validatePayload} uses code generated from these objects.
  *
  * Your validator has to check `format`. The `$id`s are names, not addresses.
  */

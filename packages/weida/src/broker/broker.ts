@@ -32,7 +32,7 @@ export interface QueueOptions {
    */
   readonly queueBytes?: number | undefined;
   /**
-   * Time until a released or abandoned message is delivered again, in milliseconds. Default: 1000.
+   * Delay before a released or abandoned message is redelivered, in milliseconds. Default: 1000.
    */
   readonly redeliveryDelayMs?: number | undefined;
   /** Maximum number of deliveries, after which a message moves to `deadLetters`. Default: none. */
@@ -84,9 +84,9 @@ export class Broker {
 
 /** The state of a queue. */
 export interface QueueStats {
-  /** Messages that wait for a consumer, or for the end of `redeliveryDelayMs`. */
+  /** Messages waiting for a consumer, or for `redeliveryDelayMs` to pass. */
   readonly waiting: number;
-  /** Messages that a consumer has but has not settled. */
+  /** Messages delivered to a consumer but not yet settled. */
   readonly unsettled: number;
   /** Used part of `queueBytes`. */
   readonly bytes: number;

@@ -42,7 +42,7 @@ export class Delivery extends Message {
 
   /**
    * Removes the message from the queue. Resolves to false if the connection was lost, so the
-   * message may be delivered again.
+   * message may be redelivered.
    */
   processed(): Promise<boolean> {
     // The queue needs the full length, even if the application has not read the payload. Our queues

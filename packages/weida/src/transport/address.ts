@@ -13,14 +13,15 @@ import { listenUnix } from './unix-server.js';
 const EXAMPLES =
   'Use weida+unix://%2Frun%2Fapp.sock for the socket /run/app.sock, weida://FINGERPRINT@HOST:PORT for the network, or weida+inproc://name inside one process';
 
-/** Returns the address of a Unix socket. A relative path starts in the current folder. */
+/**
+ * Returns the address of a Unix socket. A relative path is resolved against the working directory.
+ */
 export function unixAddress(path: string): string {
   return `weida+unix://${encodeURIComponent(resolve(path))}`;
 }
 
 /**
- * Checks the form of an address, and opens nothing.
- *
+ * Validates an address without opening anything.
  * @throws {@link WeidaError} `invalid-argument`, or `unavailable` if its transport is missing here
  */
 export function checkAddress(address: string): void {

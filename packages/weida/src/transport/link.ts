@@ -17,14 +17,14 @@ export interface UnixPeer {
 
 /** The other side of a QUIC connection. */
 export interface QuicPeer {
-  /** The key that it has proved, or `undefined` for a client without one. */
+  /** Its authenticated key, or `undefined` for a client without one. */
   readonly fingerprint: string | undefined;
   /** Its IP address during the handshake. */
   readonly address: string;
   readonly uid?: undefined;
 }
 
-/** Who is at the other end of a link. A link inside one process has nobody. */
+/** Who is at the other end of a link. An in-process link has no identity. */
 export type PeerIdentity = UnixPeer | QuicPeer;
 
 /** A way to connect to one address. */
