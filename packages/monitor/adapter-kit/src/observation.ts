@@ -12,6 +12,8 @@ export interface Observation {
   readonly state: 'busy' | 'waiting' | 'idle' | 'gone' | 'unknown';
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
+  /** With `busy`: id of the run that it works on, if the source names it. */
+  readonly run?: string | undefined;
   /** With `idle`: why the agent refused the latest prompt, as when a user's hook blocks it. */
   readonly refusal?: string | undefined;
   /** Commands that run now. Each `value` is the id of a tool call. Undefined: not known. */
@@ -36,6 +38,8 @@ export interface RunningCommand {
 export interface TranscriptTurn {
   readonly isOpen: boolean;
   readonly since: number;
+  /** Id of an open turn, as its hook calls name it. */
+  readonly run?: string | undefined;
   /** Why the agent refused its prompt, if it did. */
   readonly refusal?: string;
   /** Ids of the subagents that work, if the transcript tells. */

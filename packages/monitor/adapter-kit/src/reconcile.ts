@@ -161,7 +161,9 @@ function isConfirmed(observation: Observation, stopped: Stopped): boolean {
   // From here on, the hook is believed unless a source contradicts it.
   const ageMs = now - proposedEnd.time;
   if (ageMs < SETTLE_MS) return false;
-  if (state === 'busy') return since < run.time - STALE_MS || ageMs > MAX_PROPOSAL_MS;
+  // A slow start can delay a run's first hook by more than that, so a matching id wins.
+  const isStale = since < run.time - STALE_MS && observation.run !== run.id;
+  if (state === 'busy') return isStale || ageMs > MAX_PROPOSAL_MS;
   if (state === 'waiting' && session.requests().some(isDialog)) return false;
   return hasSettled(observation, now);
 }

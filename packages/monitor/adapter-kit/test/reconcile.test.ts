@@ -175,6 +175,15 @@ describe('Stop', () => {
   });
 
   it.each([
+    ['t1', []],
+    ['t0', ['run.finished']],
+  ])('waits for a source that has long been busy only if it names this run (%s)', (run, types) => {
+    const session = startTurn();
+    session.hook(11, 'Stop', ANSWER);
+    expect(session.look(13, 'busy', 1, { run })).toEqual(types);
+  });
+
+  it.each([
     ['UserPromptSubmit', 'run.started'],
     ['SessionEnd', 'session.ended'],
   ])('is confirmed by %s', (hook, type) => {

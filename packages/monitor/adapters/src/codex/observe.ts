@@ -10,8 +10,8 @@ export const observe: Observe = (sources) => {
   const { turn } = sources;
   const seen = { name: readName(sources), commands: sources.findCommands('CODEX_TOOL_CALL_ID') };
   if (turn === undefined) return { ...UNKNOWN, ...seen };
-  const { isOpen, since, isReviewed, subagents = [] } = turn;
-  if (isOpen) return { state: 'busy', since, isReviewed, ...seen };
+  const { isOpen, since, run, isReviewed, subagents = [] } = turn;
+  if (isOpen) return { state: 'busy', since, run, isReviewed, ...seen };
   // After a crash, the transcript never says that a subagent has ended. But its lock is gone.
   const isLoaded = (id: string): boolean =>
     /^[\w-]+$/.test(id) && sources.readFile(`thread-writer-locks/${id}.lock`) !== undefined;

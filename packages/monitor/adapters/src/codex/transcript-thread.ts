@@ -191,7 +191,7 @@ export class Thread implements Caller {
         return this.#rename(ownString(event, 'thread_name'), time);
       case 'task_started':
       case 'turn_started':
-        this.#turn = { isOpen: true, since: time };
+        this.#turn = { isOpen: true, since: time, run: ownString(event, 'turn_id') };
         return this.#startTurn(event);
       case 'thread_goal_updated':
         this.#goal = ownString(own(event, 'goal'), 'objective');

@@ -195,6 +195,14 @@ describe('the state of Codex', () => {
     return observe(sources);
   }
 
+  it('names the turn that it is busy with', () => {
+    const lines = readLines('0.177.3-subagent');
+    const end = lines.findIndex((each) => each.includes('task_complete'));
+    const run = toEvents(read(lines).steps).find(({ type }) => type === 'run.started')?.run;
+    expect(run).toBeDefined();
+    expect(observeAfter(lines.slice(0, end))).toMatchObject({ state: 'busy', run });
+  });
+
   it('is busy while a subagent outlasts the turn, which ends with the subagent', () => {
     const lines = readLines('0.177.3-subagent');
     const before = lines.slice(0, lines.findIndex((each) => each.includes('task_complete')) + 1);
