@@ -235,7 +235,7 @@ it('the keyboard alone leads from failure to failure, and from turn to turn', as
   await heading(page, /^Turn 4 of 5/).waitFor();
 });
 
-it('without text, the other tabs say why, and lead to the setting', async ({
+it('if only folders and requests have text, the other tabs say why, and lead to the setting', async ({
   collector,
   open,
   page,

@@ -112,7 +112,7 @@ export interface SessionActivity extends Tokens, Work {
   messages: number;
   edits: number;
   commits: number;
-  /** Whether the capture level has left text in its start, a turn or a call. */
+  /** Whether the capture level has left text in a turn, a message or a call. */
   hasText: boolean;
   /** Time in tools. Calls that run at the same time count separately. */
   toolMs: number;

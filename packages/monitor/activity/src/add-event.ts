@@ -121,9 +121,9 @@ export function buildActivity(
   return activity;
 }
 
-/** Questions do not count: by default, they have text even if nothing else has. */
+/** Only the conversation counts. The level `default` keeps folders, titles and requests, too. */
 function hasText({ type, capture }: AepEvent): boolean {
-  return (capture === 'redacted' || capture === 'full') && !type.startsWith('attention.');
+  return (capture === 'redacted' || capture === 'full') && /^(?:run|tool)\.|\.message\./.test(type);
 }
 
 function orderOf(event: AepEvent): EventOrder {
