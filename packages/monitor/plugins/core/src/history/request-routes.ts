@@ -5,10 +5,10 @@ import { computeOutcome, readPermission } from '@aepkit/activity';
 import { type Question, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/client/control';
-import type { AepEvent, JsonObject } from '@aepkit/envelope';
+import { type AepEvent, type JsonObject, timeMs } from '@aepkit/envelope';
 import type { History, StoredRow } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, ownString } from '@aepkit/utils';
 
 import { decideRequest, type GivenDecision, MAX_PER_MILLISECOND } from './decisions.js';
 import { findFailureBefore } from './failure-before.js';
@@ -27,7 +27,7 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
       (row) => query.state !== 'open' || computeOutcome(row, now) === 'open',
     );
     const requests = await Promise.all(listed.map((row) => viewQuestion(history, row, caller)));
-    return { now, next, requests };
+    return { now, next, requests: requests.sort((a, b) => b.askedAt - a.askedAt) };
   });
 
   const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
@@ -122,9 +122,13 @@ async function viewQuestion(
   const stored = session && (await history.event(session.source, row.event));
   const event = stored && viewEvent(stored, caller).event;
   const permission = row.kind === 'permission' ? findPermission(event) : undefined;
+  // After its deadline, a request is asked again in the terminal. The agent has waited all along.
+  const replaced = ownString(stored?.event.data, 'replaces');
+  const first = session && replaced && (await history.event(session.source, replaced));
 
   return {
     ...viewRequest(row),
+    askedAt: first ? Math.min(row.askedAt, timeMs(first.event.time)) : row.askedAt,
     failedBefore: row.outcome === 'open' ? await findFailureBefore(history, row) : null,
     agent: session?.agent,
     session: session?.session,
