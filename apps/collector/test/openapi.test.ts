@@ -261,7 +261,6 @@ it('each route answers as the description says', async () => {
     'waits',
     'tools',
     'insights',
-    'hour',
     'seen',
     'agents',
     'senders',

@@ -7,7 +7,6 @@ export {
   findGroup,
   findListState,
   type Group,
-  isCurrent,
   LIST_STATE_NAMES,
   type ListState,
   UNSEEN_RESULT_MS,
@@ -68,6 +67,7 @@ export { groupByFile } from './file-histories.js';
 export { combineDiffs } from './net-diff.js';
 export { countLines, formatHunks, sumLines } from './patches.js';
 export { findMessageText } from './messages.js';
+export { nameModel } from './model-name.js';
 export { resolvePath, shortenPaths } from './paths.js';
 export { findInput, findResult } from './payloads.js';
 export { guessProject, isProjectNamed, nameProjects } from './project.js';
@@ -80,7 +80,6 @@ export { plainType, VENDOR_NAMES, vendorEvent, vendorName, vendorType } from './
 
 export type { Change, Phase, PhaseName, SessionActivity } from './activity.js';
 export type { GuardrailReason } from './guardrails.js';
-export type { MarkedSession } from './current.js';
 export type { SessionOverview, SessionStatus } from './status.js';
 export type { EventText, TextPlace } from './texts.js';
 export type { FileHistory } from './file-histories.js';

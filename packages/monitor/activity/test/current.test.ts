@@ -1,19 +1,27 @@
 import { expect, it } from 'vitest';
 
-import { isCurrent, type MarkedSession } from '../src/index.js';
+import { findGroup, type Group } from '../src/index.js';
 
-const HOUR_MS = 3_600_000;
-const SESSION = { since: 1000, lastAt: 1000, seenAt: 0, pinned: false };
+type Session = Parameters<typeof findGroup>[0];
 
-it.each<[string, Partial<MarkedSession> & Pick<MarkedSession, 'state'>, number, boolean]>([
-  ['a question stays current for days', { state: 'asks-you' }, 100, true],
-  ['a pinned session stays current after its end', { state: 'ended', pinned: true }, 100, true],
-  ['an ended session is not current', { state: 'ended' }, 0.1, false],
-  ['an unseen result stays current through a night', { state: 'your-turn' }, 11, true],
-  ['an unseen failure stays current through a night', { state: 'failed' }, 11, true],
-  ['an unseen result of yesterday is not current', { state: 'your-turn' }, 13, false],
-  ['a seen failure is current for an hour', { state: 'failed', seenAt: 2000 }, 0.9, true],
-  ['a seen failure is not current later', { state: 'failed', seenAt: 2000 }, 1.1, false],
-])('%s', (_title, given, hours, expected) => {
-  expect(isCurrent({ ...SESSION, ...given }, hours * HOUR_MS)).toBe(expected);
+const MINUTE_MS = 60_000;
+const DAY = 24 * 60;
+const DONE: Session = {
+  state: 'your-turn',
+  outcome: 'done',
+  lastAt: 1000,
+  seenAt: 0,
+  turn: { endedAt: 1000 },
+};
+
+it.each<[string, Partial<Session>, number, Group | undefined]>([
+  ['a request stays for days', { state: 'asks-you' }, 9 * DAY, 'needs-you'],
+  ['an unseen result stays after its session has ended', { state: 'ended' }, DAY, 'your-turn'],
+  ['an unseen result leaves after a week', {}, 8 * DAY, undefined],
+  ['a seen result leaves when its session ends', { state: 'ended', seenAt: 1000 }, 1, undefined],
+  ['a stopped turn is no news', { state: 'ended', outcome: 'stopped' }, 1, undefined],
+  ['an idle session stays for 30 minutes', { seenAt: 1000 }, 29, 'your-turn'],
+  ['an idle session leaves after 30 minutes', { seenAt: 1000 }, 31, undefined],
+])('%s', (_title, given, minutes, expected) => {
+  expect(findGroup({ ...DONE, ...given }, minutes * MINUTE_MS)).toBe(expected);
 });

@@ -76,8 +76,6 @@ export {
   type TranscriptSelection,
 } from './routes/transcripts.js';
 export {
-  HOUR,
-  type Hour,
   type PeriodParameters,
   type Tools,
   type UsageReport,

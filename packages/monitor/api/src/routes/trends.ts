@@ -10,10 +10,9 @@ import {
   NUMBER,
   NUMBER_OR_NULL,
   prefiltered,
-  record,
   withDefault,
 } from '../schema.js';
-import { type Given, integer, limit, PERSON, SESSION_FILTER, ZONE } from './parameters.js';
+import { type Given, integer, limit, SESSION_FILTER, ZONE } from './parameters.js';
 import { COST, TOKENS } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
@@ -102,20 +101,6 @@ const TOOLS = Type.Object({
 /** Calls, failures and time, with a row for each tool. */
 export type Tools = Data<typeof TOOLS>;
 
-/** Schema of {@link Hour}. */
-export const HOUR = Type.Object({
-  from: NUMBER,
-  minutes: record(METADATA, Type.Array(Type.Tuple([NUMBER, NUMBER, NUMBER]))),
-  waits: record(METADATA, Type.Array(Type.Tuple([NUMBER, NUMBER]))),
-});
-/**
- * The last hour, by session id.
- * - `minutes`: minute, calls, failures. Minutes count from 0 at `from`.
- * - `waits`: start and end of each wait for a person that has ended in this hour. It can start
- *   before `from`.
- */
-export type Hour = Data<typeof HOUR>;
-
 /** Dates after the year 9999 do not sort as strings. */
 const MAX_TIME = Date.UTC(9999, 0);
 
@@ -152,12 +137,5 @@ export const TREND_ROUTES = routeTable(
     scope: 'observe',
     parameters: { ...PERIOD_PARAMETERS, limit: LIMIT },
     response: TOOLS,
-  }),
-
-  defineRoute('GET /api/hour', {
-    summary: 'the last hour, by session: calls and failures per minute, and waits',
-    scope: 'observe',
-    parameters: { person: PERSON },
-    response: HOUR,
   }),
 );

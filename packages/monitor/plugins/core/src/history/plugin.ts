@@ -5,7 +5,6 @@ import { HISTORY, mapHistoryError } from '@aepkit/storage';
 import { API } from '../api/index.js';
 import { afterCatchingUp } from './catch-up.js';
 import { changeRoutes } from './change-routes.js';
-import { chartRoutes } from './chart-routes.js';
 import { conversationRoutes } from './conversation/conversation-routes.js';
 import { decideRequest, type GivenDecision } from './decisions.js';
 import { deletionRoutes } from './deletion-routes.js';
@@ -125,6 +124,5 @@ export function readingRoutes(
   findRoutes(api, history);
   trendRoutes(api, history, prices);
   insightsRoute(api, history, prices);
-  chartRoutes(api, history);
   seenRoute(api, history);
 }

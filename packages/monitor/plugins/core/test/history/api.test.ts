@@ -262,32 +262,23 @@ describe('/api/requests', () => {
     ]);
     expect(JSON.stringify(requests)).not.toMatch(/lockfile|table|migrate/);
   });
-});
 
-describe('/api/hour', () => {
-  beforeEach(startShop);
-
-  it('/api/hour has the waits that ended in the last hour, also one that began before it', async () => {
-    const now = Date.now();
-    const ago = (minutes: number): number => now - minutes * 60_000;
-    const events = [200, 190, 90, 30, 20].map((minutes, seq) => {
-      const step =
-        seq % 2 === 0
-          ? { type: 'attention.requested', data: { kind: 'permission' } }
-          : { type: 'attention.answered', subject: `wait-${seq - 1}` };
-      return buildWire({
-        ...step,
-        id: `wait-${seq}`,
-        session: 'wait',
-        seq,
-        time: new Date(ago(minutes)).toISOString(),
-      });
-    });
-    await post(collector.url, ndjson(events));
-    const [{ sessionId }] = (await get('sessions?prefix=wait')).body.sessions as unknown as [
-      { sessionId: number },
+  it('a request that is asked again after its deadline keeps its waiting time and its place', async () => {
+    const start = Date.now() - 90_000;
+    const steps = [
+      { id: 'first', type: 'attention.requested', data: { kind: 'permission' } },
+      { id: 'second', type: 'attention.requested', data: { kind: 'permission' } },
+      { type: 'attention.timeout', subject: 'first' },
+      { id: 'copy', type: 'attention.requested', data: { kind: 'permission', replaces: 'first' } },
     ];
-    expect((await get('hour', {})).body.waits).toHaveProperty([sessionId], [[ago(90), ago(30)]]);
+    const time = (seq: number) => new Date(start + seq * 1000).toISOString();
+    const send = (step: object, seq: number) =>
+      buildWire({ ...step, session: 'late', seq, time: time(seq) });
+    await post(collector.url, ndjson(steps.map(send)));
+    expect((await get('requests')).body.requests).toMatchObject([
+      { event: 'second' },
+      { event: 'copy', askedAt: start },
+    ]);
   });
 });
 

@@ -1,0 +1,27 @@
+import { visibleText } from './format.js';
+
+/** A provider or region before the id. */
+const PREFIX = /^.*\/|^(?:[a-z]+\.)+/;
+/** A date, revision or context size after it. */
+const SUFFIX = /(?:[-@]\d{8}(?:-v\d+(?::\d+)?)?|-latest)?(?:\[\w+\])?$/;
+const VENDOR = /^(claude|gpt|gemini|kimi)-(.+)$/;
+const WORD = /^(?:[a-z]+|k?\d{1,2}(?:\.\d+)?o?)$/;
+
+/**
+ * Returns the name that people use for a model: `Sonnet 4.5` for `claude-sonnet-4-5-20250929`. An
+ * id of an unknown form stays as it is.
+ */
+export function nameModel(id: string): string {
+  const [, vendor, rest = ''] = VENDOR.exec(id.replace(PREFIX, '').replace(SUFFIX, '')) ?? [];
+  const words = rest.replace(/\b(\d)-(\d)\b/, '$1.$2').split('-');
+  if (vendor === undefined || !words.every((word) => WORD.test(word))) return visibleText(id);
+
+  if (vendor === 'gpt') return `GPT-${capitalize(words)}`;
+  if (vendor !== 'claude') return capitalize([vendor, ...words]);
+  // Older ids have the version before the family.
+  return capitalize(words).replace(/^([\d.]+) (\w+)/, '$2 $1');
+}
+
+function capitalize(words: readonly string[]): string {
+  return words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join(' ');
+}
