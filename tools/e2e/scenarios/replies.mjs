@@ -116,10 +116,11 @@ export const scenarios = [
       hold.open();
       await t.dialog();
       await t.agree('at the prompt', steps.ASKING);
-      await send(t, '1', 'asks-you');
+      await send(t, '1');
+      await t.agree('a reply waits behind the prompt', steps.ASKING);
       await t.no();
       await expectState(t, 'after "No"', {
-        latest: { state: 'not-sent', text: 'Then tag it', obstacle: { code: 'turn-ended' } },
+        latest: { state: 'not-sent', text: /^Then tag it\s+1$/, obstacle: { code: 'turn-ended' } },
       });
 
       await expectState(t, 'at the empty prompt again', PROMPT_NOW);

@@ -34,13 +34,20 @@ export async function readSession(
   const name: SessionName = { agent: summary.agent, session: summary.session };
   const agent = await AGENTS.get(name.agent)?.();
   const { state, inferred } = computeStatus(activity, Date.now());
+  const { outcome } = activity.recentTurns.at(-1) ?? {};
+  // A long call makes a session quiet, and a request interrupts it, but its turn is still open.
+  const isWorking =
+    state === 'working' ||
+    (state === 'quiet' && inferred) ||
+    (state === 'asks-you' && outcome === 'working');
 
   const findObstacle = (): ObstacleCode | undefined => {
     if (state === 'ended') return 'ended';
     if (agent?.replies === undefined) return 'unsupported';
     // Another sender could use the id of a session of the owner.
     if (sender !== OWNER) return 'elsewhere';
-    return state === 'asks-you' ? 'asks-you' : undefined;
+    // A reply waits for the end of the turn, so it never lands in the prompt of a request.
+    return state === 'asks-you' && !isWorking ? 'asks-you' : undefined;
   };
   return {
     sessionId,
@@ -49,9 +56,8 @@ export async function readSession(
     replies: agent?.replies ?? {},
     turn: activity.turns,
     recentTurns: activity.recentTurns,
-    // A long call makes a session quiet, but its turn is still open.
-    isWorking: state === 'working' || (state === 'quiet' && inferred),
-    isInterrupted: activity.recentTurns.at(-1)?.outcome === 'cancelled',
+    isWorking,
+    isInterrupted: outcome === 'cancelled',
     wasStopped: activity.phase?.name === 'cancelling' && activity.phase.turn === activity.turns,
     obstacle: findObstacle(),
   };

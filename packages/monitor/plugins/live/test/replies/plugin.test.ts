@@ -212,9 +212,13 @@ it.for<[string, (session: Session) => unknown, object]>([
   ['is quiet in a long call', ({ clock }) => clock.advance(QUIET_AFTER_MS), WORKING],
   ['has finished', ({ hook }) => hook('Stop'), { ...WORKING, isWorking: false }],
   ['has ended', ({ hook }) => hook('SessionEnd'), { obstacle: 'ended' }],
+  ['asks in its turn', ({ hook }) => hook('PermissionRequest', { tool_name: 'bash' }), WORKING],
   [
-    'asks',
-    ({ hook }) => hook('PermissionRequest', { tool_name: 'bash' }),
+    'asks between turns',
+    ({ hook, report }) => {
+      hook('Stop');
+      report('attention.requested', { data: { kind: 'permission' } });
+    },
     { obstacle: 'asks-you' },
   ],
   ['has another sender', ({ summary }) => (summary.sender = 'laptop'), { obstacle: 'elsewhere' }],
