@@ -26,7 +26,8 @@ export const BLOCK_TYPES = [
  * | `argument`                    | name of the argument        | a string as it is, or else JSON |
  * | `description`                 | `{field}`, `{field}/{choice}` | explains that part of a form  |
  *
- * With `write`, it is unknown whether the file exists.
+ * With `write`, it is unknown whether the file exists. The collector gives paths inside the
+ * session's worktree relative to it.
  */
 export type BlockType = (typeof BLOCK_TYPES)[number];
 

@@ -90,11 +90,11 @@ export class Approvals {
   }
 
   findPreview(session: string, request: string): HeldPreview | undefined {
-    return this.#deps.sessions
-      .all()
-      .filter(({ name }) => name.session === session)
-      .map((each) => each.part(this.#holds).findPreview(request))
-      .find((preview) => preview !== undefined);
+    for (const each of this.#deps.sessions.all()) {
+      const held = each.name.session === session && each.part(this.#holds).findPreview(request);
+      if (held) return { ...held, folder: each.tracker?.saved.folder };
+    }
+    return undefined;
   }
 
   async #store(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {

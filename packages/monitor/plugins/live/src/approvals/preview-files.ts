@@ -1,7 +1,9 @@
-// Adds what only the files can say: the line at which an edit starts, and whether a file exists.
+// Adds what only the files can say: the line at which an edit starts, whether a file exists, and
+// whether it's in the session's project.
 import { constants, lstat, open } from 'node:fs/promises';
-import { isAbsolute } from 'node:path';
+import { isAbsolute, normalize, sep } from 'node:path';
 
+import { findProject } from '@aepkit/installation/repository';
 import type { Block, Preview } from '@aepkit/preview';
 import { systemTimers, within } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
@@ -13,14 +15,33 @@ const MAX_LOOKUPS = 20;
 const MAX_WAIT_MS = 1000;
 
 /**
- * Returns a preview with line numbers, and with `create` or `replace` for `write`. Never rejects.
+ * Returns a preview with line numbers, with `create` or `replace` for `write`, and with relative
+ * paths inside the worktree. Never rejects.
+ *
+ * @param folder where the agent works
  */
-export async function withFileInfo(preview: Preview): Promise<Preview> {
-  const lookups = preview.blocks.map(async (block, index) =>
-    index < MAX_LOOKUPS && isAbsolute(block.name) ? await lookUp(block) : block,
-  );
-  const blocks = await within(systemTimers, MAX_WAIT_MS, Promise.all(lookups));
+export async function withFileInfo(preview: Preview, folder = ''): Promise<Preview> {
+  const blocks = await within(systemTimers, MAX_WAIT_MS, describeFiles(preview.blocks, folder));
   return { ...preview, blocks: blocks ?? preview.blocks };
+}
+
+async function describeFiles(blocks: readonly Block[], folder: string): Promise<Block[]> {
+  const worktree = isAbsolute(folder) ? (await findProject(folder)).worktree : undefined;
+  const lookups = blocks.map(async (block, index) => {
+    if (block.type === 'argument' || block.type === 'description' || !isAbsolute(block.name)) {
+      return block;
+    }
+    const found = index < MAX_LOOKUPS ? await lookUp(block) : block;
+    return worktree === undefined ? found : { ...found, name: toRelative(block.name, worktree) };
+  });
+  return await Promise.all(lookups);
+}
+
+/** A path that takes a detour stays as it is, and so does one that would look like `~/.ssh`. */
+function toRelative(path: string, worktree: string): string {
+  const rest = path.slice(worktree.length + sep.length);
+  const isInside = path.startsWith(worktree + sep) && normalize(path) === path;
+  return isInside && /^[^~]/.test(rest) ? rest : path;
 }
 
 async function lookUp(block: Block): Promise<Block> {

@@ -11,6 +11,8 @@ export interface HeldPreview {
   readonly preview: Preview;
   /** Sender of the request. */
   readonly sender: string;
+  /** Where the agent works, if it runs on this machine. */
+  readonly folder?: string | undefined;
 }
 
 /** Somewhere that requests wait. */
@@ -28,7 +30,8 @@ export function previewRoute(api: AddRoute, sources: readonly PreviewSource[]): 
         return { preview: null };
       }
       // The paths of other senders are not those of this machine, and must not probe its files.
-      return { preview: held.sender === OWNER ? await withFileInfo(held.preview) : held.preview };
+      const { preview, sender, folder } = held;
+      return { preview: sender === OWNER ? await withFileInfo(preview, folder) : preview };
     },
     { obeysSenders: true },
   );
