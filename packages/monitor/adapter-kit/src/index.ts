@@ -66,6 +66,7 @@ export {
   permissionPrompt,
   permissionRequest,
 } from './common-hooks.js';
+export { ACCEPT_EDITS } from '@aepkit/preview';
 export { own, ownString } from '@aepkit/utils';
 export { SessionCalls } from './session-calls.js';
 export { sessionReader } from './session-reader.js';

@@ -34,6 +34,24 @@ it('a request shows the whole rule, and Claude Code gets no other suggestion wit
   expect(output()).toHaveProperty(DECISION, { behavior: 'allow' });
 });
 
+it('a plan offers to accept edits, and only that choice changes the mode', () => {
+  const payload = {
+    ...ask('ls', 'ls *').payload,
+    tool_name: 'ExitPlanMode',
+    tool_input: { plan: 'Move' },
+  };
+  const { events } = claude.adapter.create({ host: 'h' }).read(payload, { isWaiting: true });
+  expect(events[0]?.data).toHaveProperty('options.2.label', expect.stringContaining('Edit files'));
+  const output = (keepsRule?: true): string =>
+    claude.adapter.output(payload, { behavior: 'allow', keepsRule });
+  expect(JSON.parse(output(true))).toHaveProperty('hookSpecificOutput.decision', {
+    behavior: 'allow',
+    updatedInput: { plan: 'Move' },
+    updatedPermissions: [{ type: 'setMode', mode: 'acceptEdits', destination: 'session' }],
+  });
+  expect(output()).not.toContain('updatedPermissions');
+});
+
 const TOKEN = `ghp_${'aB3'.repeat(12)}`;
 
 it('a secret in the call does not hide the rule, since the owner sees the real call', () => {

@@ -1,7 +1,7 @@
 export { markText, type Segment, toMarkedString } from './mark-text.js';
 export { BLOCK_TYPES, describeObstacle, OBSTACLES, SANDBOX_WARNING } from './preview.js';
 export { withRealText } from './real-text.js';
-export { ALWAYS_ALLOW, findRule, formatRule, isAllowing } from './rule.js';
+export { ACCEPT_EDITS, ALWAYS_ALLOW, findRule, formatRule, isAllowing } from './rule.js';
 export { findAllowProblem, LEAVES_SANDBOX, leavesSandbox } from './shown-in.js';
 
 export type { Block, BlockType, Obstacle, Preview } from './preview.js';

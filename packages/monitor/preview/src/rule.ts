@@ -13,6 +13,12 @@ export interface Rule {
   readonly scope: string;
 }
 
+/** The rule of a plan. Show it as "Approve and accept edits". */
+export const ACCEPT_EDITS: Rule = {
+  patterns: ['Edit files without asking'],
+  scope: 'until this session ends',
+};
+
 const LABEL = /^Always allow, (.+):\n([^]+)$/;
 
 /** Returns whether an option lets a call run. */

@@ -1,4 +1,5 @@
 import {
+  ACCEPT_EDITS,
   type AdapterDefinition,
   answersByQuestion,
   commonHooks,
@@ -262,7 +263,10 @@ function formatPermissionOutput(call: HookCall, decision: Decision): string | un
   if (tool === PLAN_TOOL && behavior === 'allow') {
     // Without `updatedInput`, Claude Code ignores the approval of a plan, and its dialog stays.
     const updatedInput = call.object('tool_input') ?? {};
-    return hookOutput(call, { decision: { behavior, updatedInput } });
+    // Otherwise it returns to the mode that it had before the plan.
+    const mode = { type: 'setMode', mode: 'acceptEdits', destination: 'session' };
+    const rule = decision.keepsRule && { updatedPermissions: [mode] };
+    return hookOutput(call, { decision: { behavior, updatedInput, ...rule } });
   }
   const update = decision.keepsRule && findSuggestion(call)?.update;
   if (update !== undefined) {
@@ -349,7 +353,7 @@ function permission(call: HookCall): HookEvent {
     what: firstString(input, ...SUMMARY_MEMBERS),
     why: firstString(input, 'description'),
     views: VIEWS,
-    rule: tool.name === PLAN_TOOL ? undefined : findSuggestion(call)?.rule,
+    rule: tool.name === PLAN_TOOL ? ACCEPT_EDITS : findSuggestion(call)?.rule,
     leavesSandbox: (input.dangerouslyDisableSandbox ?? false) !== false,
   });
 }
