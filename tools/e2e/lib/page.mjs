@@ -3,6 +3,12 @@ import { join } from 'node:path';
 
 import { AGENT_PATIENCE_MS, SkippedScenario } from './wait.mjs';
 
+const SCREENS = {
+  phone: { width: 390, height: 844 },
+  half: { width: 900, height: 900 },
+  wide: { width: 1400, height: 900 },
+};
+
 let browser;
 
 /** Returns a Playwright page in a window of its own. Skips the case if there is no Chromium. */
@@ -11,7 +17,7 @@ export async function openWindow() {
   const { hasChromium, launchBrowser } = await import('@aepkit/testkit/browser');
   if (!hasChromium) throw new SkippedScenario('it needs Chromium');
   browser ??= launchBrowser();
-  const page = await (await browser).newPage({ viewport: { width: 1440, height: 900 } });
+  const page = await (await browser).newPage({ viewport: SCREENS.wide });
   page.setDefaultTimeout(AGENT_PATIENCE_MS);
   return page;
 }
@@ -42,12 +48,6 @@ export async function choose(t, name) {
   await t.page.getByRole('menuitem', { name, exact: true }).click();
 }
 
-const SCREENS = {
-  phone: { width: 390, height: 844 },
-  half: { width: 900, height: 900 },
-  wide: { width: 1440, height: 930 },
-};
-
 const folder = process.env.PICTURES;
 
 /** Whether the variable `PICTURES` names a folder. An ordinary run takes no pictures. */
@@ -56,13 +56,16 @@ export const wantsPictures = folder !== undefined;
 /** Saves the page in each width and theme, if pictures are wanted. */
 export async function takePictures(page, view, screens = Object.keys(SCREENS)) {
   if (!wantsPictures) return;
+  const before = page.viewportSize();
   await page.mouse.move(0, 0);
   for (const screen of screens) {
     await page.setViewportSize(SCREENS[screen]);
     await page.evaluate('new Promise(requestAnimationFrame)');
     for (const colorScheme of ['dark', 'light']) {
       await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: join(folder, `${view}-${colorScheme}-${screen}.png`) });
+      const path = join(folder, `${view}-${colorScheme}-${screen}.png`);
+      await page.screenshot({ path, animations: 'disabled' });
     }
   }
+  await page.setViewportSize(before);
 }

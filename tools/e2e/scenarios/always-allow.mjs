@@ -59,7 +59,7 @@ export const scenarios = [
       await askForRemote(t);
       await click(t, 'Always allow…');
       await t.shows('on the card', CARD, [/Bash\(git remote \*\)[^]*in this project/]);
-      await takePictures(page, 'always-allow');
+      await takePictures(page, 'always-allow', ['wide']);
       await click(t, 'Save rule and allow');
       await expectNoMoreQuestions(t);
       await t.expect(

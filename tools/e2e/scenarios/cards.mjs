@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { CARD, click, takePictures } from '../lib/page.mjs';
+import { CARD, click, CONVERSATION, openSession, takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
 const BUTTONS = `${CARD} >> role=button`;
@@ -107,7 +107,7 @@ export const scenarios = [
       ];
       await t.say('Stock the shop', [...calls.map((call) => ({ calls: [call] })), DONE]);
 
-      await t.shows('the new file', CARD, [/fruit\.txt\s+New[^]*apple/]);
+      await t.shows('the new file', CARD, [/Wants to create[^]*\nfruit\.txt\s+New[^]*apple/]);
       await t.shows('before all is shown', BUTTONS, [
         /^Show 3 more lines/,
         'Deny',
@@ -132,6 +132,33 @@ export const scenarios = [
       await click(t, 'Allow');
       await t.goesOn('the terminal goes on', DONE.text);
       t.expectNow('the calls have run', ['queried.json', 'outside'].map(t.exists), [true, true]);
+    },
+  },
+  {
+    name: 'approve-and-accept-edits',
+    agents: ['claude'],
+    mode: 'plan',
+    expects: 'After "Approve and accept edits", an edit asks nothing. A denial keeps its note.',
+    async run(t) {
+      const write = { name: 'Write', input: { file_path: t.path('moved.txt'), content: 'yes' } };
+      const calls = [write, t.agent.runAsking('git remote add one first')];
+      await steps.startPlan(t, [...calls.map((call) => ({ calls: [call] })), DONE]);
+      const page = await t.openPage();
+      await t.shows('the plan', CARD, [/Copy the database/]);
+      await takePictures(page, 'plan-card', ['wide']);
+      await click(t, 'Approve and accept edits');
+      await t.expect('the edit has run', () => t.exists('moved.txt'), true);
+
+      await t.shows('the command', `${CARD} >> pre`, ['git remote add one first']);
+      await click(t, 'Deny with a note');
+      await page.getByRole('textbox', { name: 'Note for the agent' }).fill('Keep one remote');
+      await click(t, 'Deny');
+      await t.idle(DONE.text);
+      await openSession(t);
+      await t.shows('the lasting record', CONVERSATION, [
+        /You approved and accepted edits[^]*You denied[^]*Keep one remote/,
+      ]);
+      await takePictures(page, 'denied', ['wide']);
     },
   },
   {

@@ -54,7 +54,7 @@ async function checkChanges(t) {
   await t.shows('the files', `${files} >> role=link`, [/^0042[^]*db/, /^queue\.ts/, /^routes\.ts/]);
   await t.shows('the commit', files, [/Commits\s+Reject an unknown currency/]);
   await follow(t, /^routes\.ts/);
-  const removed = 'role=region[name="src/routes.ts"] >> [data-line=removed]';
+  const removed = 'role=region[name="src/refunds/routes.ts"] >> [data-line=removed]';
   await t.shows('the removed lines of both turns', removed, [/CURRENCIES/, /note/]);
   await takePictures(t.page, 'changes');
 }

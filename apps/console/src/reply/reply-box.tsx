@@ -6,7 +6,7 @@ import type { Reply, ReplyObstacle, ReplyState, Session } from '@aepkit/api';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { findGauges } from '../data/limits.js';
-import { agentName, connection, minute, now } from '../data/live.js';
+import { agentName, connection, findOfflineReason, minute, now } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { OpenTerminal, useTerminal } from '../steering/terminal.js';
 import { useAction } from '../ui/action.js';
@@ -142,6 +142,7 @@ function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: F
           onClick={send}
         />
       </div>
+      {text !== '' && <p class="warning phone-only">{describeWhen(state, session)}</p>}
       <p id={`${id}-warning`} class="warning">
         {describeWarning(state, agentName(session.agent))}
       </p>
@@ -183,7 +184,13 @@ function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: Pe
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';
   const action = (icon: string, label: string, keepsText: boolean) => (
-    <Button variant="ghost" icon={icon} label={label} onClick={() => onTakeBack(keepsText)} />
+    <Button
+      variant="ghost"
+      icon={icon}
+      label={label}
+      disabledReason={findOfflineReason()}
+      onClick={() => onTakeBack(keepsText)}
+    />
   );
   return (
     <div class="pending">

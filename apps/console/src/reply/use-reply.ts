@@ -1,19 +1,21 @@
 // The state of the reply box: what the collector says, and the draft of the person.
 import type { Reply, ReplyState, Session } from '@aepkit/api';
 import { ignoreErrors } from '@aepkit/utils';
-import { signal } from '@preact/signals';
+import { type Signal, signal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 
 import { now } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { ROOT } from '../shell/route.js';
+import { randomId } from '../ui/format.js';
 import { useLatest } from '../ui/hooks.js';
 
 /** No Event says that a terminal has a draft now, so the box asks this often, in milliseconds. */
 const RELOAD_MS = 5000;
 /** The same while a reply is in flight, or something keeps the agent from taking one. */
 const QUICK_RELOAD_MS = 1000;
+const MAX_OWN_IDS = 100;
 const PASSING = ['sending', 'draft', 'no-input'];
 
 /** The content of the box. Its `id` is the idempotency key, so a second click sends nothing new. */
@@ -22,20 +24,23 @@ interface Draft {
   readonly text: string;
 }
 
-type Drafts = Readonly<Record<number, Draft | undefined>>;
+/** Returns a signal that survives a reload, and goes away with the tab. */
+function tabSignal<T>(name: string, initial: T): Signal<T> {
+  const key = `${name} ${ROOT}`;
+  const saved = ignoreErrors(() => JSON.parse(sessionStorage.getItem(key) ?? '') as T);
+  const value = signal(saved ?? initial);
+  value.subscribe((each) => ignoreErrors(() => sessionStorage.setItem(key, JSON.stringify(each))));
+  return value;
+}
 
-const STORAGE_KEY = `drafts ${ROOT}`;
-/** By session id. They survive a reload, and go away with the tab. */
-const drafts = signal(
-  ignoreErrors(() => JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '{}') as Drafts) ?? {},
-);
-/** Ids of the replies that this page has sent, until they arrive or return to the box. */
-const ownIds = new Set<string>();
+/** By session id. */
+const drafts = tabSignal<Readonly<Record<number, Draft | undefined>>>('drafts', {});
+/** Ids of the replies that this tab has sent, until they arrive or return to the box. */
+const ownIds = tabSignal<readonly string[]>('replies', []);
 
 function setDraft(sessionId: number, text: string): void {
-  const id = crypto.getRandomValues(new Uint32Array(4)).join('-');
-  drafts.value = { ...drafts.value, [sessionId]: text === '' ? undefined : { id, text } };
-  ignoreErrors(() => sessionStorage.setItem(STORAGE_KEY, JSON.stringify(drafts.value)));
+  const draft = text === '' ? undefined : { id: randomId(), text };
+  drafts.value = { ...drafts.value, [sessionId]: draft };
 }
 
 /** Puts text before the draft. */
@@ -58,11 +63,12 @@ export function useReply({ sessionId, state, turns }: Session, onArrival?: () =>
   const latest = data?.latest ?? undefined;
   pace.current = findPace(data);
 
-  const isOwn = useMemo(() => ownIds.has(latest?.id ?? ''), [latest?.id]);
+  const isOwn = useMemo(() => ownIds.peek().includes(latest?.id ?? ''), [latest?.id]);
   const arrive = useLatest(onArrival);
   useEffect(() => {
     const hasEnded = latest?.state === 'arrived' || latest?.state === 'not-sent';
-    if (!hasEnded || !ownIds.delete(latest.id)) return;
+    if (!hasEnded || !ownIds.peek().includes(latest.id)) return;
+    ownIds.value = ownIds.peek().filter((id) => id !== latest.id);
     if (latest.state === 'arrived') arrive.current?.();
     else restore(sessionId, latest.text);
   }, [latest, sessionId, arrive]);
@@ -71,7 +77,7 @@ export function useReply({ sessionId, state, turns }: Session, onArrival?: () =>
   const send = async (): Promise<void> => {
     if (draft === undefined || !data?.channel) return;
     const body = { ...draft, kind: data.channel.kind, turn: data.turn, after: latest?.id ?? null };
-    ownIds.add(draft.id);
+    ownIds.value = [...ownIds.peek().slice(-MAX_OWN_IDS), draft.id];
     try {
       await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
       // A person may have typed on in the meantime.

@@ -8,6 +8,7 @@ import { MOD } from '../ui/keys.js';
 
 /** What the parts of a card share. */
 interface CardState {
+  readonly agent: string;
   readonly decide: (decision: Payload) => void;
   /** Starts the moment in which the card ignores clicks. */
   readonly arm: () => void;

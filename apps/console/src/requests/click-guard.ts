@@ -12,7 +12,7 @@ const GUARD_MS = 500;
  */
 export function useClickGuard() {
   const ref = useRef<HTMLDivElement>(null);
-  const state = useRef({ timer: 0, place: '' }).current;
+  const state = useRef({ timer: 0, place: '', clickedAt: -Infinity }).current;
 
   // The attribute is the state. It's set directly, because a render could come a frame too late.
   const arm = useCallback(() => {
@@ -38,8 +38,14 @@ export function useClickGuard() {
       clearTimeout(state.timer);
     };
   }, [arm, hasMoved, state]);
-  // Scrolling is the user's own doing.
-  useListener('scroll', hasMoved);
+  // Scrolling is the user's own doing. But a button that jumps to the card can put Allow under the
+  // second half of a double click.
+  useListener('click', ({ timeStamp }) => {
+    state.clickedAt = timeStamp;
+  });
+  useListener('scroll', ({ timeStamp }) => {
+    if (hasMoved() && timeStamp - state.clickedAt < GUARD_MS) arm();
+  });
   // Another site can open this page below its own window, and close that window in the middle of a
   // double click. So a page that nobody has used yet also ignores clicks when it gets the focus.
   useListener('focus', ({ target }) => {

@@ -1,9 +1,10 @@
 // Allow, Deny and the other options of a request. An agent can send any payload, so nothing in it
 // is trusted.
-import { ALWAYS_ALLOW, type Rule } from '@aepkit/preview';
+import { ACCEPT_EDITS, ALWAYS_ALLOW, formatRule, type Rule } from '@aepkit/preview';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
+import { agentName } from '../data/live.js';
 import { takeFocus, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import { visible } from '../ui/format.js';
@@ -44,6 +45,8 @@ export function Options({ options, isPlan, rule, more, children }: OptionsProps)
     </Button>
   );
   const isRuleStep = step === 'rule' && rule !== undefined;
+  // This button says all of its rule, so it needs no second step.
+  const acceptsEdits = isPlan && rule && formatRule(rule) === formatRule(ACCEPT_EDITS);
 
   const choices = (
     <>
@@ -65,12 +68,15 @@ export function Options({ options, isPlan, rule, more, children }: OptionsProps)
           </Button>
         );
       })}
+      {acceptsEdits && (
+        <Button onClick={() => decide({ option: ALWAYS_ALLOW })}>Approve and accept edits</Button>
+      )}
       {options.some(({ id }) => id === 'deny') && (
         <Button variant={isPlan ? 'secondary' : 'ghost'} onClick={() => setStep('note')}>
           {words.note}
         </Button>
       )}
-      {rule && (
+      {rule && !acceptsEdits && (
         <Button variant="ghost" onClick={() => setStep('rule')}>
           Always allow…
         </Button>
@@ -109,6 +115,7 @@ export function Options({ options, isPlan, rule, more, children }: OptionsProps)
 
 /** The agent's own rule, in full. */
 function RuleText({ patterns, scope }: Rule) {
+  const { agent } = useCard();
   return (
     <>
       <h3>Always allow this?</h3>
@@ -116,7 +123,7 @@ function RuleText({ patterns, scope }: Rule) {
         <MarkedText text={patterns.join('\n')} />
       </pre>
       <p class="dim">
-        The agent will save this rule. It applies {visible(scope)}.
+        {agentName(agent)} will save this rule. It applies {visible(scope)}.
         {patterns.some((pattern) => pattern.includes('*')) && ' A * matches any text.'}
       </p>
     </>

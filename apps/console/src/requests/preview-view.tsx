@@ -12,8 +12,8 @@ import type { Part } from './parts.js';
 /** Says what happens to a file, if its lines don't. */
 const FILE_TAGS: Partial<Record<BlockType, string>> = {
   create: 'New',
-  delete: 'Deleted',
-  replace: 'Replaced',
+  delete: 'Will be deleted',
+  replace: 'Will be replaced',
   write: 'Whole file',
 };
 

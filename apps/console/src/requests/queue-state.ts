@@ -7,6 +7,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { minute, type Question, questions, sent, settled } from '../data/live.js';
 import { api, type Payload } from '../data/source.js';
 import { address, go } from '../shell/route.js';
+import { randomId } from '../ui/format.js';
 import { describeResult } from './wording.js';
 
 /** How long an answered card shows its result. */
@@ -33,6 +34,8 @@ interface Entry {
 
 /** The requests that this page has answered. A request never gets a second answer from here. */
 const ownAnswers = new Set<string>();
+/** The collector scopes a key to its request and decision, so one serves the whole page. */
+const IDEMPOTENCY_KEY = randomId();
 
 function identify({ sessionId, event }: Question): string {
   return `${sessionId} ${event}`;
@@ -45,7 +48,8 @@ export async function decide(question: Question, decision: Payload): Promise<voi
   ownAnswers.add(id);
   try {
     const input = { sessionId: question.sessionId, event: question.event, body: { decision } };
-    await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', input);
+    const headers = { 'idempotency-key': IDEMPOTENCY_KEY };
+    await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', input, { headers });
   } catch (error) {
     ownAnswers.delete(id);
     throw error;

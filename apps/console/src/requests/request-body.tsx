@@ -4,7 +4,7 @@ import './request-body.css';
 import { isTrusted } from '@aepkit/access/principal';
 import { readGuardrailReason } from '@aepkit/activity';
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
 import { connection, sessions } from '../data/live.js';
 import { team } from '../data/senders.js';
@@ -19,7 +19,7 @@ import { Context } from './context.js';
 import { describeGuardrail, Guardrail } from './guardrail.js';
 import { HowToAnswer } from './how-to-answer.js';
 import { decide, type Slot } from './queue-state.js';
-import { describeAction, mayDecide, usePreview } from './use-preview.js';
+import { describeAction, findFileVerb, mayDecide, usePreview } from './use-preview.js';
 
 interface RequestBodyProps {
   readonly slot: Slot;
@@ -27,6 +27,8 @@ interface RequestBodyProps {
   readonly header?: (title: string) => ComponentChildren;
   /** Adds the agent's last message and command, for a card outside its conversation. */
   readonly hasContext?: boolean;
+  /** Called with `create`, `replace` or `delete`, which only the preview can tell. */
+  readonly onVerb?: (verb: string) => void;
   /** One more action, after those of the request. */
   readonly children?: ComponentChildren;
 }
@@ -36,7 +38,7 @@ export function RequestBody(props: RequestBodyProps) {
   return <Body key={props.slot.question.event} {...props} />;
 }
 
-function Body({ slot, header, hasContext = false, children }: RequestBodyProps) {
+function Body({ slot, header, hasContext = false, onVerb, children }: RequestBodyProps) {
   const { question } = slot;
   const guard = useClickGuard();
   const { run, isBusy, alert } = useAction();
@@ -44,9 +46,14 @@ function Body({ slot, header, hasContext = false, children }: RequestBodyProps) 
   // A permission prompt must never look like anything else.
   const reason = question.kind === 'other' ? readGuardrailReason(question.question) : undefined;
   const preview = usePreview(question, reason === undefined && mayDecide(question));
+  const verb = findFileVerb(preview);
+  useLayoutEffect(() => {
+    if (verb !== undefined) onVerb?.(verb);
+  }, [verb, onVerb]);
 
   const result = slot.result ?? (isBusy || isSent ? 'Sending…' : undefined);
   const card = {
+    agent: question.agent,
     decide: (decision: Payload) => run(() => decide(question, decision).then(() => setSent(true))),
     arm: guard.arm,
     result,

@@ -9,7 +9,7 @@ import { Button, LinkButton } from '../ui/button.js';
 import { Modal } from '../ui/dialog.js';
 import { formatAge, visible } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
-import { ProjectLabel } from '../ui/labels.js';
+import { Agent, ProjectLabel } from '../ui/labels.js';
 import { StateMark } from '../ui/marks.js';
 import type { Slot } from './queue-state.js';
 import { RequestBody } from './request-body.js';
@@ -53,6 +53,7 @@ export function RequestSheet({ slot, session, onClose }: RequestSheetProps) {
         <p class="wrap small dim">
           <ProjectLabel path={session?.project ?? null} />
           {session?.branch && <span class="cut">{visible(session.branch)}</span>}
+          <Agent agent={slot.question.agent} />
           <span>{describeTime(slot, 'Waiting ')}</span>
         </p>
       </div>

@@ -47,6 +47,14 @@ export function toRealQuestion(stored: Question, preview: Preview | null | undef
   return { ...stored, question, command: what, reason: why };
 }
 
+/** Returns `create`, `replace` or `delete`, if a call does that to all of its files. */
+export function findFileVerb(preview: Preview | null | undefined): string | undefined {
+  const files = preview?.blocks.filter(({ type }) => type !== 'argument') ?? [];
+  return ['create', 'replace', 'delete'].find(
+    (verb) => files.length > 0 && files.every(({ type }) => type === verb),
+  );
+}
+
 const COMMAND_TITLE = 'Allow this command?';
 const TITLES: Partial<Record<BlockType, string>> = {
   command: COMMAND_TITLE,

@@ -1,4 +1,5 @@
-// Draws attention to requests: in the tab, to screen readers, and with browser notifications.
+// Draws attention to requests: in the tab, to screen readers, and with browser notifications. Those
+// also report a crash.
 import { isTrusted } from '@aepkit/access/principal';
 import { effect, untracked } from '@preact/signals';
 
@@ -34,7 +35,10 @@ export function announceRequests(): void {
       spokenAt = Date.now();
       announce(added.length === 1 ? describe(first) : `${added.length} new requests`);
     }
-    if (preferences.value.notify && !document.hasFocus()) added.forEach(notify);
+    for (const question of added) {
+      const { sessionId, name, text, event } = question;
+      notify(sessionId, { name, lines: [describe(question), text && visible(text)], tag: event });
+    }
   };
   effect(() => {
     if (!hasLoaded.value) return;
@@ -42,6 +46,17 @@ export function announceRequests(): void {
     const added = questions.value.filter(({ event }) => known?.has(event) === false);
     known = new Set(questions.value.map(({ event }) => event));
     untracked(() => report(added));
+  });
+
+  let before = sessions.peek();
+  sessions.subscribe((latest) => {
+    for (const { sessionId, name, project, outcome, turns } of latest.values()) {
+      const known = before.get(sessionId);
+      if (outcome !== 'crashed' || known === undefined || known.outcome === outcome) continue;
+      const lines = [project === null ? 'Crashed' : `${projectName(project)} · Crashed`];
+      notify(sessionId, { name, lines, tag: `crashed ${sessionId} ${turns}` });
+    }
+    before = latest;
   });
 }
 
@@ -53,16 +68,19 @@ function describe(question: Question): string {
   return `${who} ${verb.charAt(0).toLowerCase()}${verb.slice(1)} ${object}`.trim();
 }
 
-function notify(question: Question): void {
-  const { sessionId, name, text, event } = question;
+interface Notice {
+  readonly name: string;
+  readonly lines: readonly (string | null)[];
+  /** All tabs use the same tag, so the browser shows the notification once. */
+  readonly tag: string;
+}
+
+function notify(sessionId: number, { name, lines, tag }: Notice): void {
+  if (!preferences.value.notify || document.hasFocus()) return;
   if (!isTrusted(sessions.value.get(sessionId)?.sender ?? '')) return;
   try {
-    // All tabs use the same tag, so the browser shows the notification once.
-    const notification = new Notification(visible(name), {
-      body: [describe(question), text && visible(text)].filter(Boolean).join('\n'),
-      tag: event,
-      icon: 'assets/icon.svg',
-    });
+    const body = lines.filter(Boolean).join('\n');
+    const notification = new Notification(visible(name), { body, tag, icon: 'assets/icon.svg' });
     notification.onclick = () => {
       focus();
       go('./');

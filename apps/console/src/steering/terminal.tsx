@@ -1,6 +1,7 @@
 // Takes you from a session in the page back to its agent's terminal.
 import { useState } from 'preact/hooks';
 
+import { findOfflineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { useAction } from '../ui/action.js';
@@ -49,7 +50,7 @@ export function OpenTerminal({ sessionId }: { sessionId: number }) {
   return (
     <>
       {open && (
-        <Button icon={icons.terminal} onClick={open}>
+        <Button icon={icons.terminal} disabledReason={findOfflineReason()} onClick={open}>
           Open terminal
         </Button>
       )}

@@ -211,7 +211,7 @@ it('a long run of steps folds, opens on request, and is opened by a link into it
   await open(path);
   await heading(page, 'Count').waitFor();
   await expectVisible(page, 'Counted');
-  expect(await button(page, /^echo/).count()).toBe(8);
+  await expect.poll(() => button(page, /^echo/).count()).toBe(8);
   await button(page, '392 more steps').click();
   await button(page, /^echo 400/).waitFor();
 

@@ -120,9 +120,21 @@ it('a result stays after its session has ended, until it is opened or dismissed'
   await row.getByText('Done · All good').waitFor();
   await row.hover();
   await button(row, 'Dismiss').click();
+  await row.waitFor({ state: 'detached' });
   await link(page, 'Opened Unread').click();
   await link(page, 'Now').click();
   await heading(page, 'All clear').waitFor();
+});
+
+it('a crash names the command that was running', async ({ collector, open, page }) => {
+  await collector.send('gone', 'run.started', { prompt: 'Backfill' });
+  await collector.send('gone', 'tool.requested', {
+    tool: { name: 'Bash', call_id: 'a' },
+    args_redacted: { command: 'python backfill.py' },
+  });
+  await collector.send('gone', 'run.failed', { reason: 'crashed' });
+  await open();
+  await role(page, 'region', 'Your turn').getByText('Crashed during python backfill.py').waitFor();
 });
 
 it('rows keep their places while the pointer is on them', async ({ collector, open, page }) => {

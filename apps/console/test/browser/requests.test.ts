@@ -74,6 +74,25 @@ it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed w
   await result(page, 'Allowed').waitFor();
 });
 
+it('a second try after a lost response has the same idempotency key, and succeeds', async ({
+  collector,
+  page,
+}) => {
+  const agent = collector.ask('lost', 'make lost');
+  await button(page, 'Allow').waitFor();
+  const shown = Promise.withResolvers<undefined>();
+  await page.route('**/api/requests?*', (route) => shown.promise.then(() => route.continue()));
+  await page.route('**/decision', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await button(page, 'Allow').click();
+  await page.getByRole('alert').getByText('isn’t responding').waitFor();
+  expect(await agent).toContain('allow');
+
+  const retry = page.waitForResponse('**/decision');
+  await button(page, 'Allow').click();
+  expect((await retry).status()).toBe(200);
+  shown.resolve(undefined);
+});
+
 it('a new request is announced, takes no focus, and leaves room for the same words again', async ({
   collector,
   page,
@@ -351,6 +370,9 @@ it('title and icon of the tab count questions, and the browser notifies a person
   await page.getByLabel('Note for the agent').fill('Not today');
   await button(page, 'Deny').click();
   expect(await agent).toContain('Not today');
+
+  await collector.send('first', 'run.failed', { reason: 'crashed' });
+  await expect.poll(() => page.evaluate('Notification.shown[1]')).toEqual(['Say hello', 'Crashed']);
 });
 
 it('a card ignores clicks after a new message or a banner pushes it down, and after another window uncovers an unused page', async ({

@@ -38,7 +38,18 @@ it('a request is the last item of its conversation, and a button leads back to i
   expect(await button(page, /Wants to run/).count()).toBe(0);
 
   await scrollTo(card, 0);
+  await button(page, /Wants to run a command/).waitFor();
+  await card
+    .getByRole('group')
+    .first()
+    .evaluate((group) => {
+      new MutationObserver(() => group.setAttribute('data-was-guarded', '')).observe(group, {
+        attributeFilter: ['aria-disabled'],
+      });
+    });
+  // The jump can put Allow under the second half of a double click.
   await button(page, /Wants to run a command/).click();
+  await card.locator('[data-was-guarded]').waitFor();
   await expect.poll(async () => (await card.boundingBox())?.y).toBeLessThan(900);
   await link(page, /^Changes/).click();
   await button(page, /Wants to run a command/).click();

@@ -166,11 +166,9 @@ it('Always allow after a denial from elsewhere adds no rule', async ({ collector
   });
   await button(page, 'Always allow…').click();
   await page.getByText('Bash(npm run *)').waitFor();
+  const response = page.waitForResponse('**/decision');
   await button(page, 'Save rule and allow').click();
-  await page
-    .getByRole('status')
-    .getByText(/^Denied/)
-    .waitFor();
+  expect((await response).status()).toBe(409);
   expect(await output).not.toMatch(/keepsRule|"allow"/);
   expect(await page.getByText('Always allowed').count()).toBe(0);
 });

@@ -1,7 +1,14 @@
 // @vitest-environment happy-dom
 import { ANONYMOUS } from '@aepkit/access/principal';
 import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
-import { ALWAYS_ALLOW, formatRule, LEAVES_SANDBOX, type Preview } from '@aepkit/preview';
+import {
+  ACCEPT_EDITS,
+  ALWAYS_ALLOW,
+  formatRule,
+  LEAVES_SANDBOX,
+  type Preview,
+  type Rule,
+} from '@aepkit/preview';
 import { SHOWN_IN } from '@aepkit/taxonomy';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
@@ -50,8 +57,8 @@ function buildPreview(text = 'make', overrides: Partial<Preview> = {}): { previe
 }
 
 /** Returns a request from a hook that offers a rule. `shownIn` says where its whole input is. */
-function offeringRule(shownIn = 'preview'): Partial<Question> {
-  const options = [...ALLOW_OR_DENY, { id: ALWAYS_ALLOW, label: formatRule(RULE) }];
+function offeringRule(shownIn = 'preview', rule: Rule = RULE): Partial<Question> {
+  const options = [...ALLOW_OR_DENY, { id: ALWAYS_ALLOW, label: formatRule(rule) }];
   return { question: { prompt: 'make', options, [SHOWN_IN]: shownIn } };
 }
 
@@ -161,6 +168,30 @@ describe('a permission request', () => {
     await disconnect();
     expect(enabledButtons()).toEqual([]);
   });
+
+  it.for([
+    [ACCEPT_EDITS, ['Approve', 'Approve and accept edits', 'Request changes']],
+    [RULE, ['Approve', 'Request changes', 'Always allow…']],
+  ] as const)('a plan with the rule %j offers %j', async ([rule, buttons], { collector }) => {
+    collector.respond(
+      PREVIEW,
+      buildPreview('', { blocks: [{ type: 'plan', name: '', text: 'Rest' }] }),
+    );
+    await ask(offeringRule('preview', rule));
+    expect(enabledButtons()).toEqual(buttons);
+    await click(buttons[1]);
+    expect(decisions(collector)).toEqual(rule === RULE ? [] : [{ option: ALWAYS_ALLOW }]);
+  });
+
+  it.for(['create', 'replace', 'delete'] as const)(
+    'the row of an open card says that it would %s its file',
+    async (verb, { collector }) => {
+      const blocks = [{ type: verb, name: 'a.ts', text: '' }];
+      collector.respond(PREVIEW, buildPreview('', { blocks }));
+      await ask({ tool: 'Write', command: 'a.ts' });
+      expect(pageText()).toContain(`Wants to ${verb} a.ts`);
+    },
+  );
 
   it('a plan can be approved, or sent back with a comment', async ({ collector }) => {
     collector.respond(

@@ -79,7 +79,11 @@ function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
   const held = useHeld(latest, isHeld);
   const placed = new Set([...held.yourTurn, ...held.working].map(({ sessionId }) => sessionId));
   const update = (group: keyof typeof latest): Session[] => {
-    const kept = held[group].map((each) => sessions.value.get(each.sessionId) ?? each);
+    const kept = held[group].flatMap((before) => {
+      const session = sessions.value.get(before.sessionId) ?? before;
+      // A row that you dismiss leaves at once.
+      return session.seenAt > before.seenAt && !findGroup(session, minute.value) ? [] : session;
+    });
     const added = latest[group].filter(({ sessionId }) => !placed.has(sessionId));
     return [...kept, ...added].filter(({ sessionId }) => !asking.has(sessionId));
   };

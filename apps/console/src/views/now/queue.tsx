@@ -44,6 +44,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   const session = sessions.value.get(question.sessionId);
   const card = useRef<HTMLElement>(null);
   const [isChosen, setChosen] = useState(false);
+  const [fileVerb, setFileVerb] = useState<string>();
   const isOpen = isActive && !isPhone.value && (isFirst || isChosen);
 
   // The card gets the focus rather than a button, so that Enter answers nothing.
@@ -77,7 +78,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
         time={
           deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - question.askedAt)
         }
-        summary={<Summary slot={slot} isOpen={isOpen} />}
+        summary={<Summary {...{ slot, isOpen, fileVerb }} />}
         onOpen={isPhone.value && isActive ? review : undefined}
       >
         {!isOpen && result === undefined && (
@@ -86,7 +87,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
           </Button>
         )}
       </Row>
-      {isOpen && <RequestBody slot={slot} hasContext />}
+      {isOpen && <RequestBody slot={slot} hasContext onVerb={setFileVerb} />}
       {isPhone.value && isChosen && isActive && (
         <RequestSheet slot={slot} session={session} onClose={() => setChosen(false)} />
       )}
@@ -94,7 +95,13 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   );
 }
 
-function Summary({ slot: { question, result }, isOpen }: { slot: Slot; isOpen: boolean }) {
+interface SummaryProps {
+  readonly slot: Slot;
+  readonly isOpen: boolean;
+  readonly fileVerb: string | undefined;
+}
+
+function Summary({ slot: { question, result }, isOpen, fileVerb }: SummaryProps) {
   const { verb, object } = describeWant(question);
   const { text, command, folder = null } = question;
   if (!isOpen && result === undefined && !connection.value.live) return 'Reconnect to answer';
@@ -110,7 +117,7 @@ function Summary({ slot: { question, result }, isOpen }: { slot: Slot; isOpen: b
         <b>{result} ·</b>
       ) : (
         <b class="ask">
-          {verb}
+          {fileVerb === undefined ? verb : `Wants to ${fileVerb}`}
           {input === null && ` ${object}`}
         </b>
       )}{' '}

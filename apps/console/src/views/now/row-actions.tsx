@@ -54,7 +54,13 @@ export function RowActions({ session }: { session: Session }) {
             icon={icons.x}
             label="Dismiss"
             disabledReason={findOfflineReason()}
-            onClick={() => run(dismiss)}
+            onClick={({ currentTarget }) => {
+              // This button is about to go, and the keyboard shouldn't lose its place.
+              const row = currentTarget.closest('li');
+              const next = row?.nextElementSibling ?? row?.previousElementSibling ?? row;
+              next?.querySelector('a')?.focus({ preventScroll: true });
+              run(dismiss);
+            }}
           />
         )}
       </div>

@@ -41,7 +41,9 @@ export function SessionRow(props: { session: Session; children: ComponentChildre
       sessionId={session.sessionId}
       name={session.name}
       state={state}
-      time={<Age since={session.turn?.endedAt ?? session.since} />}
+      time={
+        <Age since={(isBusy ? session.turn?.startedAt : session.turn?.endedAt) ?? session.since} />
+      }
       summary={isBusy ? <Doing session={session} /> : <Result session={session} state={state} />}
     />
   );
@@ -151,14 +153,23 @@ function joinFacts(facts: readonly (string | false)[]): string {
 }
 
 function Result({ session, state }: { session: Session; state: State }) {
-  const { turn, agent } = session;
+  const { turn, agent, lastCommand, folder } = session;
   if (turn === null) return 'Waiting for the first prompt';
+  const outcome = <b class={findTone(state)}>{STATE_NAMES[state]}</b>;
+  const wasRunning = lastCommand?.turn === turn.number && lastCommand.outcome === 'unfinished';
+  if (wasRunning && lastCommand.text !== null && /crashed|stopped|interrupted/.test(state)) {
+    return (
+      <>
+        {outcome} during <code>{visible(shortenPaths(lastCommand.text, folder))}</code>
+      </>
+    );
+  }
   const text = turn.error ?? turn.answer;
   const words = text === null ? turn.calls !== 0 && formatCalls(turn) : toPlainLine(text);
   const detail = (state === 'limited' && describeReset(agent)) || words;
   return (
     <>
-      <b class={findTone(state)}>{STATE_NAMES[state]}</b>
+      {outcome}
       {detail && ` · ${detail}`}
     </>
   );

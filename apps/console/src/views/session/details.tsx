@@ -1,5 +1,5 @@
 // The panel beside a conversation. In a narrow window, the menu opens it.
-import { GUESS_NOTE, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
+import { GUESS_NOTE, nameModel, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { ChangedFiles, Session, Todo } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
@@ -90,7 +90,7 @@ function Facts({ session }: { session: Session }) {
       </>
     ),
     Person: team.value?.labelSender(session.sender),
-    Model: model && visible(model),
+    Model: model && <span title={visible(model)}>{nameModel(model)}</span>,
     Branch: branch && (
       <>
         <span>{visible(branch)}</span>

@@ -2,6 +2,8 @@
 import type { RefObject } from 'preact';
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { useListener } from '../../ui/hooks.js';
+
 /** A list counts as scrolled to its end if it's this close, in pixels. */
 const END_PX = 8;
 
@@ -31,8 +33,6 @@ export function useFollow(
     const box = scroller.current;
     // The scroll event comes a frame later.
     if (box === null || !state.isFollowing || hasGoneUp(box)) return;
-    if (getSelection()?.type === 'Range' && box.contains(getSelection()?.anchorNode ?? null))
-      return;
     box.scrollTo(0, box.scrollHeight);
     state.top = box.scrollTop;
   }, [scroller, state, hasGoneUp]);
@@ -44,6 +44,12 @@ export function useFollow(
     },
     [state, keepAtEnd],
   );
+
+  useListener('selectionchange', () => {
+    const selection = getSelection();
+    const isSelecting = selection?.type === 'Range' && selection.toString() !== '';
+    if (isSelecting && scroller.current?.contains(selection.anchorNode)) follow(false);
+  });
 
   useLayoutEffect(keepAtEnd);
   useEffect(() => {

@@ -46,19 +46,18 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
   const onClose = (): void => setDialog(undefined);
   return (
     <header class="page-header session-header">
-      <Button
-        variant="ghost"
-        class="phone-only"
-        icon={icons.chevronLeft}
-        label="Back"
-        onClick={goBack}
-      />
+      <Back />
       <Title session={session} />
       {steering.alert}
       {terminal.feedback}
       {canStop && <Stop {...{ session, steering }} onAsk={() => setDialog('stop')} />}
       {!canStop && terminal.open && (
-        <Button class="not-phone" icon={icons.terminal} onClick={terminal.open}>
+        <Button
+          class="not-phone"
+          icon={icons.terminal}
+          disabledReason={findOfflineReason()}
+          onClick={terminal.open}
+        >
           Open terminal
         </Button>
       )}
@@ -75,6 +74,19 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
         </Dialog>
       )}
     </header>
+  );
+}
+
+/** A session covers a phone's tab bar, so it needs its own way out. */
+export function Back() {
+  return (
+    <Button
+      variant="ghost"
+      class="phone-only"
+      icon={icons.chevronLeft}
+      label="Back"
+      onClick={goBack}
+    />
   );
 }
 

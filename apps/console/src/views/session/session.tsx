@@ -15,7 +15,7 @@ import { lazy } from '../../ui/lazy.js';
 import { Await, Empty } from '../../ui/states.js';
 import { LineCounts } from '../../ui/work.js';
 import { Conversation } from './conversation/conversation.js';
-import { Header } from './header.js';
+import { Back, Header } from './header.js';
 
 const Changes = lazy(async () => (await import('./changes/changes.js')).Changes);
 const Timeline = lazy(async () => (await import('./timeline/timeline.js')).Timeline);
@@ -46,9 +46,16 @@ export function SessionPage({ sessionId }: { sessionId: number }) {
     );
   }
   return (
-    <Await what="this session" loaded={details}>
-      {(data) => <SessionView details={data} reload={details.reload} />}
-    </Await>
+    <>
+      {details.data === undefined && (
+        <header class="page-header session-header">
+          <Back />
+        </header>
+      )}
+      <Await what="this session" loaded={details}>
+        {(data) => <SessionView details={data} reload={details.reload} />}
+      </Await>
+    </>
   );
 }
 

@@ -56,6 +56,7 @@ export function buildSession(overrides: Partial<Session> = {}): Session {
     turns: 3,
     calls: 0,
     doing: null,
+    lastCommand: null,
     openRequests: 0,
     ...overrides,
   } as Session;

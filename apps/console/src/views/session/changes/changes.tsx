@@ -175,7 +175,7 @@ interface FileProps {
 /** Loads its diff when it comes near the viewport. */
 function File({ sessionId, turn, file }: FileProps) {
   const { path, name, edits } = file;
-  const size = file.diffs.reduce((sum, diff) => sum + diff.lines, 0);
+  const size = file.linesAdded + file.linesRemoved;
   const [lines, setLines] = useState(
     size > FOLD_LINES || LOCKFILE.test(name ?? '') ? 0 : PAGE_LINES,
   );

@@ -16,7 +16,7 @@ import { useFollow, useNewCount } from '../follow.js';
 import { Footer, Latest, NoText, RequestLink, type TabProps } from '../shared.js';
 import { Items } from './item.js';
 import { MAX_ITEMS } from './items.js';
-import { PhaseLine } from './phase-line.js';
+import { PhaseLine, WorkingLine } from './phase-line.js';
 import { hasEnd, type Place, useWindow, type Window } from './window.js';
 
 /** More items load when the edge of the loaded ones is this near, in pixels. */
@@ -32,6 +32,7 @@ export function Conversation(props: TabProps) {
   const scroller = useRef<HTMLDivElement>(null);
   const list = useRef<HTMLDivElement>(null);
   const visibleTurn = useSignal<number>();
+  const [isRequestInView, setRequestInView] = useState(false);
   const isCurrent = loaded?.start.place === place;
   const isWhole = isCurrent && (hasEnd(loaded) || loaded.textState !== 'shown');
 
@@ -47,6 +48,7 @@ export function Conversation(props: TabProps) {
   useEffect(() => {
     if (isFollowing && isFarBehind) seek({});
   }, [isFollowing, isFarBehind]);
+  const isAway = isCurrent && !isFollowing;
   const toEnd = (): void => (isWhole ? follow(true) : seek({}));
 
   const measure = (): void => {
@@ -83,15 +85,15 @@ export function Conversation(props: TabProps) {
               error={isCurrent ? undefined : error}
               reload={() => load('changes')}
             />
-            {isWhole && session.phase && <PhaseLine session={session} />}
-            {(isWhole || error !== undefined) && <Requests sessionId={sessionId} />}
+            {isWhole && <Progress session={session} />}
+            {(isWhole || error !== undefined) && (
+              <Requests sessionId={sessionId} onViewChange={setRequestInView} />
+            )}
           </div>
         </div>
         <Footer session={session}>
-          {isCurrent && !isFollowing && <RequestLink sessionId={sessionId} onJump={toEnd} />}
-          {isCurrent && !isFollowing && (newCount > 0 || !isWhole) && (
-            <Latest count={newCount} onClick={toEnd} />
-          )}
+          {isAway && !isRequestInView && <RequestLink sessionId={sessionId} onJump={toEnd} />}
+          {isAway && (newCount > 0 || !isWhole) && <Latest count={newCount} onClick={toEnd} />}
         </Footer>
       </div>
       {!isNarrow.value && (
@@ -143,11 +145,31 @@ function Placeholder({ session, loaded }: { session: Session; loaded: Window | u
   return null;
 }
 
-function Requests({ sessionId }: { sessionId: number }) {
+function Progress({ session }: { session: Session }) {
+  if (session.phase !== undefined) return <PhaseLine session={session} />;
+  return session.state === 'working' ? <WorkingLine session={session} /> : null;
+}
+
+interface RequestsProps {
+  readonly sessionId: number;
+  readonly onViewChange: (isInView: boolean) => void;
+}
+
+function Requests({ sessionId, onViewChange }: RequestsProps) {
   const slots = useSlots(sessionId).filter(({ isActive }) => isActive);
   const box = useRef<HTMLDivElement>(null);
   const focus = (): void => box.current?.querySelector('article')?.focus();
   useKeys({ a: slots.length > 0 ? focus : undefined });
+  useEffect(() => {
+    const observer = new IntersectionObserver((changes) =>
+      onViewChange(changes.at(-1)?.isIntersecting === true),
+    );
+    if (box.current) observer.observe(box.current);
+    return () => {
+      observer.disconnect();
+      onViewChange(false);
+    };
+  }, [onViewChange]);
   return (
     <div ref={box} class="requests">
       {slots.map((slot) => (

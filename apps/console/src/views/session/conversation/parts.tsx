@@ -65,7 +65,7 @@ export function Message({ item, approver, children, ...end }: MessageProps) {
         <div class="card record">
           <p class="inline">
             <b>Plan</b>
-            <Decision request={item.request} approver={approver} />
+            <Decision request={item.request} approver={approver} isPlan />
           </p>
           <div class="markdown">{children}</div>
           {item.call && <StepError call={item.call} />}
@@ -139,6 +139,11 @@ const DECISIONS = new Map<string | null, string>([
   ['always-allow', 'always allowed'],
   ['deny', 'denied'],
 ]);
+const PLAN_DECISIONS = new Map<string | null, string>([
+  ['allow', 'approved'],
+  ['always-allow', 'approved and accepted edits'],
+  ['deny', 'requested changes'],
+]);
 const UNANSWERED: Partial<Record<Request['outcome'], string>> = {
   open: 'Needs you',
   sent: 'Sending…',
@@ -149,12 +154,13 @@ const UNANSWERED: Partial<Record<Request['outcome'], string>> = {
 interface DecisionProps {
   readonly request: Request | null | undefined;
   readonly approver?: string | undefined;
+  readonly isPlan?: boolean;
 }
 
 /** The lasting record of a request: `You allowed`. */
-export function Decision({ request, approver }: DecisionProps) {
+export function Decision({ request, approver, isPlan = false }: DecisionProps) {
   if (!request) return null;
-  const decision = DECISIONS.get(request.decision) ?? 'answered';
+  const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'answered';
   const answered = approver
     ? `${decision.charAt(0).toUpperCase()}${decision.slice(1)} ${approver}`
     : `You ${decision}`;
@@ -185,9 +191,14 @@ export function StepLine({ item, approver, time }: StepLineProps) {
     <>
       <StepWords item={item} />
       {'request' in item && <Decision request={item.request} approver={approver} />}
-      <time>{time ?? (!!ms && formatCallDuration(ms))}</time>
+      <time>{time ?? formatStepTime(ms)}</time>
     </>
   );
+}
+
+/** `0.0s` would say nothing. */
+function formatStepTime(ms: number | null): string | undefined {
+  return ms !== null && ms >= 50 ? formatCallDuration(ms) : undefined;
 }
 
 function StepWords({ item }: { item: StepItem }) {
@@ -310,7 +321,7 @@ export function CallLine({ call }: { call: Call }) {
   return (
     <>
       <CallWords call={call} />
-      <time>{!!call.ms && formatCallDuration(call.ms)}</time>
+      <time>{formatStepTime(call.ms)}</time>
     </>
   );
 }

@@ -7,6 +7,17 @@ import { Button } from '../../../ui/button.js';
 import { formatDuration, visible } from '../../../ui/format.js';
 import { StateMark } from '../../../ui/marks.js';
 
+/** The last line of an open turn. A model can think for minutes without a step to show. */
+export function WorkingLine({ session: { turn, since } }: { session: Session }) {
+  return (
+    <p class="aside inline">
+      <StateMark state="working" isDecorative />
+      Working
+      <time class="end small">{formatDuration(now.value - (turn?.startedAt ?? since))}</time>
+    </p>
+  );
+}
+
 /** The last line of a conversation while its turn is asked to stop or pause. */
 export function PhaseLine({ session }: { session: Session }) {
   const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
