@@ -23,6 +23,9 @@ const PLAN_WORDS = {
   placeholder: 'Tell the agent what to change',
 };
 
+/** A choice that takes a second click. */
+type Step = 'note' | 'rule';
+
 interface OptionsProps {
   /** The options that may be chosen now. */
   readonly options: readonly Item[];
@@ -35,9 +38,10 @@ interface OptionsProps {
   readonly children?: ComponentChildren;
 }
 
-export function Options({ options, isPlan, rule, more, children }: OptionsProps) {
+export function Options(props: OptionsProps) {
+  const { options, isPlan, rule, more } = props;
   const { decide } = useCard();
-  const [step, setStep] = useState<'note' | 'rule'>();
+  const [step, setStep] = useState<Step>();
   const words = isPlan ? PLAN_WORDS : CALL_WORDS;
   const back = (
     <Button variant="ghost" onClick={() => setStep(undefined)}>
@@ -45,44 +49,7 @@ export function Options({ options, isPlan, rule, more, children }: OptionsProps)
     </Button>
   );
   const isRuleStep = step === 'rule' && rule !== undefined;
-  // This button says all of its rule, so it needs no second step.
-  const acceptsEdits = isPlan && rule && formatRule(rule) === formatRule(ACCEPT_EDITS);
 
-  const choices = (
-    <>
-      {children}
-      {more && <Primary onClick={more.show}>{more.label}</Primary>}
-      {options.map(({ id, label }) => {
-        const choose = (): void => decide({ option: id });
-        if (id === 'allow') {
-          return (
-            <Primary key={id} onClick={choose}>
-              {isPlan ? 'Approve' : visible(label)}
-            </Primary>
-          );
-        }
-        // At the capture level `metadata`, the label is the id.
-        return id === 'deny' && isPlan ? null : (
-          <Button key={id} onClick={choose}>
-            {id === 'deny' ? 'Deny' : visible(label)}
-          </Button>
-        );
-      })}
-      {acceptsEdits && (
-        <Button onClick={() => decide({ option: ALWAYS_ALLOW })}>Approve and accept edits</Button>
-      )}
-      {options.some(({ id }) => id === 'deny') && (
-        <Button variant={isPlan ? 'secondary' : 'ghost'} onClick={() => setStep('note')}>
-          {words.note}
-        </Button>
-      )}
-      {rule && !acceptsEdits && (
-        <Button variant="ghost" onClick={() => setStep('rule')}>
-          Always allow…
-        </Button>
-      )}
-    </>
-  );
   const denyWithNote = withValues((values) => {
     const text = values.get('note');
     if (text !== null) decide({ option: 'deny', text: text === '' ? undefined : text });
@@ -107,9 +74,52 @@ export function Options({ options, isPlan, rule, more, children }: OptionsProps)
         {isRuleStep && (
           <Button onClick={() => decide({ option: ALWAYS_ALLOW })}>Save rule and allow</Button>
         )}
-        {step === 'note' || isRuleStep ? back : choices}
+        {step === 'note' || isRuleStep ? back : <Choices {...props} onStep={setStep} />}
       </Actions>
     </form>
+  );
+}
+
+function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
+  const { options, isPlan, rule, more, children, onStep } = props;
+  const { decide } = useCard();
+  const words = isPlan ? PLAN_WORDS : CALL_WORDS;
+  // This button says all of its rule, so it needs no second step.
+  const acceptsEdits = isPlan && rule && formatRule(rule) === formatRule(ACCEPT_EDITS);
+  return (
+    <>
+      {children}
+      {more && <Primary onClick={more.show}>{more.label}</Primary>}
+      {options.map(({ id, label }) => {
+        const choose = (): void => decide({ option: id });
+        if (id === 'allow') {
+          return (
+            <Primary key={id} onClick={choose}>
+              {isPlan ? 'Approve' : visible(label)}
+            </Primary>
+          );
+        }
+        // At the capture level `metadata`, the label is the id.
+        return id === 'deny' && isPlan ? null : (
+          <Button key={id} onClick={choose}>
+            {id === 'deny' ? 'Deny' : visible(label)}
+          </Button>
+        );
+      })}
+      {acceptsEdits && (
+        <Button onClick={() => decide({ option: ALWAYS_ALLOW })}>Approve and accept edits</Button>
+      )}
+      {options.some(({ id }) => id === 'deny') && (
+        <Button variant={isPlan ? 'secondary' : 'ghost'} onClick={() => onStep('note')}>
+          {words.note}
+        </Button>
+      )}
+      {rule && !acceptsEdits && (
+        <Button variant="ghost" onClick={() => onStep('rule')}>
+          Always allow…
+        </Button>
+      )}
+    </>
   );
 }
 

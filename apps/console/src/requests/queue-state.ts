@@ -34,7 +34,7 @@ interface Entry {
 
 /** The requests that this page has answered. A request never gets a second answer from here. */
 const ownAnswers = new Set<string>();
-/** The collector scopes a key to its request and decision, so one serves the whole page. */
+/** The collector scopes a key to its request and decision, so a page needs only one. */
 const IDEMPOTENCY_KEY = randomId();
 
 function identify({ sessionId, event }: Question): string {

@@ -73,7 +73,8 @@ export function describeAction(question: Question, preview: Preview | null | und
   const titles = blocks.flatMap(({ type }) => TITLES[type] ?? []);
   if (titles.length > 1) return `Allow these ${titles.length} changes?`;
   const { verb, object } = describeWant(question);
-  if (question.command !== null && findToolAction(question.tool ?? '') === 'command')
+  if (question.command !== null && findToolAction(question.tool ?? '') === 'command') {
     return titles[0] ?? COMMAND_TITLE;
+  }
   return titles[0] ?? `${verb} ${object}`.trim();
 }

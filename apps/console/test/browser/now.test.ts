@@ -156,8 +156,9 @@ it('a list is one tab stop, and the keys lead into a session and back', async ({
   open,
   page,
 }) => {
-  for (const prompt of ['One', 'Two', 'Three'])
+  for (const prompt of ['One', 'Two', 'Three']) {
     await collector.send(prompt, 'run.started', { prompt }, { agent: 'other' });
+  }
   await collector.send('done', 'run.started', { prompt: 'Finished' }, { agent: 'other' });
   await collector.send('done', 'run.cancelled', {}, { agent: 'other' });
   await open();

@@ -4,7 +4,7 @@ import '../../requests/request.css';
 import { shortenPaths } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { connection, now, sessions } from '../../data/live.js';
+import { connection, now, type Question, sessions } from '../../data/live.js';
 import { reviewWanted, type Slot } from '../../requests/queue-state.js';
 import { describeDeadline, describeWant } from '../../requests/wording.js';
 import { Button } from '../../ui/button.js';
@@ -61,7 +61,6 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
     card.current?.focus();
   };
 
-  const deadline = result === undefined ? describeDeadline(question) : undefined;
   return (
     <article
       ref={card}
@@ -75,9 +74,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
         session={session}
         name={question.name}
         state={isActive ? 'needs-you' : 'working'}
-        time={
-          deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - question.askedAt)
-        }
+        time={<Time slot={slot} />}
         summary={<Summary {...{ slot, isOpen, fileVerb }} />}
         onOpen={isPhone.value && isActive ? review : undefined}
       >
@@ -95,6 +92,11 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   );
 }
 
+function Time({ slot: { question, result } }: { slot: Slot }) {
+  const deadline = result === undefined ? describeDeadline(question) : undefined;
+  return deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - question.askedAt);
+}
+
 interface SummaryProps {
   readonly slot: Slot;
   readonly isOpen: boolean;
@@ -102,27 +104,28 @@ interface SummaryProps {
 }
 
 function Summary({ slot: { question, result }, isOpen, fileVerb }: SummaryProps) {
-  const { verb, object } = describeWant(question);
-  const { text, command, folder = null } = question;
   if (!isOpen && result === undefined && !connection.value.live) return 'Reconnect to answer';
-
-  const showsResult = result !== undefined && !isOpen;
-  const stored = command ?? text;
-  // An open card shows the real text, and a redacted copy above it would only confuse.
-  const isReplaced = isOpen && stored?.includes('[REDACTED:') === true;
-  const input = object === '' || isReplaced ? null : stored;
+  const { verb, object } = describeWant(question);
+  const input = object === '' ? undefined : findInput(question, isOpen);
   return (
     <>
-      {showsResult ? (
+      {result !== undefined && !isOpen ? (
         <b>{result} ·</b>
       ) : (
         <b class="ask">
           {fileVerb === undefined ? verb : `Wants to ${fileVerb}`}
-          {input === null && ` ${object}`}
+          {input === undefined && ` ${object}`}
         </b>
       )}{' '}
-      {input !== null && <code>{visible(shortenPaths(input.slice(0, 300), folder))}</code>}
-      {object === '' && !isOpen && text !== null && toPlainLine(text)}
+      {input !== undefined && <code>{input}</code>}
+      {object === '' && !isOpen && toPlainLine(question.text ?? '')}
     </>
   );
+}
+
+function findInput({ command, text, folder = null }: Question, isOpen: boolean) {
+  const stored = command ?? text;
+  // An open card shows the real text, and a redacted copy above it would only confuse.
+  if (stored === null || (isOpen && stored.includes('[REDACTED:'))) return undefined;
+  return visible(shortenPaths(stored.slice(0, 300), folder));
 }

@@ -34,21 +34,18 @@ export function Conversation(props: TabProps) {
   const visibleTurn = useSignal<number>();
   const [isRequestInView, setRequestInView] = useState(false);
   const isCurrent = loaded?.start.place === place;
-  const isWhole = isCurrent && (hasEnd(loaded) || loaded.textState !== 'shown');
+  const { total, isWhole, isFarBehind } = measureWindow(loaded, isCurrent);
 
   const { isFollowing, follow, ...following } = useFollow(scroller, {
     startsAtEnd: isEnd(place),
     hasEnd: isWhole,
   });
-  const newCount = useNewCount(loaded?.total ?? 0, isFollowing);
+  const newCount = useNewCount(total, isFollowing);
   useKeepPlace({ scroller, list, loaded, isFollowing });
   useLayoutEffect(() => follow(isEnd(place)), [follow, place]);
-  // So much has arrived that a jump is quicker than loading through it.
-  const isFarBehind = isCurrent && loaded.total - loaded.from - loaded.items.length > MAX_ITEMS;
   useEffect(() => {
     if (isFollowing && isFarBehind) seek({});
   }, [isFollowing, isFarBehind]);
-  const isAway = isCurrent && !isFollowing;
   const toEnd = (): void => (isWhole ? follow(true) : seek({}));
 
   const measure = (): void => {
@@ -80,11 +77,9 @@ export function Conversation(props: TabProps) {
               {loaded?.textState === 'shown' && <Items session={session} loaded={loaded} />}
             </div>
             {error === undefined && <Placeholder session={session} loaded={loaded} />}
-            <Failure
-              what="the conversation"
-              error={isCurrent ? undefined : error}
-              reload={() => load('changes')}
-            />
+            {!isCurrent && (
+              <Failure what="the conversation" error={error} reload={() => load('changes')} />
+            )}
             {isWhole && <Progress session={session} />}
             {(isWhole || error !== undefined) && (
               <Requests sessionId={sessionId} onViewChange={setRequestInView} />
@@ -92,8 +87,9 @@ export function Conversation(props: TabProps) {
           </div>
         </div>
         <Footer session={session}>
-          {isAway && !isRequestInView && <RequestLink sessionId={sessionId} onJump={toEnd} />}
-          {isAway && (newCount > 0 || !isWhole) && <Latest count={newCount} onClick={toEnd} />}
+          {isCurrent && !isFollowing && (
+            <Jumps {...{ sessionId, isRequestInView, isWhole, newCount }} onJump={toEnd} />
+          )}
         </Footer>
       </div>
       {!isNarrow.value && (
@@ -102,6 +98,36 @@ export function Conversation(props: TabProps) {
         </aside>
       )}
     </div>
+  );
+}
+
+/** @param isCurrent whether the items are those of the place in the URL */
+function measureWindow(loaded: Window | undefined, isCurrent: boolean) {
+  if (loaded === undefined) return { total: 0, isWhole: false, isFarBehind: false };
+  const { total, from, items, textState } = loaded;
+  return {
+    total,
+    isWhole: isCurrent && (hasEnd(loaded) || textState !== 'shown'),
+    // So much has arrived that a jump is quicker than loading through it.
+    isFarBehind: isCurrent && total - from - items.length > MAX_ITEMS,
+  };
+}
+
+interface JumpsProps {
+  readonly sessionId: number;
+  readonly isRequestInView: boolean;
+  readonly isWhole: boolean;
+  readonly newCount: number;
+  readonly onJump: () => void;
+}
+
+/** The ways back to the end. */
+function Jumps({ sessionId, isRequestInView, isWhole, newCount, onJump }: JumpsProps) {
+  return (
+    <>
+      {!isRequestInView && <RequestLink sessionId={sessionId} onJump={onJump} />}
+      {(newCount > 0 || !isWhole) && <Latest count={newCount} onClick={onJump} />}
+    </>
   );
 }
 
@@ -138,8 +164,9 @@ function useSeekKeys({ sessionId, turns, failedCalls }: Session, place: Place, t
 
 function Placeholder({ session, loaded }: { session: Session; loaded: Window | undefined }) {
   if (loaded === undefined) return <Loading />;
-  if (session.turns === 0 && loaded.total === 0)
+  if (session.turns === 0 && loaded.total === 0) {
     return <Empty title="Waiting for the first prompt" />;
+  }
   if (loaded.textState !== 'shown') return <NoText state={loaded.textState} />;
   if (session.callsPending) return <p class="aside">Tool calls are still being imported.</p>;
   return null;

@@ -1,4 +1,4 @@
-import type { Session } from '@aepkit/api';
+import type { Abilities, Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
 import { now } from '../../../data/live.js';
@@ -21,31 +21,15 @@ export function WorkingLine({ session: { turn, since } }: { session: Session }) 
 /** The last line of a conversation while its turn is asked to stop or pause. */
 export function PhaseLine({ session }: { session: Session }) {
   const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
-  const { phase, doing, state } = session;
+  const { phase, state } = session;
   if (phase === undefined) return null;
 
-  let words: ComponentChildren;
-  if (phase.name === 'paused') {
-    words = 'Paused before its next tool call';
-  } else if (isOverdue(session, abilities)) {
-    words = <span class="bad">The stop wasn’t confirmed. Check the terminal.</span>;
-  } else if (phase.name === 'cancelling' && abilities?.stop !== 'after-call') {
-    words = 'Stopping…';
-  } else if (phase.name === 'cancelling' && doing !== null) {
-    words = (
-      <>
-        Stops when <code>{visible(doing.text ?? doing.tool)}</code> finishes
-      </>
-    );
-  } else {
-    words = `${phase.name === 'pausing' ? 'Pauses' : 'Stops'} before its next tool call`;
-  }
   const canResume = abilities?.pause && state === 'working' && phase.name !== 'cancelling';
   return (
     <div class="aside wrap">
       <StateMark state={phase.name === 'paused' ? 'paused' : 'working'} isDecorative />
       <span class="cut" role="status">
-        {words}
+        {describePhase(session, abilities)}
       </span>
       {canResume && openTurn !== undefined && (
         <Button disabledReason={disabledReason} onClick={() => send('resume', openTurn)}>
@@ -55,5 +39,21 @@ export function PhaseLine({ session }: { session: Session }) {
       <time class="end small">{formatDuration(now.value - phase.since)}</time>
       {alert}
     </div>
+  );
+}
+
+function describePhase(session: Session, abilities: Abilities | undefined): ComponentChildren {
+  const { phase, doing } = session;
+  if (phase?.name === 'paused') return 'Paused before its next tool call';
+  if (phase?.name === 'pausing') return 'Pauses before its next tool call';
+  if (isOverdue(session, abilities)) {
+    return <span class="bad">The stop wasn’t confirmed. Check the terminal.</span>;
+  }
+  if (abilities?.stop !== 'after-call') return 'Stopping…';
+  if (doing === null) return 'Stops before its next tool call';
+  return (
+    <>
+      Stops when <code>{visible(doing.text ?? doing.tool)}</code> finishes
+    </>
   );
 }

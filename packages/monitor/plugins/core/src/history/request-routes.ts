@@ -5,7 +5,7 @@ import { computeOutcome, readPermission } from '@aepkit/activity';
 import { type Question, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/client/control';
-import { type AepEvent, type JsonObject, timeMs } from '@aepkit/envelope';
+import { type AepEvent, type JsonObject, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { History, StoredRow } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
 import { BoundedMap, ownString } from '@aepkit/utils';
@@ -122,13 +122,10 @@ async function viewQuestion(
   const stored = session && (await history.event(session.source, row.event));
   const event = stored && viewEvent(stored, caller).event;
   const permission = row.kind === 'permission' ? findPermission(event) : undefined;
-  // After its deadline, a request is asked again in the terminal. The agent has waited all along.
-  const replaced = ownString(stored?.event.data, 'replaces');
-  const first = session && replaced && (await history.event(session.source, replaced));
 
   return {
     ...viewRequest(row),
-    askedAt: first ? Math.min(row.askedAt, timeMs(first.event.time)) : row.askedAt,
+    askedAt: Math.min(row.askedAt, await findFirstAsked(history, stored)),
     failedBefore: row.outcome === 'open' ? await findFailureBefore(history, row) : null,
     agent: session?.agent,
     session: session?.session,
@@ -138,6 +135,15 @@ async function viewQuestion(
     command: permission?.what ?? null,
     reason: permission?.why ?? null,
   };
+}
+
+/** After its deadline, a request is asked again in the terminal. The agent has waited all along. */
+async function findFirstAsked(history: History, stored: WireEvent | undefined): Promise<number> {
+  const request = stored?.event;
+  const replaced = ownString(request?.data, 'replaces');
+  if (request === undefined || replaced === undefined) return Infinity;
+  const first = await history.event(request.source, replaced);
+  return first === undefined ? Infinity : timeMs(first.event.time);
 }
 
 function findPermission(event: AepEvent | undefined) {
