@@ -45,7 +45,7 @@ async function allowFromPush(t, phone, service) {
   await phone.deliver(findPush());
   const shown = {
     title: /needs you/,
-    body: 'Claude Code wants to run a command.',
+    body: 'Claude Code in shop wants to run a command.',
     url: /^https:.*\/s\/\d+$/,
   };
   await t.expect('notifications on the phone', phone.notifications, [shown]);

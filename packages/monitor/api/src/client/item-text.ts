@@ -35,6 +35,11 @@ const DECISIONS = new Map([
   ['always-allow', 'you always allowed'],
   ['deny', 'you denied'],
 ]);
+const PLAN_DECISIONS = new Map([
+  ['allow', 'you approved'],
+  ['always-allow', 'you approved and accepted edits'],
+  ['deny', 'you requested changes'],
+]);
 
 /**
  * Returns a line such as "Edited a.ts, b.ts (+3 −1)". For a plan and a subagent, it is the
@@ -54,7 +59,7 @@ export function describeItem(item: ConversationItem, style: LineStyle): string {
     case 'call':
       return describeCall(item, style);
     case 'plan':
-      return `Proposed a plan${describeDecision(item.request)}${describeError(item.call, style)}`;
+      return `Proposed a plan${describeDecision(item.request, PLAN_DECISIONS)}${describeError(item.call, style)}`;
     case 'subagent': {
       const ms = item.ms === null ? '' : `, ${formatDuration(item.ms)}`;
       const title = item.title === null ? '' : `: ${plain(item.title)}`;
@@ -164,8 +169,8 @@ function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineSty
 }
 
 /** Only a decision that the agent has confirmed counts. */
-function describeDecision(request: Request | null): string {
-  const words = request?.outcome === 'answered' ? DECISIONS.get(request.decision ?? '') : undefined;
+function describeDecision(request: Request | null, names = DECISIONS): string {
+  const words = request?.outcome === 'answered' ? names.get(request.decision ?? '') : undefined;
   return words === undefined ? '' : ` (${words})`;
 }
 
