@@ -95,8 +95,20 @@ function refinePlace(place: TextPlace, data: AepEvent['data'], path: readonly st
 function collectStrings(value: JsonValue | undefined, parts: string[]): void {
   if (typeof value === 'string' && value !== '' && value !== OMITTED_FILE) parts.push(value);
   if (typeof value === 'object' && value !== null) {
-    for (const member of Object.values(value)) collectStrings(member, parts);
+    for (const [name, member] of Object.entries(value)) {
+      collectStrings(name === 'diffs' ? findDiffTexts(member) : member, parts);
+    }
   }
+}
+
+/** Of a stored diff, people search for the path and the lines. The rest is bookkeeping. */
+function findDiffTexts(diffs: JsonValue): JsonValue {
+  if (!Array.isArray(diffs)) return diffs;
+  return diffs.map((each: JsonValue) => {
+    const diff = memberAt(each, 'diff');
+    if (typeof diff !== 'string') return memberAt(each, 'path') ?? each;
+    return [memberAt(each, 'path') ?? null, diff.replace(/^@@.*\n/gm, '')];
+  });
 }
 
 function shorten(text: string): string {

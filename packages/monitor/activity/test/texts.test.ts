@@ -52,3 +52,9 @@ describe('findSearchText', () => {
     expect(text.length).toBeLessThan(4002);
   });
 });
+
+it('the search text of a stored diff has its path and lines, without the bookkeeping', () => {
+  const diff = { path: 'a.ts', change: 'added', form: 'exact', diff: '@@ -0,0 +1,1 @@\n+hello\n' };
+  const event = eventOf('tool.completed', { result_redacted: { diffs: [diff] } });
+  expect(findSearchText(event)?.text.trim()).toBe('a.ts +hello');
+});
