@@ -1,9 +1,10 @@
+import { buildEvent } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { button, heading, role } from './support/page.js';
+import { button, heading, link, role } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -23,7 +24,7 @@ it('the Event that the empty view suggests is accepted, and appears without a re
   await page.getByText('"aep://localhost/agent/hello"').waitFor();
 });
 
-it('a filter is checked as it is typed, and only a valid one applies', async ({
+it('a filter is checked as it is typed, applies only if it is valid, and is copied safely', async ({
   collector,
   open,
   page,
@@ -41,12 +42,51 @@ it('a filter is checked as it is typed, and only a valid one applies', async ({
   ]);
   await filter.fill('{"type":"run.finished"}');
   await expect.poll(rows).toBe(1);
+
+  await filter.fill(`{"subject": "it's"}`);
+  await heading(page, 'No results').waitFor();
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await button(page, 'Copy aep tail').click();
+  await button(page, 'Copied').waitFor();
+  expect(await page.evaluate('navigator.clipboard.readText()')).toContain(
+    String.raw` tail ${collector.url}/ --filter '{"subject":"it\u0027s"}'`,
+  );
+  await button(page, 'Clear filter').click();
+  await expect.poll(rows).toBe(2);
+  expect(await filter.inputValue()).toBe('');
 });
 
-it('a hole in the sequence is a line of its own', async ({ collector, open, page }) => {
+it('a hole in the sequence is a line of its own, until the late Events arrive', async ({
+  collector,
+  open,
+  page,
+}) => {
   await collector.send('first', 'run.started');
   await open('/inspect');
   await button(page, /run\.started/).waitFor();
   await collector.send('first', 'run.finished', {}, { seq: 4 });
   await page.getByText('Missing seq 1 to 3 of session first').waitFor();
+  await collector.send('first', 'progress.status', {}, { seq: 1 });
+  await page.getByText('Missing seq 2 to 3 of session first').waitFor();
+});
+
+it('new Events arrive through the shared stream, even without a session, unless the view is paused', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'run.started');
+  await open('/inspect');
+  await button(page, /run\.started/).waitFor();
+  await collector.import([
+    buildEvent({ type: 'agent.heartbeat', session: undefined, seq: undefined }),
+  ]);
+  await button(page, /agent\.heartbeat/).waitFor();
+
+  await button(page, 'Pause').click();
+  await collector.send('first', 'attention.requested', { kind: 'permission' });
+  await link(page, /^Now 1/).waitFor();
+  expect(await button(page, /attention\.requested/).count()).toBe(0);
+  await button(page, 'Resume').click();
+  await button(page, /attention\.requested/).waitFor();
 });

@@ -182,6 +182,8 @@ class Step {
       if (!isNext(stored.activity, event)) stored.behind = START_AGAIN;
       else if (stored.behind === CURRENT) this.#add(session, stored.activity, { event, arrivedAt });
     }
+    // Readers of the log follow the revision too, and some Events belong to no session.
+    if (this.#sessions.size === 0) this.#state.revision += 1;
     this.#state.activities = end;
     this.#writeRows();
   }

@@ -53,7 +53,7 @@ export interface HistoryReader {
   senders(): Promise<readonly SenderSummary[]>;
   /** Returns what changed after a {@link revision}. Default limit: 100 sessions. */
   changes(after: number, limit?: number): Promise<Changes>;
-  /** Number of the latest change of an activity. It only grows, also after a restart. */
+  /** Number of the latest change, or new Event. It only grows, also after a restart. */
   revision(): number;
   /**
    * Returns the highest position of the Events of a session that were deleted. An emitter has to

@@ -300,6 +300,16 @@ it('a reader gets each session that changed once, with its latest state, also af
   });
 });
 
+it('an Event without a session is a change too', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await history.caughtUp();
+  const last = history.revision();
+  await history.append([at(0, { type: 'agent.heartbeat', session: undefined, seq: undefined })]);
+  await expect.poll(() => history.revision()).toBeGreaterThan(last);
+  expect((await history.changes(last)).sessions).toEqual([]);
+});
+
 it('the history marks a call as failed if a transcript says so after its end', async () => {
   await using store = await testStore();
   const call = { tool: { name: 'Bash', call_id: 'c' } };

@@ -2,19 +2,29 @@
 import './events.css';
 
 import { parseFilter } from '@aepkit/attr-match';
-import { useId, useState } from 'preact/hooks';
+import { useId, useRef, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
+import { minute } from '../../data/live.js';
 import { CodeBlock } from '../../markdown/code-block.js';
 import { PageHeader } from '../../shell/page.js';
 import { readQuery, ROOT, setQuery } from '../../shell/route.js';
 import { Button, CopyButton } from '../../ui/button.js';
-import { classes, formatSeconds, sentence, visible } from '../../ui/format.js';
-import { useHeld, useInUse } from '../../ui/hooks.js';
+import {
+  classes,
+  formatDate,
+  formatNumber,
+  formatSeconds,
+  sentence,
+  startOfDay,
+  visible,
+} from '../../ui/format.js';
+import { useInUse } from '../../ui/hooks.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
+import { Agent } from '../../ui/labels.js';
 import { Await, Empty } from '../../ui/states.js';
-import { type Entry, MAX_ENTRIES, useFeed } from './feed.js';
+import { type Entry, type Feed, useFeed, withGaps } from './feed.js';
 
 const SEVERE = ['error', 'critical'];
 
@@ -27,77 +37,125 @@ function findProblem(filter: string): string | undefined {
   }
 }
 
-function quote(text: string): string {
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+/**
+ * Quotes JSON for any shell. A link from any site can set the filter, so quotes and characters
+ * that a terminal would act on become JSON escapes.
+ */
+function quote(json: string): string {
+  const escape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return `'${JSON.stringify(JSON.parse(json)).replace(/[^ -&(-~]/g, escape)}'`;
+}
+
+/** Indents JSON without parsing it, which would round large numbers and reorder members. */
+function indent(json: string): string {
+  let depth = 0;
+  const newLine = (change: number): string => {
+    depth += change;
+    return `\n${'  '.repeat(depth)}`;
+  };
+  return json.replace(/"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:]/g, (token) => {
+    if (token === '{' || token === '[') return token + newLine(1);
+    if (token === '}' || token === ']') return newLine(-1) + token;
+    if (token === ',') return token + newLine(0);
+    return token === ':' ? ': ' : token;
+  });
 }
 
 export function Events() {
-  const id = useId();
-  const given = readQuery('filter');
-  const [draft, setDraft] = useState(given ?? '');
   const [isPaused, setPaused] = useState(false);
+  const given = readQuery('filter');
   const filter = given !== undefined && findProblem(given) === undefined ? given : undefined;
   const feed = useFeed(filter, isPaused);
   const { isInUse, handlers } = useInUse();
-  const entries = useHeld(feed.data, isInUse) ?? feed.data;
-
-  const problem = findProblem(draft);
-  const onInput = (text: string): void => {
-    setDraft(text);
-    if (findProblem(text) === undefined) setQuery({ filter: text.trim() });
-  };
-  const tail = `${aep.value} tail ${ROOT}${filter ? ` --filter ${quote(filter)}` : ''}`;
-  const curl = `curl -NG ${ROOT}stream${filter ? ` --data-urlencode ${quote(`filter=${filter}`)}` : ''}`;
-  const isHeld = entries !== feed.data;
+  const { shown, waiting } = useShown(feed.data, isInUse, isPaused);
+  const held = waiting > 0 && `${formatNumber(waiting)} new, shown when you leave the list`;
   return (
     <>
-      <PageHeader
-        title="Events"
-        summary={isPaused ? 'Paused' : isHeld && 'New Events appear when you leave the list'}
-      >
+      <PageHeader title="Events" summary={isPaused ? 'Paused' : held}>
         <Button icon={isPaused ? icons.play : icons.pause} onClick={() => setPaused(!isPaused)}>
           {isPaused ? 'Resume' : 'Pause'}
         </Button>
       </PageHeader>
-      <div class="page-bar events-bar">
-        <label class="field">
-          <Icon svg={icons.filter} />
-          <input
-            aria-label="Filter"
-            aria-invalid={problem !== undefined}
-            aria-describedby={id}
-            placeholder='{"type": "tool.*"}'
-            spellcheck={false}
-            value={draft}
-            onInput={({ currentTarget }) => onInput(currentTarget.value)}
-          />
-        </label>
-        <CopyButton icon={icons.copy} text={tail}>
-          Copy aep tail
-        </CopyButton>
-        <CopyButton icon={icons.copy} text={curl}>
-          Copy curl
-        </CopyButton>
-        <p id={id} class="small bad">
-          {problem}
-        </p>
-      </div>
-      <div class="scroll">
-        <Await what="Events" loaded={feed}>
-          {() =>
-            entries?.length ? (
-              <ol class="events" aria-label="Events" data-list {...handlers}>
-                {entries.map((entry) => (
-                  <Row key={`${filter} ${entry.key}`} entry={entry} />
-                ))}
-              </ol>
-            ) : (
-              <NoEvents isFiltered={filter !== undefined} />
-            )
-          }
-        </Await>
+      <FilterBar given={given} filter={filter} />
+      <div class="scroll" aria-busy={feed.isStale}>
+        <div {...handlers}>
+          <Await what="Events" loaded={feed}>
+            {(latest) => {
+              const { key, entries, hasOlder } = shown ?? latest;
+              if (entries.length === 0)
+                return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;
+              // A filter leaves holes on purpose.
+              const rows = filter === undefined && !feed.isStale ? withGaps(entries) : entries;
+              return (
+                <>
+                  <ol key={key} class="events" aria-label="Events" data-list>
+                    {rows.map((entry) => (
+                      <Row key={entry.key} entry={entry} />
+                    ))}
+                  </ol>
+                  {hasOlder && (
+                    <p class="older dim">
+                      For older Events, run <code>{aep.value} history export</code>.
+                    </p>
+                  )}
+                </>
+              );
+            }}
+          </Await>
+        </div>
       </div>
     </>
+  );
+}
+
+/** Holds the list still, and counts what has arrived meanwhile. A new filter applies at once. */
+function useShown(latest: Feed | undefined, isInUse: boolean, isPaused: boolean) {
+  const shown = useRef(latest);
+  const findTop = (feed: Feed | undefined): number => feed?.entries[0]?.key ?? 0;
+  const isHeld = isPaused || (isInUse && findTop(shown.current) > 0);
+  if (!isHeld || shown.current?.key !== latest?.key) shown.current = latest;
+  return { shown: shown.current, waiting: findTop(latest) - findTop(shown.current) };
+}
+
+/** `given` is the filter in the URL, and `filter` the same if it's valid. */
+function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | undefined>) {
+  const id = useId();
+  // A draft counts only as long as the URL is the one that it has left behind.
+  const [draft, setDraft] = useState({ text: given, given });
+  const text = draft.given === given ? draft.text : given;
+  const problem = findProblem(text);
+  const onInput = (typed: string): void => {
+    const next = findProblem(typed) === undefined ? typed.trim() : given;
+    setDraft({ text: typed, given: next });
+    setQuery({ filter: next });
+  };
+  const tail = `${aep.value} tail ${ROOT}${filter ? ` --filter ${quote(filter)}` : ''}`;
+  const curl = `curl -NG ${ROOT}stream${filter ? ` --data-urlencode filter=${quote(filter)}` : ''}`;
+  return (
+    <div class="page-bar events-bar">
+      <label class="field">
+        <Icon svg={icons.filter} />
+        <input
+          aria-label="Filter"
+          aria-invalid={problem !== undefined}
+          aria-describedby={id}
+          placeholder='{"type": "tool.*"}'
+          autoComplete="off"
+          spellcheck={false}
+          value={text}
+          onInput={({ currentTarget }) => onInput(currentTarget.value)}
+        />
+      </label>
+      <CopyButton icon={icons.copy} text={tail}>
+        Copy aep tail
+      </CopyButton>
+      <CopyButton icon={icons.copy} text={curl}>
+        Copy curl
+      </CopyButton>
+      <p id={id} class="small bad">
+        {problem}
+      </p>
+    </div>
   );
 }
 
@@ -111,30 +169,44 @@ function Row({ entry }: { entry: Entry }) {
       </li>
     );
   }
-  const { time, type, agent, session, severity = 'info' } = entry.event;
+  const { time, type, subject = '', agent, session, severity = 'info' } = entry.event;
+  const at = Date.parse(time);
+  const isToday = startOfDay(at) === startOfDay(minute.value);
   return (
     <li>
       <button aria-expanded={isOpen} data-row onClick={() => setOpen(!isOpen)}>
-        <time class="dim">{formatSeconds(Date.parse(time))}</time>{' '}
-        <code class="cut">{visible(type)}</code> <span class="cut not-phone">{visible(agent)}</span>{' '}
+        <time class="cut dim" title={time}>
+          {!isToday && <span class="day not-phone">{formatDate(at)} </span>}
+          {formatSeconds(at)}
+        </time>{' '}
+        <span class="cut">
+          <code>{visible(type)}</code> <span class="dim">{visible(subject)}</span>
+        </span>{' '}
+        <span class="inline not-phone">
+          <Agent agent={agent} isDecorative />
+          <span class="cut">{visible(agent)}</span>
+        </span>{' '}
         <code class="cut dim not-phone">{visible(session ?? '')}</code>{' '}
         <span class={classes('small', SEVERE.includes(severity) ? 'bad' : 'dim')}>{severity}</span>
       </button>
       {isOpen && (
         <div class="markdown">
-          <CodeBlock code={JSON.stringify(entry.event, null, 2)} info="json" />
+          <CodeBlock code={indent(entry.json)} info="json" />
         </div>
       )}
     </li>
   );
 }
 
-function NoEvents({ isFiltered }: { isFiltered: boolean }) {
+function NoEvents({ isFiltered, hasOlder }: Record<'isFiltered' | 'hasOlder', boolean>) {
   const [time] = useState(() => new Date().toISOString());
   if (isFiltered) {
     return (
-      <Empty title="No results">
-        None of the latest {MAX_ENTRIES} Events match. New ones that do will appear here.
+      <Empty
+        title="No results"
+        action={<Button onClick={() => setQuery({ filter: null })}>Clear filter</Button>}
+      >
+        No {hasOlder ? 'recent' : 'stored'} Event matches. New ones that do will appear here.
       </Empty>
     );
   }

@@ -1,76 +1,138 @@
-// Follows the collector's log. It polls, since browsers allow few streams to one address.
+// Follows the collector's log. The stream that all tabs share says when the log has grown, so this
+// view needs no connection of its own, and sends no requests while nothing happens.
 import type { AepEvent } from '@aepkit/envelope';
 import { useMemo } from 'preact/hooks';
 
-import { now } from '../../data/live.js';
+import { deletions, sessions } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { api } from '../../data/source.js';
+import { formatNumber } from '../../ui/format.js';
+import { useHeld } from '../../ui/hooks.js';
 
-/** The list keeps this many entries, and one poll reads at most this far back in the log. */
-export const MAX_ENTRIES = 1000;
+/** The list keeps this many entries. */
+const MAX_ENTRIES = 1000;
+/** It starts with at least this many, if it finds them among the latest {@link MAX_SEARCHED}. */
+const FIRST_ENTRIES = 200;
+const MAX_SEARCHED = 100_000;
+const UPDATE_MS = 250;
 
-/** An Event, or a gap. Keys grow with time. */
-export type Entry = { readonly key: number } & (
-  { readonly event: AepEvent; readonly json: string } | { readonly gap: string }
-);
+interface Stored {
+  /** Keys grow with the order of the log. */
+  readonly key: number;
+  readonly event: AepEvent;
+  readonly json: string;
+}
 
-interface Feed {
-  readonly filter: string | undefined;
+/** An Event, or a gap. */
+export type Entry = Stored | { readonly key: number; readonly gap: string };
+
+export interface Feed {
+  readonly key: string;
   /** The latest first. */
-  entries: readonly Entry[];
+  readonly entries: readonly Entry[];
   /** The offset up to which the log has been read. */
-  after?: number;
+  readonly through: number;
+  /** Whether the log has older Events that weren't looked at. */
+  readonly hasOlder: boolean;
 }
 
-/** Returns the latest Events that pass a filter, the latest first. */
+/** Returns the latest Events that pass a filter. */
 export function useFeed(filter: string | undefined, isPaused: boolean) {
-  const feed = useMemo((): Feed => ({ filter, entries: [] }), [filter]);
-  return useResource(filter ?? '', () => poll(feed), { revision: isPaused || now.value });
+  const key = `${deletions.value} ${filter ?? ''}`;
+  const latest = useMemo((): { key: string; feed?: Feed } => ({ key }), [key]);
+  const load = async (): Promise<Feed> => {
+    const feed = await (latest.feed ? readNew(latest.feed, filter) : readLatest(key, filter));
+    return Object.assign(latest, { feed }).feed;
+  };
+  // Every message of the stream makes a new map, even if no session has changed.
+  const revision = useHeld(sessions.value, isPaused);
+  return useResource(key, load, { revision, pauseMs: UPDATE_MS });
 }
 
-async function poll(feed: Feed): Promise<readonly Entry[]> {
-  const head = await api.send('GET /api/export', { after: Number.MAX_SAFE_INTEGER });
-  await head.text();
-  const through = Number(head.headers.get('aep-through'));
-  if (through === feed.after) return feed.entries;
-
-  const start = Math.max(feed.after ?? 0, through - MAX_ENTRIES);
-  const entries = feed.entries.toReversed();
-  const nextKey = (): number => (entries.at(-1)?.key ?? 0) + 1;
-  if (feed.after !== undefined && start > feed.after) {
-    entries.push({ key: nextKey(), gap: 'Skipped ahead to the latest Events' });
-  }
-  for (const json of await readLines(feed.filter, start, through)) {
-    const event = JSON.parse(json) as AepEvent;
-    // A filter leaves holes on purpose.
-    const gap = feed.filter === undefined ? findGap(entries, event) : undefined;
-    if (gap !== undefined) entries.push({ key: nextKey(), gap });
-    entries.push({ key: nextKey(), event, json });
-  }
-  Object.assign(feed, { after: through, entries: entries.slice(-MAX_ENTRIES).reverse() });
-  return feed.entries;
-}
-
-async function readLines(
-  filter: string | undefined,
-  after: number,
-  through: number,
-): Promise<string[]> {
+async function readPage(filter: string | undefined, after: number, through?: number) {
   const response = await api.send('GET /api/export', { filter, after, through });
-  const lines = (await response.text()).split('\n').filter((line) => line !== '');
   const next = response.headers.get('aep-next');
-  return next === null ? lines : [...lines, ...(await readLines(filter, Number(next), through))];
+  return {
+    lines: (await response.text()).split('\n').filter((line) => line !== ''),
+    through: Number(response.headers.get('aep-through')),
+    next: next === null ? undefined : Number(next),
+  };
 }
 
-/** Within one epoch of a session, `seq` has no holes (AEP-0001). */
-function findGap(entries: readonly Entry[], event: AepEvent): string | undefined {
-  const { source, session, epoch, seq } = event;
-  const previous = entries.findLast(
-    (each) => 'event' in each && each.event.source === source && each.event.session === session,
+async function readRange(filter: string | undefined, after: number, through: number) {
+  let lines: string[] = [];
+  for (let next: number | undefined = after; next !== undefined;) {
+    const page = await readPage(filter, next, through);
+    lines = [...lines, ...page.lines].slice(-MAX_ENTRIES);
+    next = page.next;
+  }
+  return lines;
+}
+
+/** Reads backward in growing steps, since a filter may match few Events. */
+async function readLatest(key: string, filter: string | undefined): Promise<Feed> {
+  const { through } = await readPage(undefined, Number.MAX_SAFE_INTEGER);
+  const oldest = Math.max(0, through - MAX_SEARCHED);
+  let lines: string[] = [];
+  let start = through;
+  for (let step = FIRST_ENTRIES; start > oldest && lines.length < FIRST_ENTRIES; step *= 4) {
+    const end = start;
+    start = Math.max(oldest, end - step);
+    lines = [...(await readRange(filter, start, end)), ...lines];
+  }
+  return { key, entries: append([], lines), through, hasOlder: start > 0 };
+}
+
+async function readNew(feed: Feed, filter: string | undefined): Promise<Feed> {
+  const { lines, through, next } = await readPage(filter, feed.through);
+  if (through === feed.through) return feed;
+  let entries = append(feed.entries, lines);
+  if (next !== undefined) {
+    // After a long pause or in a flood, catching up matters more than seeing everything.
+    const start = Math.max(next, through - FIRST_ENTRIES);
+    const gap = `Skipped ${formatNumber(start - next)} Events to catch up`;
+    if (start > next) entries = [{ key: nextKey(entries), gap }, ...entries];
+    entries = append(entries, await readRange(filter, start, through));
+  }
+  return { ...feed, entries, through, hasOlder: feed.hasOlder || entries.length >= MAX_ENTRIES };
+}
+
+function nextKey(entries: readonly Entry[]): number {
+  return (entries[0]?.key ?? 0) + 1;
+}
+
+function append(entries: readonly Entry[], lines: readonly string[]): Entry[] {
+  const first = nextKey(entries);
+  const added = lines
+    .slice(-MAX_ENTRIES)
+    .map((json, index) => ({ key: first + index, event: JSON.parse(json) as AepEvent, json }));
+  return [...added.reverse(), ...entries].slice(0, MAX_ENTRIES);
+}
+
+/**
+ * Adds a gap below each Event whose predecessor is missing. Within one epoch of a session, `seq`
+ * has no holes (AEP-0001). An Event that arrives late closes its gap.
+ */
+export function withGaps(entries: readonly Entry[]): Entry[] {
+  // What was skipped isn't missing, so only the Events since then are compared.
+  const skip = entries.findIndex((entry) => 'gap' in entry);
+  const compared = entries
+    .slice(0, skip < 0 ? undefined : skip)
+    .filter((entry) => 'event' in entry);
+  const sequences = Map.groupBy(
+    compared.filter(({ event }) => event.seq !== undefined),
+    ({ event }) => JSON.stringify([event.source, event.session, event.epoch]),
   );
-  if (!previous || !('event' in previous) || previous.event.epoch !== epoch) return undefined;
-  const from = Number(previous.event.seq) + 1;
-  const to = Number(seq) - 1;
-  if (!(to >= from)) return undefined;
-  return `Missing seq ${from === to ? from : `${from} to ${to}`} of session ${session ?? ''}`;
+
+  const gaps = new Map<Entry, Entry>();
+  for (const sequence of sequences.values()) {
+    sequence.sort((a, b) => Number(a.event.seq) - Number(b.event.seq));
+    for (const [index, entry] of sequence.slice(1).entries()) {
+      const from = Number(sequence[index]?.event.seq) + 1;
+      const to = Number(entry.event.seq) - 1;
+      const gap = `Missing seq ${from === to ? from : `${from} to ${to}`} of session ${entry.event.session ?? ''}`;
+      if (to >= from) gaps.set(entry, { key: -entry.key, gap });
+    }
+  }
+  return entries.flatMap((entry) => [entry, gaps.get(entry) ?? []].flat());
 }
