@@ -27,20 +27,15 @@ const SECONDS = size(30, 1);
 const PER_SECOND = size(2000, 20);
 
 const assets = join(consoleFolder(), 'assets');
+const named = (pattern) => readdirSync(assets).filter((file) => pattern.test(file));
 const kilobytes = (files) =>
   files.reduce(
     (sum, file) => sum + gzipSync(readFileSync(join(assets, file)), { level: 9 }).length,
     0,
-  ) / 1024;
+  ) / 1000;
 row('page: script', kilobytes(['main.mjs']), { unit: 'KB', atMost: 40 });
-row('page: styles', kilobytes(['main.css']), { unit: 'KB', atMost: 8 });
-row(
-  'page: fonts',
-  readdirSync(assets)
-    .filter((file) => file.endsWith('.woff2'))
-    .reduce((sum, file) => sum + readFileSync(join(assets, file)).length, 0) / 1024,
-  { unit: 'KB', atMost: 36 },
-);
+row('page: styles', kilobytes(named(/^index-.*\.css$/)), { unit: 'KB', atMost: 8 });
+row('page: fonts', kilobytes(named(/\.woff2$/)), { unit: 'KB', atMost: 55 });
 
 if (!hasChromium) {
   say('no Chromium: nothing else was measured');

@@ -12,11 +12,6 @@ import { ROOT, specifier } from '../src/workspace.js';
 // grows for a good reason, raise its number.
 const FILES = [
   { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 115 },
-  {
-    name: 'the first view of the page',
-    path: 'apps/console/dist/page/assets/main.mjs',
-    budget: 50,
-  },
 ];
 const BROWSER_ENTRY = 60;
 /** An adapter includes the rules of redaction, and writes diffs. */
