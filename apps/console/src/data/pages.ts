@@ -1,13 +1,16 @@
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import { useLatest } from '../ui/hooks.js';
-import { deletions, sessions } from './live.js';
+import { connection, deletions, sessions } from './live.js';
 import { type Loaded, useResource } from './load.js';
 
 /** A list reloads at most this often, however busy the agents are. */
 const RELOAD_MS = 2000;
 /** Someone who has loaded more pages than this is reading history, so the list stands still. */
 const MAX_LIVE_PAGES = 2;
+
+/** The list that was extended last. On the way back from a session, it's as long as before. */
+let longest = { key: '', wanted: 1 };
 
 export interface Pages<Page> extends Loaded<readonly Page[]> {
   /** Undefined once the last page is loaded. */
@@ -25,10 +28,10 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
   loadPage: (before: string | undefined) => Promise<Page>,
   isHeld: boolean,
 ): Pages<Page> {
-  const list = useMemo(
-    () => ({ key, pages: [] as readonly Page[], wanted: 1, revision: '' }),
-    [key],
-  );
+  const list = useMemo(() => {
+    const wanted = longest.key === key ? longest.wanted : 1;
+    return { pages: [] as readonly Page[], wanted, revision: '' };
+  }, [key]);
   const revision = `${useChangeCount(isHeld || list.wanted > MAX_LIVE_PAGES)} ${deletions.value}`;
 
   const load = async (): Promise<readonly Page[]> => {
@@ -44,6 +47,7 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
   const loadMore = (): void => {
     if (list.wanted > list.pages.length) return;
     list.wanted = list.pages.length + 1;
+    longest = { key, wanted: list.wanted };
     void loaded.reload();
   };
   const hasMore = !loaded.isStale && loaded.data?.at(-1)?.next !== undefined;
@@ -64,4 +68,13 @@ export function useChangeCount(isHeld = false): number {
     return () => clearTimeout(timer);
   }, [isDue, seen, latest]);
   return seen.count;
+}
+
+/** Returns a number that goes up whenever the page is back after having been offline. */
+export function useReconnections(): number {
+  const { live, hasFailed } = connection.value;
+  const seen = useRef({ count: 0, wasOffline: false });
+  if (live && seen.current.wasOffline) seen.current.count += 1;
+  seen.current.wasOffline = hasFailed === true;
+  return seen.current.count;
 }

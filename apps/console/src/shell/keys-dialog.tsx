@@ -9,12 +9,13 @@ const KEYS: Readonly<Record<string, readonly (readonly [does: string, ...keys: s
   Anywhere: [
     ['Command palette', `${MOD} K`],
     ['Search sessions', '/'],
-    ['Go to a view', ...SECTIONS.map(({ key }) => key)],
+    ...SECTIONS.map(({ name, key }) => [`Go to ${name}`, key] as const),
     ['Oldest request', 'A'],
     ['Press the primary button', `${MOD} ↵`],
     ['Next or previous row', 'J', 'K'],
     ['Open, or go back', '↵', 'Esc'],
     ['Select a row in Sessions', 'X'],
+    ['This list', '?'],
   ],
   'In a session': [
     ['Reply', 'R'],

@@ -37,12 +37,23 @@ interface TabsProps<T> {
   readonly current: T;
 }
 
+/** On a phone, the tabs scroll sideways. */
+function reveal(tab: HTMLElement | null): void {
+  tab?.scrollIntoView({ block: 'nearest', inline: 'center' });
+}
+
 /** Links between the parts of a view, below its header. */
 export function Tabs<T>({ label, tabs, current }: TabsProps<T>) {
   return (
     <nav class="page-tabs tabs" aria-label={label}>
       {tabs.map(({ id, href, content }) => (
-        <a key={id} href={href} data-replace aria-current={id === current ? 'page' : undefined}>
+        <a
+          key={id}
+          ref={id === current ? reveal : null}
+          href={href}
+          data-replace
+          aria-current={id === current ? 'page' : undefined}
+        >
           {content}
         </a>
       ))}

@@ -3,53 +3,76 @@ import './palette.css';
 
 import type { Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 
 import { minute, sessions } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { changePreferences } from '../data/preferences.js';
 import { projects } from '../data/projects.js';
-import { isPaired } from '../data/source.js';
+import { errorText, isPaired } from '../data/source.js';
+import { useTerminal } from '../steering/terminal.js';
 import { Key } from '../ui/button.js';
 import { Modal } from '../ui/dialog.js';
 import { formatWhen, visible, withQuery } from '../ui/format.js';
+import { useLatest } from '../ui/hooks.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
+import { nameKey } from '../ui/keys.js';
 import { ProjectLabel } from '../ui/labels.js';
 import { findState, StateMark } from '../ui/marks.js';
 import { LineCounts } from '../ui/work.js';
-import { SETTINGS_TABS } from '../views/settings/tabs.js';
+import { type RowLabel, settingHref, SETTINGS_TABS } from '../views/settings/tabs.js';
 import { showOverlay } from './overlays.js';
 import { go, sessionHref } from './route.js';
 import { SECTIONS } from './sections.js';
 
 const MAX_SESSIONS = 5;
 const MAX_PROJECTS = 3;
+const MAX_SETTINGS = 4;
 
 interface Command {
+  /** Unique among the commands. */
+  readonly id: string;
   readonly content: ComponentChildren;
   /** A link to follow, or a function to run. */
   readonly action: string | (() => void);
+  /** Keeps the palette open, to say how it went. */
+  readonly staysOpen?: boolean;
 }
 
 export function Palette({ onClose }: { onClose: () => void }) {
   const id = useId();
   const [text, setText] = useState('');
-  const [chosen, setChosen] = useState(0);
-  const { groups, isLoading } = useGroups(text.trim());
+  // Results arrive while the user is choosing, so the choice is a command and not a position.
+  const [chosen, setChosen] = useState<string>();
+  const [isEntered, setEntered] = useState(false);
+  const { groups, isLoading, note } = useGroups(text.trim());
   const commands = groups.flatMap(([, members]) => members);
-  const index = Math.min(chosen, commands.length - 1);
+  const index = Math.max(
+    Math.min(0, commands.length - 1),
+    commands.findIndex((each) => each.id === chosen),
+  );
 
-  const run = ({ action }: Command): void => {
-    onClose();
+  const run = ({ action, staysOpen }: Command): void => {
+    if (!staysOpen) onClose();
     if (typeof action === 'string') go(action);
     else action();
   };
+  // Someone who types fast and presses Enter means the best match, which may still be in flight.
+  const isWaiting = isLoading && chosen === undefined;
+  const current = useLatest(() => commands[index] && run(commands[index]));
+  useLayoutEffect(() => {
+    if (!isEntered || isWaiting) return;
+    setEntered(false);
+    current.current();
+  }, [isEntered, isWaiting, current]);
+
   const onKeyDown = (event: KeyboardEvent): void => {
-    const command = commands[index];
-    if (event.key === 'ArrowDown') setChosen((index + 1) % commands.length);
-    else if (event.key === 'ArrowUp') setChosen((index || commands.length) - 1);
-    else if (event.key === 'Enter' && command && !event.isComposing) run(command);
+    const key = nameKey(event);
+    if (key === 'ArrowDown') setChosen(commands[(index + 1) % commands.length]?.id);
+    else if (key === 'ArrowUp') setChosen(commands.at(index - 1)?.id);
+    else if (key === 'Enter' && !event.isComposing) setEntered(true);
+    else if (key === 'Mod+k') onClose();
     else return;
     event.preventDefault();
   };
@@ -70,7 +93,8 @@ export function Palette({ onClose }: { onClose: () => void }) {
           value={text}
           onInput={({ currentTarget }) => {
             setText(currentTarget.value);
-            setChosen(0);
+            setChosen(undefined);
+            setEntered(false);
           }}
           onKeyDown={onKeyDown}
         />
@@ -85,13 +109,13 @@ export function Palette({ onClose }: { onClose: () => void }) {
               const position = commands.indexOf(command);
               return (
                 <div
-                  key={position}
+                  key={command.id}
                   id={`${id}-${position}`}
                   ref={position === index ? reveal : null}
                   class="item"
                   role="option"
                   aria-selected={position === index}
-                  onPointerMove={() => setChosen(position)}
+                  onPointerMove={() => setChosen(command.id)}
                   onClick={() => run(command)}
                 >
                   {command.content}
@@ -100,6 +124,9 @@ export function Palette({ onClose }: { onClose: () => void }) {
             })}
           </div>
         ))}
+      </div>
+      <div class="note dim" role="status">
+        {note}
       </div>
       <footer class="small dim not-phone">
         <Key>↑</Key> <Key>↓</Key> Move <Key>↵</Key> Open <span class="end" /> <Key>Esc</Key> Close
@@ -113,35 +140,40 @@ function reveal(element: Element | null): void {
 }
 
 function useGroups(text: string) {
-  const words = text.toLowerCase().split(/\s+/);
+  const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const matches = (name: string): boolean =>
     words.every((word) => name.toLowerCase().includes(word));
-  const title = text === '' || !isPaired() ? undefined : text;
-  const list = useLoad('GET /api/sessions', { title, limit: 2 * MAX_SESSIONS, pinnedFirst: false });
+  const { found, isLoading, error } = useSessions(text, matches);
+  const [best] = text === '' ? [] : found;
+  const terminal = useTerminal(best?.sessionId);
+  const open = (session: Session): Command => openSession(session, words);
   const asking = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
-  // While a request is in flight, the previous results are narrowed down, so Enter never opens a
-  // session that doesn't match.
-  const found = (list.data?.sessions ?? []).filter(
-    ({ name }) => (title && !list.isStale) || matches(name),
+  const named = (all: readonly Named[]): Named[] => all.filter(({ name }) => matches(name));
+  // A name that starts with the text beats the sessions that merely contain it.
+  const places = named([...GO_TO, ...SETTINGS_PAGES]).filter(({ name }) =>
+    ` ${name}`.toLowerCase().includes(` ${words[0] ?? ''}`),
   );
 
   const groups: (readonly [title: string, commands: readonly Command[]])[] =
     text === ''
       ? [
-          ['Needs you', asking.sort((a, b) => a.since - b.since).map(openSession)],
+          ['Needs you', asking.sort((a, b) => a.since - b.since).map(open)],
           [
             'Recent sessions',
             found
-              .filter(({ state }) => state !== 'asks-you')
+              .filter(({ sessionId }) => !asking.some((each) => each.sessionId === sessionId))
               .slice(0, MAX_SESSIONS)
-              .map(openSession),
+              .map(open),
           ],
           ['Go to', GO_TO],
         ]
       : [
-          ['Go to', [...GO_TO, ...SETTINGS].filter(({ name }) => matches(name))],
-          ['Sessions', found.slice(0, MAX_SESSIONS).map(openSession)],
-          [`Actions for “${visible(found[0]?.name ?? '')}”`, found[0] ? findActions(found[0]) : []],
+          ['Go to', places],
+          ['Sessions', found.slice(0, MAX_SESSIONS).map(open)],
+          [
+            `Actions for “${visible(best?.name ?? '')}”`,
+            best ? findActions(best, terminal.open) : [],
+          ],
           [
             'Projects',
             projects.value
@@ -149,18 +181,56 @@ function useGroups(text: string) {
               .slice(0, MAX_PROJECTS)
               .map(openProject),
           ],
-          ['Actions', ACTIONS.filter(({ name }) => matches(name))],
+          ['Actions', named(ACTIONS)],
+          ['Settings', named(SETTINGS).slice(0, MAX_SETTINGS)],
           ['Search', isPaired() ? findSearches(text) : []],
         ];
-  return { groups: groups.filter(([, commands]) => commands.length > 0), isLoading: list.isStale };
+  const shown = groups.filter(([, commands]) => commands.length > 0);
+  const note = (
+    <>
+      {error !== undefined && <p>Only current sessions are listed. {errorText(error)}</p>}
+      {shown.length === 0 && !isLoading && <p>No results</p>}
+      {terminal.feedback}
+    </>
+  );
+  return { groups: shown, isLoading: isLoading && places.length === 0, note };
 }
+
+/** Finds sessions by the words in their title, or by their number. */
+function useSessions(text: string, matches: (name: string) => boolean) {
+  const title = /[^\s"]/.test(text) && isPaired() ? text : undefined;
+  const list = useLoad('GET /api/sessions', { title, limit: 2 * MAX_SESSIONS, pinnedFirst: false });
+  const numbered = useNumbered(text);
+  const { data: { sessions: listed = [] } = {}, error, isStale } = list;
+
+  // Until the response is there, the sessions that the page knows are narrowed down.
+  const known = [...listed, ...sessions.value.values()].filter(({ name }) => matches(name));
+  const titled =
+    isStale || title === undefined ? known.sort((a, b) => b.lastAt - a.lastAt) : listed;
+  const all = [...(numbered ?? []), ...titled];
+  return {
+    found: [...new Map(all.map((each) => [each.sessionId, each])).values()],
+    isLoading: error === undefined && (isStale || numbered === undefined),
+    error: isStale ? error : undefined,
+  };
+}
+
+/** Returns the session that a text such as `#12` names, as a list. Undefined while it loads. */
+function useNumbered(text: string): readonly Session[] | undefined {
+  const number = Number(/^#?([1-9]\d{0,8})$/.exec(text)?.[1]);
+  const list = useLoad('GET /api/sessions', number ? { sessionId: [number] } : undefined);
+  if (!number || list.error !== undefined) return [];
+  return list.isStale ? undefined : list.data?.sessions;
+}
+
+type Named = Command & { readonly name: string };
 
 function command(
   icon: string,
   name: string,
   action: Command['action'],
   detail?: ComponentChildren,
-) {
+): Named {
   const content = (
     <>
       <Icon svg={icon} />
@@ -168,51 +238,70 @@ function command(
       {detail !== undefined && <span class="end number small">{detail}</span>}
     </>
   );
-  return { name, action, content };
+  return { id: name, name, action, content };
 }
 
 const GO_TO = SECTIONS.map(({ icon, name, path, key }) =>
   command(icon, name, `.${path}`, <Key>{key}</Key>),
 );
-const SETTINGS = SETTINGS_TABS.map(({ id, name }) =>
+const SETTINGS_PAGES = SETTINGS_TABS.map(({ id, name }) =>
   command(icons.settings, `Settings: ${name}`, `settings?tab=${id}`),
+);
+const SETTINGS = SETTINGS_TABS.flatMap(({ name: tab, rows }) =>
+  Object.entries<string>(rows).map(([label, synonyms]) => ({
+    ...command(icons.settings, label, settingHref(label as RowLabel), tab),
+    name: `${label} ${synonyms}`,
+  })),
 );
 const ACTIONS = [
   ...(['light', 'dark', 'system'] as const).map((theme) =>
     command(icons.theme, `Use the ${theme} theme`, () => changePreferences({ theme })),
   ),
-  command(icons.download, 'Import history', 'settings?tab=privacy'),
   command(icons.keyboard, 'Keyboard shortcuts', () => showOverlay('keys'), <Key>?</Key>),
 ];
 
-function openSession(session: Session): Command {
+/** Puts the words in bold. */
+function highlight(text: string, words: readonly string[]): ComponentChildren {
+  if (words.length === 0) return visible(text);
+  const escaped = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  const parts = text.split(new RegExp(`(${escaped.join('|')})`, 'i')).map(visible);
+  return parts.map((part, index) => (index % 2 === 1 ? <b>{part}</b> : part));
+}
+
+function openSession(session: Session, words: readonly string[]): Command {
   const content = (
     <>
       <StateMark state={findState(session)} />
-      <span class="cut">{visible(session.name)}</span>{' '}
+      <span class="cut">{highlight(session.name, words)}</span>{' '}
       <span class="end inline dim where">
         <ProjectLabel path={session.project} />
       </span>{' '}
       <time class="dim">{formatWhen(session.lastAt, minute.value)}</time>
     </>
   );
-  return { content, action: sessionHref(session.sessionId) };
+  const href = sessionHref(session.sessionId);
+  return { id: href, content, action: href };
 }
 
 function openProject({ path }: { path: string }): Command {
   return {
+    id: `project ${path}`,
     content: <ProjectLabel path={path} />,
     action: withQuery('sessions', { project: path }),
   };
 }
 
-function findActions(session: Session): Command[] {
+function findActions(session: Session, openTerminal: (() => void) | undefined): Command[] {
   const { sessionId, state, changedFiles } = session;
   const toTab = (tab: string): string => sessionHref(sessionId, { tab });
   return [
     state === 'asks-you' && command(icons.inbox, 'Review request', toTab('conversation')),
     !!changedFiles &&
       command(icons.fileDiff, 'View changes', toTab('changes'), <LineCounts {...session} />),
+    openTerminal !== undefined && {
+      ...command(icons.terminal, 'Open terminal', openTerminal),
+      staysOpen: true,
+    },
   ].filter((each) => each !== false);
 }
 

@@ -15,15 +15,17 @@ import * as icons from '../ui/icons.js';
  * `open` is undefined if the terminal is unknown. Render `feedback`, which says why it failed, or
  * how to attach to a pane that no window shows.
  */
-export function useTerminal(sessionId: number, revision?: unknown) {
+export function useTerminal(sessionId: number | undefined, revision?: unknown) {
   const refresh = { revision, pauseMs: 1000 };
-  const { data } = useLoad('GET /api/sessions/{sessionId}/terminal', { sessionId }, refresh);
+  const input = sessionId === undefined ? undefined : { sessionId };
+  const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/terminal', input, refresh);
   const { run, alert } = useAction();
   const [command, setCommand] = useState<string | null>(null);
-  const terminal = isPaired() ? data?.terminal : undefined;
+  const terminal = isPaired() && !isStale ? data?.terminal : undefined;
 
   const focus = async (): Promise<void> => {
-    const result = await api.call('POST /api/sessions/{sessionId}/terminal/focus', { sessionId });
+    if (input === undefined) return;
+    const result = await api.call('POST /api/sessions/{sessionId}/terminal/focus', input);
     if (result.shown) announce('Opened the terminal');
     else setCommand(result.attachCommand);
   };

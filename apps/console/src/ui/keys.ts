@@ -37,7 +37,10 @@ export function listenForKeys(keys: Keys): void {
   });
 }
 
-function nameKey({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): string {
+/** Returns the name of a key press, as {@link Keys} has it. */
+export function nameKey({ key: typed, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): string {
+  // Caps Lock must not turn the shortcuts off.
+  const key = typed.length === 1 && !shiftKey ? typed.toLowerCase() : typed;
   // Windows reports AltGr, which many layouts need for [ and ], as Ctrl Alt.
   if (altKey) return ctrlKey ? key : `Alt+${key}`;
   return ctrlKey || metaKey ? `Mod+${key}` : key;
@@ -64,7 +67,7 @@ function pressPrimary(target: Element, event: KeyboardEvent): void {
 
 /** At the edge of a row, moves the focus to that edge of the list. The browser does the rest. */
 function skipRestOfList(target: Element, isBackward: boolean): void {
-  const row = target.closest('[data-list] > li');
+  const row = target.closest('[data-list] > :is(li, tr)');
   const findEdge = (parent: Element | null | undefined) =>
     findVisible(parent, TABBABLE).at(isBackward ? 0 : -1);
   if (target.closest(OVERLAY) === null && findEdge(row) === target) {
@@ -78,7 +81,7 @@ function findVisible(parent: ParentNode | null | undefined, selector: string): H
 }
 
 /** Moves the focus by one row. If no row has it, the first one in view gets it. */
-function moveFocus(step: 1 | -1): void {
+export function moveFocus(step: 1 | -1): void {
   const rows = findVisible(document, '[data-row]');
   const index = rows.findIndex((row) => row === document.activeElement);
   const next = index < 0 ? (rows.find(isInView) ?? rows[0]) : rows[index + step];

@@ -18,7 +18,7 @@ interface View {
   /** Appears once everything has loaded. */
   readonly text: string;
   /** A button that opens a menu or dialog. */
-  readonly opener?: string;
+  readonly opener?: string | RegExp;
 }
 
 const VIEWS: readonly View[] = [
@@ -31,11 +31,11 @@ const VIEWS: readonly View[] = [
   },
   { name: 'Changes', path: '/s/:cart?tab=changes', text: 'Rounds an amount' },
   { name: 'Timeline', path: '/s/:a1?tab=timeline&turn=5&call=290', text: 'Same input' },
-  { name: 'Sessions', path: '/sessions', text: 'Group by', opener: 'Project' },
+  { name: 'Sessions', path: '/sessions', text: 'Group by', opener: 'Outcome' },
   { name: 'Search', path: '/sessions?q=migrate&days=7', text: 'matches in' },
   { name: 'Insights', path: '/insights', text: 'Approved every time' },
   { name: 'Events', path: '/inspect?filter={"type":"run.*"}', text: 'run.finished' },
-  { name: 'The first run', path: '/welcome', text: 'Recommended' },
+  { name: 'The first run', path: '/welcome', text: 'Recommended', opener: /^This changes/ },
   {
     name: 'Agents',
     path: '/settings',
@@ -43,6 +43,8 @@ const VIEWS: readonly View[] = [
     opener: 'Connect Claude Code',
   },
   { name: 'Notifications', path: '/settings?tab=notifications', text: 'Quiet hours' },
+  { name: 'Devices', path: '/settings?tab=devices', text: 'signed in' },
+  { name: 'General', path: '/settings?tab=general', text: 'Keep aepkit', opener: 'Show all' },
   { name: 'Privacy', path: '/settings?tab=privacy', text: 'Added the browser key' },
 ];
 

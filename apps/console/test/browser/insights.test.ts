@@ -21,6 +21,7 @@ it('a recurring failure names its cause, and leads to the sessions that it count
   await collector.import(createSampleWork());
   await open('/insights');
   const row = role(role(page, 'table', 'Recurring failures'), 'row', /ECONNREFUSED/);
+  await row.waitFor();
   expect(await row.getByRole('cell').allTextContents()).toEqual(
     expect.arrayContaining(['payments-api', '5']),
   );

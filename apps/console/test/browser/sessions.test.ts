@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 
 import { createSampleWork } from '../../scripts/sample-work.mjs';
 import { it } from './support/fixtures.js';
-import { button, heading, link, press, role, scrollTo } from './support/page.js';
+import { button, heading, link, navigate, press, role, scrollTo } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -95,8 +95,8 @@ it('a search shows each session once, and says if only the filters hide a result
   await press(page, '/', page.getByRole('searchbox'));
   await page.keyboard.type('lock timeout');
   const results = role(page, 'list', 'Results').getByRole('listitem');
-  await page.getByText(/^\d+ matches in 1 session$/).waitFor();
-  expect(await results.getByRole('link').count()).toBe(4);
+  await page.getByText('1 match in 1 session').waitFor();
+  expect(await results.getByRole('link').count()).toBe(2);
 
   await page.goto(`${page.url()}&agent=codex`);
   await heading(page, 'No results for “lock timeout”').waitFor();
@@ -111,8 +111,9 @@ it('selected sessions can be exported, and are deleted only after a confirmation
   open,
   page,
 }) => {
-  for (const prompt of ['Four', 'Three', 'Two', 'One'])
+  for (const prompt of ['Four', 'Three', 'Two', 'One']) {
     await collector.send(prompt, 'run.started', { prompt });
+  }
   await collector.idOf('One');
   await open('/sessions');
   await link(page, 'One').focus();
@@ -133,6 +134,57 @@ it('selected sessions can be exported, and are deleted only after a confirmation
   await expect.poll(titles(page)).toEqual(['Four']);
 });
 
+it('the keyboard returns to the row that it opened, and a filter ends a selection', async ({
+  collector,
+  open,
+  page,
+}) => {
+  for (const prompt of ['Two', 'One']) await collector.send(prompt, 'run.started', { prompt });
+  await collector.idOf('One');
+  await open('/sessions');
+  await link(page, 'Two').waitFor();
+  await press(page, 'j', link(page, 'One'));
+  await press(page, 'j', link(page, 'Two'));
+  await page.keyboard.press('Enter');
+  await heading(page, 'Two').waitFor();
+  await press(page, 'Escape', link(page, 'Two'));
+
+  await page.keyboard.press('x');
+  await page.getByText('1 selected').waitFor();
+  await navigate(page, '/sessions?days=7');
+  await page.getByRole('searchbox').waitFor();
+});
+
+it('without text, empty columns and filters are dropped, and a search says why it finds nothing', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send(crypto.randomUUID(), 'run.started', {}, { capture: 'metadata' });
+  await open('/sessions');
+  const row = list(page).getByRole('listitem').last();
+  await link(row, /^Session \d+$/).waitFor();
+  const title = await row.getByRole('link').locator('..').boundingBox();
+  expect(title?.width).toBeGreaterThan(800);
+  expect(await button(page, /^(?:Project|Branch)$/).count()).toBe(0);
+  await page.getByRole('searchbox').fill('migrate');
+  await page.getByText(/Conversations aren’t being saved/).waitFor();
+});
+
+it('sessions without a project have a group that leads to all of them', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('shop', 'session.started', { cwd: '/code/shop' });
+  for (let index = 0; index < 6; index += 1) await collector.send(`s${index}`, 'run.started');
+  await collector.idOf('s5');
+  await open('/sessions?group=project');
+  await link(page, 'Show all 6').click();
+  await button(page, 'Project None').waitFor();
+  await expect.poll(titles(page)).toHaveLength(6);
+});
+
 it('a failed load says so in place of the list, and can be retried', async ({
   collector,
   open,
@@ -140,10 +192,14 @@ it('a failed load says so in place of the list, and can be retried', async ({
 }) => {
   await collector.send('first', 'run.started', { prompt: 'Say hello' });
   const json = { error: 'failed', detail: 'the disk is full' };
-  await page.route(/sessions\?(?!current)/, (route) => route.fulfill({ status: 500, json }));
+  // The list also reloads by itself, so it has to keep failing until the click.
+  await page.addInitScript(`addEventListener('click', () => (globalThis.hasClicked = true), true)`);
+  await page.route(/api\/sessions\?(?!current)/, async (route) => {
+    const hasClicked = await page.evaluate<boolean>('globalThis.hasClicked === true');
+    await (hasClicked ? route.continue() : route.fulfill({ status: 500, json }));
+  });
   await open('/sessions');
   await page.getByRole('alert').getByText('The disk is full').waitFor();
-  await page.unrouteAll();
   await button(page, 'Try again').click();
   await link(page, 'Say hello').waitFor();
 });

@@ -12,7 +12,7 @@ import { expect, onTestFinished } from 'vitest';
 
 import { TestCollector } from './support/collector.js';
 import { it } from './support/fixtures.js';
-import { button, heading, link, role } from './support/page.js';
+import { button, heading, link, navigate, role } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -27,10 +27,12 @@ it('the first run writes nothing before its one click, and then connects the age
   await mkdir(home.file('.claude'));
   await open();
   // These would install a service and send notifications on the machine that runs the test.
-  for (const name of [/^Keep aepkit running/, /^Notify me/])
+  for (const name of [/^Keep aepkit running/, /^Notify me/]) {
     await role(page, 'checkbox', name).uncheck();
+  }
   await page.getByText(/^This changes 2 files/).click();
-  await page.getByText('"UserPromptSubmit"').waitFor();
+  await role(page, 'dialog', 'Changes to 2 files').getByText('"UserPromptSubmit"').waitFor();
+  await page.keyboard.press('Escape');
   expect([home.file('.claude/settings.json'), home.file('config.toml')].some(existsSync)).toBe(
     false,
   );
@@ -44,17 +46,21 @@ it('the first run writes nothing before its one click, and then connects the age
   await collector.hook('first', 'UserPromptSubmit', { prompt: 'Look around' });
   await link(page, 'Look around').waitFor();
   expect([problems, page.url()]).toEqual([[], `${collector.url}/`]);
+
+  await navigate(page, '/settings?tab=privacy');
+  await page.getByText(/^Connected Claude Code by \w+ on \w+$/).waitFor();
 });
 
-it('a step of the first run that fails says why, and Retry repeats only that step', async ({
+it('a step of the first run that fails says why, Retry repeats only that step, and what is left to do is shown', async ({
   home,
   open,
   page,
 }) => {
   await mkdir(home.file('.codex'));
   await open();
-  for (const name of [/^Save conversations/, /^Keep aepkit running/, /^Notify me/])
+  for (const name of [/^Save conversations/, /^Keep aepkit running/, /^Notify me/]) {
     await role(page, 'checkbox', name).uncheck();
+  }
   const json = { error: 'failed', detail: 'the file is read-only' };
   await page.route('**/codex/connect', (route) => route.fulfill({ status: 500, json }), {
     times: 1,
@@ -64,6 +70,7 @@ it('a step of the first run that fails says why, and Retry repeats only that ste
   await role(page, 'img', 'Done').waitFor();
   await button(page, 'Retry').click();
   await heading(page, 'All clear').waitFor();
+  await page.getByText(/^Almost there.*\/hooks/).waitFor();
   expect(await readFile(home.file('config.toml'), 'utf8')).toContain('capture = "default"');
 });
 

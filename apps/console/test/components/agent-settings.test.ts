@@ -40,7 +40,6 @@ function showAgent(collector: FakeCollector, overrides: Partial<AgentSetup>): Pr
     found: true,
     connected: true,
     outdated: false,
-    canHide: false,
     addOns: [],
     problems: [],
     notes: [],
@@ -69,7 +68,6 @@ describe('hooks', () => {
     ['Connect Claude Code', { connected: false }, 'Connect', 'connect'],
     ['Disconnect…', {}, 'Disconnect', 'disconnect'],
     ['Update…', { outdated: true }, 'Update', 'connect'],
-    ['Hide…', { canHide: true }, 'Add rules', 'hide'],
   ] as const)(
     '"%s" shows the change first, and then makes that same change',
     async ([label, setup, confirmation, change], { collector }) => {
@@ -101,6 +99,18 @@ describe('hooks', () => {
     },
   );
 
+  it.for([
+    [false, 'POST'],
+    [true, 'DELETE'],
+  ] as const)(
+    'if its files are hidden: %s, the switch sends %s',
+    async ([isHidden, method], { collector }) => {
+      await showAgent(collector, { isHidden });
+      await click(screen.getByRole('switch', { name: 'Hide aepkit’s files' }));
+      expect(collector.writes).toEqual([[`${method} ${AGENT}/hide`, { agent }]]);
+    },
+  );
+
   it('a change that the collector refuses stays open, and says why', async ({ collector }) => {
     collector.respond(`GET ${AGENT}/connect`, previewOf);
     collector.refuse(`POST ${AGENT}/connect`, 'the file is not valid JSON');
@@ -113,7 +123,7 @@ describe('hooks', () => {
 
   it('an agent that is not connected is offered nothing else', async ({ collector }) => {
     collector.respond('GET /api/agents', { agents: [buildAgent({ needsHold: true })] });
-    await showAgent(collector, { connected: false, canHide: true, ...withStatusLine(false) });
+    await showAgent(collector, { connected: false, isHidden: false, ...withStatusLine(false) });
     expect(enabledButtons()).toEqual(['Connect']);
     expect(screen.queryByRole('switch')).toBeNull();
   });

@@ -8,6 +8,7 @@ import { describe, expect } from 'vitest';
 import { now } from '../../src/data/live.js';
 import { go } from '../../src/shell/route.js';
 import { Settings } from '../../src/views/settings/settings.js';
+import { type RowLabel, settingHref, SETTINGS_TABS } from '../../src/views/settings/tabs.js';
 import { settingStates } from '../../src/views/settings/values.js';
 import { buildSetting, NOW } from './support/builders.js';
 import {
@@ -139,6 +140,46 @@ describe('switches and fields', () => {
   );
 });
 
+it('Escape discards what was typed into a field', async ({ collector }) => {
+  const saved = withSettings(collector, { 'keep-days': buildSetting(90) });
+  await showTab('privacy');
+  await type(/Keep sessions for/, '9');
+  fireEvent.keyDown(screen.getByRole('textbox'), { key: 'Escape' });
+  await settle();
+  await leaveField();
+  expect([saved, screen.getByRole<HTMLInputElement>('textbox').value]).toEqual([[], '90']);
+});
+
+it.for(SETTINGS_TABS)(
+  'the palette only leads to rows that $name has',
+  async ({ id, rows }, { collector }) => {
+    const numbers = ['failures', 'turn-usd', 'day-usd'].map((name) => `guardrail-${name}`);
+    const keys = [...numbers, 'keep-days', 'replies', 'capture', 'notify-quiet'];
+    withSettings(collector, {
+      ...NOTIFY,
+      ...Object.fromEntries(keys.map((key) => [key, buildSetting(0)])),
+    });
+    const addOns = ['status-line', 'mcp'].map((name) => ({ name, installed: true }));
+    const agent = {
+      agent: 'codex',
+      title: 'Codex',
+      connected: true,
+      problems: [],
+      notes: [],
+      addOns,
+    };
+    collector.respond('GET /api/setup', { agents: [agent] });
+    collector.respond('GET /api/setup/service', { installed: false });
+    collector.respond('GET /api/setup/command', { state: 'ready' });
+    await showTab(id);
+    for (const row of Object.keys(rows)) {
+      go(settingHref(row as RowLabel));
+      await settle();
+      expect(document.activeElement?.textContent.startsWith(row), row).toBe(true);
+    }
+  },
+);
+
 describe('the capture level', () => {
   it.for([
     [/^Save conversations/, 'redacted'],
@@ -245,7 +286,8 @@ describe('notifications', () => {
       collector.respond(TEST, { results });
       await showTab('notifications');
       await click(checkbox(/This computer/));
-      expect(saved).toEqual([{ 'notify-desktop': true }]);
+      expect(saved[0]).toEqual({ 'notify-desktop': true });
+      expect(checkbox(/This computer/).checked).toBe(text === 'Saved');
       expect(pageText()).toContain(text);
     },
   );
@@ -328,16 +370,25 @@ describe('installation', () => {
   ] as const)(
     'if the login service is installed: %s, its switch sends %s',
     async ([installed, method], { collector }) => {
-      collector.respond('GET /api/setup/service', { installed, file: '/aepkit.service' });
+      collector.respond('GET /api/setup/service', { installed, file: '/aepkit.service', text: '' });
       withSettings(collector, { autostart: buildSetting(installed) });
       await showTab('general');
       await click(checkbox(/Keep aepkit running/));
       expect(collector.writes).toEqual([
-        [SAVE, { body: { autostart: !installed } }],
         [`${method} /api/setup/service`, undefined],
+        [SAVE, { body: { autostart: !installed } }],
       ]);
     },
   );
+
+  it('without a service manager, agents keep aepkit running', async ({ collector }) => {
+    collector.respond('GET /api/setup/service', { installed: false, file: '/aepkit.service' });
+    withSettings(collector, { autostart: buildSetting(false) });
+    await showTab('general');
+    expect(pageText()).not.toContain('when you log in');
+    await click(checkbox(/Keep aepkit running/));
+    expect(collector.writes).toEqual([[SAVE, { body: { autostart: true } }]]);
+  });
 
   it('aep is put on the PATH on request', async ({ collector }) => {
     collector.respond('GET /api/setup/command', { state: 'missing', file: '/bin/aep' });

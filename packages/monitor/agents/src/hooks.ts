@@ -8,10 +8,11 @@ export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
 export {
   allowCommand,
-  canHideFolders,
+  areFoldersHidden,
   createRule,
   findAllowRules,
   hideFolders,
+  unhideFolders,
 } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';
 export { readSettings, textDiff } from './settings-file.js';

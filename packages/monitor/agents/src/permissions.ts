@@ -6,7 +6,7 @@ import { ignoreErrors } from '@aepkit/utils';
 import { findNodeAtLocation, getNodeValue } from 'jsonc-parser';
 
 import type { HookChange } from './change-settings.js';
-import { appendChild, parseJson } from './edit-json.js';
+import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { parseToml } from './edit-toml.js';
 import { HookError } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
@@ -60,19 +60,35 @@ export interface HideOptions {
 }
 
 /**
- * Returns whether {@link hideFolders} would change the settings of an agent. That needs an agent
- * with such rules, and valid settings.
+ * Returns whether an agent has all the rules of {@link hideFolders}. Undefined if it has no such
+ * rules, or its settings are invalid.
  */
-export async function canHideFolders(name: string, folders: readonly string[]): Promise<boolean> {
+export async function areFoldersHidden(
+  name: string,
+  folders: readonly string[],
+): Promise<boolean | undefined> {
   const change = await hideFolders(name, { folders, dryRun: true }).catch(() => undefined);
-  return change?.before !== change?.after;
+  return change && change.before === change.after;
 }
 
 /**
  * Adds rules to the settings of the user that keep an agent from reading folders. Hooks still work,
  * because agents run them outside of their sandbox. Throws {@link HookError}.
  */
-export async function hideFolders(name: string, options: HideOptions): Promise<HookChange> {
+export function hideFolders(name: string, options: HideOptions): Promise<HookChange> {
+  return changeHideRules(name, options, addItem);
+}
+
+/** Removes the rules of {@link hideFolders}, and no others. Throws {@link HookError}. */
+export function unhideFolders(name: string, options: HideOptions): Promise<HookChange> {
+  return changeHideRules(name, options, removeItem);
+}
+
+async function changeHideRules(
+  name: string,
+  options: HideOptions,
+  edit: typeof addItem,
+): Promise<HookChange> {
   const { hookSettings } = await loadAgent(name);
   const hide = hookSettings.permissions?.hide;
   if (hide === undefined) {
@@ -80,10 +96,10 @@ export async function hideFolders(name: string, options: HideOptions): Promise<H
   }
 
   const items = options.folders.flatMap((folder) => Object.entries(hide(resolve(folder))));
-  return await addToFile(
+  return await editFile(
     { agent: name, file: settingsFile(hookSettings, undefined) },
     options,
-    (text) => items.reduce((edited, [list, item]) => addItem(edited, list.split('.'), item), text),
+    (text) => items.reduce((edited, [list, item]) => edit(edited, list.split('.'), item), text),
   );
 }
 
@@ -121,7 +137,7 @@ export async function allowCommand(
   }
   const { list } = allow;
   const file = join(agentFolder(hookSettings), allow.file);
-  return await addToFile({ agent: name, file }, options, (text) =>
+  return await editFile({ agent: name, file }, options, (text) =>
     list === undefined ? addLine(text, rule) : addItem(text, list.split('.'), rule),
   );
 }
@@ -133,7 +149,7 @@ function addLine(text: string, line: string): string {
 }
 
 /** Changes a file, and saves a copy first. `aep uninstall` leaves such a change as it is. */
-async function addToFile(
+async function editFile(
   { agent: name, file }: { readonly agent: string; readonly file: string },
   options: Pick<HideOptions, 'dryRun'>,
   edit: (text: string) => string,
@@ -141,7 +157,7 @@ async function addToFile(
   try {
     const before = await readSettings(file);
     const after = edit(before ?? '');
-    if (options.dryRun === true || after === before) return { file, before, after };
+    if (options.dryRun === true || after === (before ?? '')) return { file, before, after };
 
     const saved = recordFolder(name, file);
     await makeRecordFolder(saved);
@@ -174,4 +190,18 @@ function addItem(given: string, path: readonly string[], item: string): string {
     }
   }
   throw new HookError('invalid-settings', `has a member "${path.join('.')}" that is not a list`);
+}
+
+/** Removes an item from the list at a path, and whatever that leaves empty. */
+function removeItem(text: string, path: readonly string[], item: string): string {
+  if (text.trim() === '') return text;
+  const root = parseJson(text);
+  const items = findNodeAtLocation(root, [...path])?.children ?? [];
+  const index = items.findIndex(({ value }) => value === item);
+  if (index < 0) return text;
+  const place = [...path, index];
+  while (place.length > 1 && findNodeAtLocation(root, place.slice(0, -1))?.children?.length === 1) {
+    place.pop();
+  }
+  return removeAt(text, root, place);
 }

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
-import { canHideFolders, findAllowRules, hideFolders } from '../src/hooks.js';
+import { areFoldersHidden, findAllowRules, hideFolders, unhideFolders } from '../src/hooks.js';
 
 async function write(name: string, content: string | object): Promise<string> {
   const file = join(homedir(), name);
@@ -48,13 +48,22 @@ it.each([
 
 it('hideFolders adds its rules once, and keeps those of the user', async () => {
   const file = await write('.claude/settings.json', { permissions: { deny: ['WebFetch'] } });
-  expect(await canHideFolders('claude-code', ['/data'])).toBe(true);
+  expect(await areFoldersHidden('claude-code', ['/data'])).toBe(false);
   await hideFolders('claude-code', { folders: ['/data', '/settings'] });
   expect(JSON.parse(await readFile(file, 'utf8'))).toEqual({
     permissions: { deny: ['WebFetch', 'Read(//data/**)', 'Read(//settings/**)'] },
     sandbox: { filesystem: { denyRead: ['/data', '/settings'] } },
   });
-  expect(await canHideFolders('claude-code', ['/data'])).toBe(false);
+  expect(await areFoldersHidden('claude-code', ['/data'])).toBe(true);
+});
+
+it('unhideFolders restores the settings', async () => {
+  const file = await write('.claude/settings.json', { permissions: { deny: ['WebFetch'] } });
+  const before = await readFile(file, 'utf8');
+  const options = { folders: ['/data', '/settings'] };
+  await hideFolders('claude-code', options);
+  await unhideFolders('claude-code', options);
+  expect(await readFile(file, 'utf8')).toBe(before);
 });
 
 it('hideFolders rejects an agent without such rules, and settings of another shape', async () => {

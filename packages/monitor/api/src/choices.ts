@@ -12,6 +12,9 @@ export const LIST_STATES = [
   'interrupted',
 ] as const;
 
+/** The value of the filter `project` that finds sessions without one. */
+export const NO_PROJECT = '(none)';
+
 /** The orders of the list. `latest` and `oldest` go by the last activity. */
 export const SESSION_SORTS = [
   'latest',

@@ -1,5 +1,5 @@
 // This entry imports only the types of the contracts, so it loads neither typebox nor ajv.
-export { FINDING_PATTERN, LIST_STATES, PLACES, SESSION_SORTS } from './choices.js';
+export { FINDING_PATTERN, LIST_STATES, NO_PROJECT, PLACES, SESSION_SORTS } from './choices.js';
 export {
   ApiError,
   type Client,

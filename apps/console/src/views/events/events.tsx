@@ -83,7 +83,7 @@ export function Events() {
             {(latest) => {
               const { key, entries, hasOlder } = shown ?? latest;
               if (entries.length === 0)
-                return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;
+                {return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;}
               // A filter leaves holes on purpose.
               const rows = filter === undefined && !feed.isStale ? withGaps(entries) : entries;
               return (

@@ -20,6 +20,7 @@ interface Period {
 interface Series {
   readonly name: string;
   readonly color?: number | undefined;
+  readonly isPale?: boolean;
   /** One for each day. */
   readonly values: readonly number[];
 }
@@ -114,6 +115,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
                 value > NEGLIGIBLE && (
                   <i
                     key={part}
+                    class={classes(series[part]?.isPale && 'pale')}
                     data-color={series[part]?.color}
                     style={{ height: toPercent(value) }}
                   />
@@ -131,11 +133,11 @@ export function Chart({ label, days, series, format, formatTick, average, href }
               {bar.name} <span class="end">{format(bar.total)}</span>
             </b>
             {series.map(
-              ({ name, color }, part) =>
+              ({ name, color, isPale }, part) =>
                 series.length > 1 &&
                 (bar.values[part] ?? 0) > NEGLIGIBLE && (
                   <p key={name} class="inline">
-                    <span class="project" data-color={color}>
+                    <span class={classes('project', isPale && 'pale')} data-color={color}>
                       <span class="cut">{name}</span>
                     </span>
                     <span class="end number">{format(bar.values[part] ?? 0)}</span>

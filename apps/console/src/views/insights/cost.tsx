@@ -1,11 +1,11 @@
-import { GUESS_NOTE } from '@aepkit/activity';
+import { GUESS_NOTE, nameModel } from '@aepkit/activity';
 import type { Cost, CostFinding, Insights } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
 import { findProject } from '../../data/projects.js';
 import { readChoice, setQuery } from '../../shell/route.js';
 import { Segmented } from '../../ui/button.js';
-import { formatCost, visible } from '../../ui/format.js';
+import { classes, formatCost, visible } from '../../ui/format.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
 import { Chart } from './chart.js';
@@ -21,9 +21,12 @@ type Grouping = keyof typeof GROUPINGS;
 interface Row {
   readonly name: string;
   readonly color?: number | undefined;
+  /** There are more projects than colours, and a chart has to tell two with the same one apart. */
+  readonly isPale?: boolean;
   readonly cost: Cost;
   readonly previous: Cost | null;
-  readonly finding?: string;
+  readonly finding: string;
+  readonly sessions: number;
   readonly values: readonly number[];
 }
 
@@ -50,26 +53,30 @@ export function CostSection({ data }: { data: Insights }) {
   return (
     <Section title="Cost" finding={<Finding {...data.cost} />} control={control} isWide>
       <div class="columns">
-        <Chart
-          label="Cost by day"
-          days={days}
-          series={rows}
-          format={formatCost}
-          formatTick={(usd) => `$${Number(usd.toFixed(2))}`}
-          average={previous?.usd ? previous.usd / days.length : undefined}
-          href={(period) => toSessions(period, { finding: data.cost.finding, about: 'Had costs' })}
-        />
+        {data.cost.total.usd !== null && (
+          <Chart
+            label="Cost by day"
+            days={days}
+            series={rows}
+            format={formatCost}
+            formatTick={(usd) => `$${Number(usd.toFixed(2))}`}
+            average={previous?.usd ? previous.usd / days.length : undefined}
+            href={(period) =>
+              toSessions(period, { finding: data.cost.finding, about: 'Had costs' })
+            }
+          />
+        )}
         <Table
           label={`Cost by ${grouping}`}
           rows={rows}
-          href={({ finding, name }) =>
-            finding && toSessions(data, { finding, about: `Cost of ${name}` })
+          href={({ finding, name, sessions }) =>
+            sessions === 0 ? undefined : toSessions(data, { finding, about: `Cost of ${name}` })
           }
           columns={[
             {
               title: GROUPINGS[grouping].label,
-              cell: ({ name, color }) => (
-                <span class="project" data-color={color}>
+              cell: ({ name, color, isPale }) => (
+                <span class={classes('project', isPale && 'pale')} data-color={color}>
                   <span class="cut">{name}</span>
                 </span>
               ),
@@ -77,9 +84,9 @@ export function CostSection({ data }: { data: Insights }) {
             {
               title: 'Share',
               kind: 'bar',
-              cell: ({ cost, color }) => (
-                <span class="series" data-color={color}>
-                  <Meter percent={(100 * (cost.usd ?? 0)) / highest} />
+              cell: ({ cost, color, isPale }) => (
+                <span class={classes('series', isPale && 'pale')} data-color={color}>
+                  <Meter percent={(100 * (cost.usd ?? 0)) / (highest || 1)} />
                 </span>
               ),
             },
@@ -94,10 +101,14 @@ export function CostSection({ data }: { data: Insights }) {
 
 function toRows(cost: Insights['cost'], grouping: Grouping): Row[] {
   const { rows, others } = cost[GROUPINGS[grouping].table];
+  const colors = rows.map(({ project }, index) =>
+    grouping === 'project' ? findProject(project ?? '')?.color : index,
+  );
   const named = rows.map((row, index) => ({
     ...row,
     name: nameRow(row, grouping),
-    color: grouping === 'project' ? findProject(row.project ?? '')?.color : index,
+    color: colors[index],
+    isPale: colors.indexOf(colors[index]) < index,
     values: row.dailyUsd,
   }));
   if (others === null) return named;
@@ -111,7 +122,7 @@ function toRows(cost: Insights['cost'], grouping: Grouping): Row[] {
 }
 
 function nameRow({ project, branch, model }: CostFinding, grouping: Grouping): string {
-  if (grouping === 'model') return visible(model ?? 'Unknown model');
+  if (grouping === 'model') return model === null ? 'Unknown model' : visible(nameModel(model));
   const name = project === null ? 'No project' : projectName(project);
   return grouping === 'branch' && branch !== null ? `${name} · ${visible(branch)}` : name;
 }
@@ -127,6 +138,7 @@ function formatChange(percent: number | undefined): string {
 }
 
 function Finding({ total, previous }: Insights['cost']) {
+  if (total.usd === null) return <>aepkit has no prices for these models.</>;
   const change = findChange(total, previous);
   return (
     <>

@@ -5,9 +5,11 @@ import { formatCount } from '@aepkit/utils';
 import { minute } from '../../data/live.js';
 import {
   formatAgo,
+  formatCallDuration,
   formatCost,
   formatDuration,
   formatNumber,
+  HOUR_MS,
   nameTool,
   visible,
 } from '../../ui/format.js';
@@ -39,6 +41,7 @@ export function Failures({ data }: { data: Insights }) {
         label="Recurring failures"
         class="failures"
         rows={rows}
+        title={({ error }) => visible(error ?? '')}
         href={(row) =>
           toSessions(data, { finding: row.finding, about: `${nameFailure(row)} failed` })
         }
@@ -99,7 +102,7 @@ export function Commands({ data }: { data: Insights }) {
             cell: (row) => <Meter percent={(100 * row.totalMs) / longest} />,
           },
           { title: 'Total', cell: (row) => formatDuration(row.totalMs) },
-          { title: 'Typical', cell: (row) => formatDuration(row.medianMs) },
+          { title: 'Typical', cell: (row) => formatCallDuration(row.medianMs) },
           { title: 'Runs', kind: 'extra', cell: (row) => formatNumber(row.runs) },
         ]}
       />
@@ -144,7 +147,9 @@ export function CacheMisses({ data }: { data: Insights }) {
           {
             title: 'Typical gap',
             kind: 'extra',
-            cell: (row) => row.medianIdleMs !== null && formatDuration(row.medianIdleMs),
+            cell: (row) =>
+              row.medianIdleMs !== null &&
+              formatDuration(row.medianIdleMs, row.medianIdleMs < HOUR_MS ? 1 : 2),
           },
         ]}
       />

@@ -4,10 +4,12 @@ import './insights.css';
 import type { Insights as Data } from '@aepkit/api';
 import { describePending } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
+import { useRef } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
-import { minute } from '../../data/live.js';
+import { deletions, minute } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
+import { useChangeCount, useReconnections } from '../../data/pages.js';
 import { PageHeader } from '../../shell/page.js';
 import { readChoice, setQuery } from '../../shell/route.js';
 import { Button, LinkButton, Segmented } from '../../ui/button.js';
@@ -15,6 +17,7 @@ import { formatDate } from '../../ui/format.js';
 import { Await, Empty } from '../../ui/states.js';
 import { readFilter, startOfPeriod, ZONE } from '../sessions/filter.js';
 import { FacetFilter } from '../sessions/filter-menus.js';
+import { settingHref } from '../settings/tabs.js';
 import { CostSection } from './cost.js';
 import { CacheMisses, Commands, Failures } from './findings.js';
 import { Waiting } from './waiting.js';
@@ -36,10 +39,16 @@ export function Insights() {
     person,
     since: period === 'all' ? 0 : startOfPeriod(Number(period)),
   };
-  const insights = useLoad('GET /api/insights', { ...filter, zone: ZONE, limit: ROWS });
-  const facets = useLoad('GET /api/facets', filter).data;
+  // A report that's being read stands still. One that's empty or incomplete follows the sessions.
+  const isComplete = useRef(true);
+  const revision = `${useChangeCount(isComplete.current)} ${deletions.value} ${useReconnections()}`;
+  const input = { ...filter, zone: ZONE, limit: ROWS };
+  const insights = useLoad('GET /api/insights', input, { revision });
+  const facets = useLoad('GET /api/facets', filter, { revision }).data;
+  const { data } = insights;
+  isComplete.current = !data || (!data.pendingSessions && listSections(data).length > 0);
 
-  const { since, until } = insights.data ?? {};
+  const { since, until } = data ?? {};
   const dates =
     !!since &&
     !!until &&
@@ -61,7 +70,7 @@ export function Insights() {
       </PageHeader>
       <div class="scroll" aria-busy={insights.isStale}>
         <Await what="insights" loaded={insights}>
-          {(data) => <Sections data={data} />}
+          {(loaded) => <Sections data={loaded} period={period} />}
         </Await>
       </div>
     </>
@@ -69,26 +78,32 @@ export function Insights() {
 }
 
 /** Sections without data are left out. */
-function Sections({ data }: { data: Data }) {
-  const { failures, commands, cost, cacheMisses, waiting, incomplete, pendingSessions } = data;
-  const sections = [
-    failures.rows.length > 0 && <Failures data={data} />,
-    !!cost.total.usd && <CostSection data={data} />,
-    commands.totalMs > 0 && commands.rows.length > 0 && <Commands data={data} />,
-    cacheMisses.extraUsd > 0 && <CacheMisses data={data} />,
-    waiting.waitedMs > 0 && <Waiting data={data} />,
-  ];
-  if (!sections.some(Boolean)) return <NoData />;
+function listSections({ failures, commands, cost, cacheMisses, waiting }: Data) {
+  return [
+    failures.rows.length > 0 && Failures,
+    (!!cost.total.usd || cost.total.unpricedTokens > 0) && CostSection,
+    commands.totalMs > 0 && commands.rows.length > 0 && Commands,
+    cacheMisses.extraUsd > 0 && CacheMisses,
+    waiting.waitedMs > 0 && Waiting,
+  ].filter((section) => section !== false);
+}
+
+function Sections({ data, period }: { data: Data; period: string }) {
+  const { incomplete, pendingSessions } = data;
+  const sections = listSections(data);
   return (
     <div class="insights">
       {!!pendingSessions && <p class="dim">{describePending(pendingSessions)}</p>}
-      {sections}
+      {sections.length === 0 && <NoData period={period} />}
+      {sections.map((Part) => (
+        <Part key={Part} data={data} />
+      ))}
       {incomplete && <Incomplete {...incomplete} />}
     </div>
   );
 }
 
-function NoData() {
+function NoData({ period }: { period: string }) {
   const { project = [], agent = [], person } = readFilter();
   if (project.length + agent.length > 0 || person !== undefined) {
     const clear = () => setQuery({ project: null, agent: null, person: null });
@@ -99,11 +114,18 @@ function NoData() {
       />
     );
   }
+  const actions = (
+    <div class="wrap">
+      <LinkButton href={settingHref('Import history')}>Import history</LinkButton>
+      {period !== 'all' && (
+        <Button variant="ghost" onClick={() => setQuery({ period: 'all' })}>
+          Include older
+        </Button>
+      )}
+    </div>
+  );
   return (
-    <Empty
-      title="Not enough history yet"
-      action={<LinkButton href="settings?tab=privacy">Import history</LinkButton>}
-    >
+    <Empty title="Not enough history yet" action={actions}>
       Insights appear once your agents have done some work in this period.
     </Empty>
   );
@@ -126,7 +148,7 @@ function Incomplete({ reason, sessions, findings }: NonNullable<Data['incomplete
   }
   return (
     <p class="dim">
-      <a class="address" href="settings?tab=privacy">
+      <a class="address" href={settingHref('Save conversations')}>
         Saving conversations
       </a>{' '}
       would add {names} for {formatCount(sessions, 'more session')}.

@@ -44,8 +44,11 @@ export function Section({ title, finding, isWide, control, children }: SectionPr
 interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
-  /** `text` is aligned left. `bar` and `extra` are left out on phones. Default: a number. */
-  readonly kind?: 'text' | 'bar' | 'extra';
+  /**
+   * `text` is aligned left. `bar` and `extra` are left out on phones. `bar` and `action` show no
+   * title. Default: a number.
+   */
+  readonly kind?: 'text' | 'bar' | 'extra' | 'action';
 }
 
 interface TableProps<Row> {
@@ -54,10 +57,13 @@ interface TableProps<Row> {
   /** The first column names the row, and is its link. */
   readonly columns: readonly Column<Row>[];
   readonly href: (row: Row) => string | undefined;
+  /** A tooltip, for text that a cell may have to cut. */
+  readonly title?: (row: Row) => string;
   readonly class?: string;
 }
 
-export function Table<Row>({ label, rows, columns, href, class: name }: TableProps<Row>) {
+export function Table<Row>(props: TableProps<Row>) {
+  const { label, rows, columns, href, title: toTooltip, class: name } = props;
   const [first, ...others] = columns;
   return (
     <table class={classes('findings', name)} aria-label={label}>
@@ -65,15 +71,17 @@ export function Table<Row>({ label, rows, columns, href, class: name }: TablePro
         <tr>
           {columns.map(({ title, kind }) => (
             <th key={title} scope="col" data-kind={kind}>
-              <span class={classes(kind === 'bar' && 'sr-only')}>{title}</span>
+              <span class={classes((kind === 'bar' || kind === 'action') && 'sr-only')}>
+                {title}
+              </span>
             </th>
           ))}
           <td />
         </tr>
       </thead>
-      <tbody>
+      <tbody data-list>
         {rows.map((row, index) => (
-          <tr key={index}>
+          <tr key={index} title={toTooltip?.(row)}>
             <th scope="row">
               <RowLink href={href(row)}>{first?.cell(row)}</RowLink>
             </th>

@@ -6,7 +6,15 @@ import { useLoad } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
 import { Button } from '../../ui/button.js';
-import { formatDuration, formatNumber, MINUTE_MS, nameTool, visible } from '../../ui/format.js';
+import {
+  formatDuration,
+  formatNumber,
+  HOUR_MS,
+  MINUTE_MS,
+  nameTool,
+  visible,
+} from '../../ui/format.js';
+import { Agent } from '../../ui/labels.js';
 import { readFilter } from '../sessions/filter.js';
 import { ChangeDialog } from '../settings/change-dialog.js';
 import { Chart } from './chart.js';
@@ -20,18 +28,22 @@ export function Waiting({ data }: { data: Insights }) {
     <>
       Agents waited <b>{formatDuration(waitedMs)}</b> for answers
       {!!previousWaitedMs &&
+        previousWaitedMs !== waitedMs &&
         `, ${waitedMs > previousWaitedMs ? 'up' : 'down'} from ${formatDuration(previousWaitedMs)}`}
       .{medianMs !== null && ` You usually answer in ${formatDuration(medianMs)}.`}
     </>
   );
-  const format = (minutes: number): string => formatDuration(minutes * MINUTE_MS);
+  // The ticks of the axis are round numbers of this unit.
+  const longest = Math.max(...days.map((day) => day.waitedMs));
+  const unit = [HOUR_MS, MINUTE_MS].find((each) => longest > 2 * each) ?? 1000;
+  const format = (units: number): string => formatDuration(units * unit);
   return (
     <Section title="Time waiting on you" finding={finding} isWide>
       <div class="columns">
         <Chart
           label="Waiting time by day"
           days={days}
-          series={[{ name: 'Waited', values: days.map((day) => day.waitedMs / MINUTE_MS) }]}
+          series={[{ name: 'Waited', values: days.map((day) => day.waitedMs / unit) }]}
           format={format}
           formatTick={format}
           href={(period) => toSessions(period, { finding: id, about: 'Waited on you' })}
@@ -56,17 +68,26 @@ function Approved({ data }: { data: Insights }) {
       href={({ text, agent: name }) =>
         text === null
           ? undefined
-          : toSessions(data, { agent: name, q: `"${text.replaceAll('"', ' ')}"` })
+          : toSessions(data, {
+              agent: name,
+              place: 'question',
+              q: `"${text.replaceAll('"', ' ')}"`,
+            })
       }
       columns={[
         {
           title: 'Approved every time',
-          cell: ({ tool, text }) => <code>{text === null ? nameTool(tool) : visible(text)}</code>,
+          cell: ({ agent: name, tool, text }) => (
+            <>
+              <Agent agent={name} /> <code>{text === null ? nameTool(tool) : visible(text)}</code>
+            </>
+          ),
         },
         { title: 'Asked', cell: ({ times }) => formatNumber(times) },
         { title: 'Waited', kind: 'extra', cell: (row) => formatDuration(row.waitedMs) },
         {
           title: 'Rule',
+          kind: 'action',
           cell: (row) => <AlwaysAllow key={`${row.agent} ${row.text}`} row={row} />,
         },
       ]}

@@ -2,10 +2,11 @@
 import './filter-menus.css';
 
 import type { Facets } from '@aepkit/api';
-import { PLACES } from '@aepkit/api/client';
+import { NO_PROJECT, PLACES } from '@aepkit/api/client';
 import type { ComponentChildren } from 'preact';
 
 import { agentName, minute } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
 import { team } from '../../data/senders.js';
 import { readNumber, readQuery, setQuery } from '../../shell/route.js';
 import { Button } from '../../ui/button.js';
@@ -15,10 +16,13 @@ import * as icons from '../../ui/icons.js';
 import { projectName } from '../../ui/labels.js';
 import { STATE_NAMES } from '../../ui/marks.js';
 import { Menu, MenuItem } from '../../ui/menu.js';
-import { PERIODS, readList } from './filter.js';
+import { PERIODS, readFilter, readList, startOfPeriod, ZONE } from './filter.js';
 
 const FACETS = {
-  project: { label: 'Project', name: projectName },
+  project: {
+    label: 'Project',
+    name: (value: string) => (value === NO_PROJECT ? 'None' : projectName(value)),
+  },
   branch: { label: 'Branch', name: visible },
   agent: { label: 'Agent', name: agentName },
   outcome: {
@@ -93,27 +97,32 @@ function ListFilter({ name, label, choices, toName }: ListFilterProps) {
     const others = name === 'person' ? [] : chosen.filter((each) => each !== value);
     setQuery({ [name]: chosen.includes(value) ? others : [...others, value] });
   };
+  const missing = chosen.filter((value) => !choices.some((each) => each.value === value));
   return (
     <Filter label={label} value={chosen.map(toName).join(', ')} clear={{ [name]: null }}>
-      {choices.map(({ value, sessions }) => (
-        <MenuItem key={value} isChecked={chosen.includes(value)} onChoose={() => toggle(value)}>
-          <span class="cut">{toName(value)}</span>{' '}
-          {sessions !== undefined && <span class="end number dim">{formatNumber(sessions)}</span>}
-        </MenuItem>
-      ))}
+      {[...choices, ...missing.map((value) => ({ value, sessions: undefined }))].map(
+        ({ value, sessions }) => (
+          <MenuItem key={value} isChecked={chosen.includes(value)} onChoose={() => toggle(value)}>
+            <span class="cut">{toName(value)}</span>{' '}
+            {sessions !== undefined && <span class="end number dim">{formatNumber(sessions)}</span>}
+          </MenuItem>
+        ),
+      )}
     </Filter>
   );
 }
 
-export function FacetFilter({
-  name,
-  facets,
-}: {
-  name: keyof typeof FACETS;
-  facets: Facets | undefined;
-}) {
+interface FacetProps {
+  readonly facets: Facets | undefined;
+  /** False beside a search, whose words the counts would ignore. Default: true. */
+  readonly hasCounts?: boolean;
+}
+
+export function FacetFilter(props: FacetProps & { name: keyof typeof FACETS }) {
+  const { name, facets, hasCounts = true } = props;
   const { label, name: toName } = FACETS[name];
-  return <ListFilter {...{ name, label, toName }} choices={facets?.[name] ?? []} />;
+  const choices = (facets?.[name] ?? []).map((each) => (hasCounts ? each : { value: each.value }));
+  return <ListFilter {...{ name, label, toName, choices }} />;
 }
 
 export function PlaceFilter() {
@@ -129,13 +138,24 @@ export function PlaceFilter() {
   );
 }
 
-export function DateFilter() {
+export function DateFilter({ facets, hasCounts = true }: FacetProps) {
   const clear = { days: null, since: null, until: null };
+  const value = describeDates();
+  // Like the other filters, this one doesn't narrow its own choices.
+  const undated = { ...readFilter(), since: undefined, until: undefined, zone: ZONE };
+  const all = useLoad('GET /api/facets', value === '' ? undefined : undated).data;
+  const days = (value === '' ? facets : all)?.day ?? [];
+  const count = (period: number): number =>
+    days
+      .filter(({ lastAt }) => lastAt >= startOfPeriod(period))
+      .reduce((sum, { sessions }) => sum + sessions, 0);
+  const periods = [...PERIODS].filter(([period]) => count(period) > 0);
+  if (value === '' && periods.length === 0) return null;
   return (
-    <Filter label="Date" value={describeDates()} clear={clear}>
-      {[...PERIODS].map(([days, name]) => (
-        <MenuItem key={days} onChoose={() => setQuery({ ...clear, days })}>
-          {name}
+    <Filter label="Date" value={value} clear={clear}>
+      {periods.map(([period, name]) => (
+        <MenuItem key={period} onChoose={() => setQuery({ ...clear, days: period })}>
+          {name} {hasCounts && <span class="end number dim">{formatNumber(count(period))}</span>}
         </MenuItem>
       ))}
     </Filter>

@@ -1,12 +1,13 @@
 // All sessions that pass the filter, in one virtual list: by day, or by project.
 import type { Cost, Facets, Session, SessionFilter } from '@aepkit/api';
+import { NO_PROJECT } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
-import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 
 import { minute, sessions as liveSessions } from '../../data/live.js';
 import { usePages } from '../../data/pages.js';
 import { findProject } from '../../data/projects.js';
-import { api } from '../../data/source.js';
+import { api, isPaired } from '../../data/source.js';
 import { address, readChoice, setQuery } from '../../shell/route.js';
 import { Button, LinkButton } from '../../ui/button.js';
 import {
@@ -17,12 +18,14 @@ import {
   visible,
   withQuery,
 } from '../../ui/format.js';
-import { isPhone, useInUse } from '../../ui/hooks.js';
+import { isNarrow, useInUse } from '../../ui/hooks.js';
 import { ProjectLabel } from '../../ui/labels.js';
 import { Await, Empty, Failure } from '../../ui/states.js';
 import { VirtualList } from '../../ui/virtual-list.js';
-import { isFiltered, NO_FILTERS } from './filter.js';
-import { Line } from './line.js';
+import { settingHref } from '../settings/tabs.js';
+import { isFiltered, NO_FILTERS, readList } from './filter.js';
+import { findColumns, Line } from './line.js';
+import { usePlace } from './place.js';
 import type { Selection } from './selection.js';
 
 const PAGE_SESSIONS = 200;
@@ -37,18 +40,16 @@ type Entry =
   | { kind: 'project'; path: string | null; count: number; cost?: Cost | undefined }
   | { kind: 'more'; path: string; count: number };
 
-/** Where the list was scrolled to when a session was opened from it. */
-let lastPlace = { key: '', top: 0 };
-
 interface HistoryProps {
   readonly query: SessionFilter & { finding: string | undefined };
   readonly facets: Facets | undefined;
   readonly selection: Selection;
+  readonly isImporting: boolean;
   readonly onSummary: (summary: string | undefined) => void;
 }
 
-export function History({ query, facets, selection, onSummary }: HistoryProps) {
-  const isByProject = readChoice('group', ['day', 'project']) === 'project';
+export function History({ query, facets, selection, isImporting, onSummary }: HistoryProps) {
+  const isByProject = isPaired() && readChoice('group', ['day', 'project']) === 'project';
   const input = {
     ...query,
     limit: PAGE_SESSIONS,
@@ -56,11 +57,14 @@ export function History({ query, facets, selection, onSummary }: HistoryProps) {
   };
   const key = JSON.stringify(input);
   const { isInUse, handlers } = useInUse();
+  const isEmpty = useRef(true);
   const pages = usePages(
     key,
     (before) => api.call('GET /api/sessions', { ...input, before }),
-    isInUse,
+    // An empty list has nothing to hold still, and has to fill up under the pointer.
+    isInUse && !isEmpty.current,
   );
+  isEmpty.current = !pages.data?.[0]?.sessions.length;
 
   const today = startOfDay(minute.value);
   const rows = useMemo(() => {
@@ -68,25 +72,19 @@ export function History({ query, facets, selection, onSummary }: HistoryProps) {
     const all = pages.data?.flatMap((page) => page.sessions) ?? [];
     return [...new Map(all.map((each) => [each.sessionId, each])).values()];
   }, [pages.data]);
+  const total = pages.data?.[0]?.total;
   const entries = useMemo(
-    () => (isByProject ? groupByProject(rows, facets) : groupByDay(rows, facets, today)),
-    [rows, facets, isByProject, today],
+    () =>
+      isByProject ? groupByProject(rows, facets, total?.sessions) : groupByDay(rows, facets, today),
+    [rows, facets, total, isByProject, today],
   );
 
-  const total = pages.data?.[0]?.total;
   const projects = total?.projects ? ` in ${formatCount(total.projects, 'project')}` : '';
-  const summary = total && formatCount(total.sessions, 'session') + projects;
+  const summary = total?.sessions ? formatCount(total.sessions, 'session') + projects : undefined;
   useEffect(() => onSummary(summary), [onSummary, summary]);
 
-  const scroller = useRef<HTMLDivElement>(null);
-  const isReady = !pages.isStale;
-  useLayoutEffect(() => {
-    if (isReady) scroller.current?.scrollTo(0, lastPlace.key === key ? lastPlace.top : 0);
-  }, [key, isReady]);
-  const onScroll = (): void => {
-    if (isReady) lastPlace = { key, top: scroller.current?.scrollTop ?? 0 };
-  };
-
+  const place = usePlace(pages.isStale ? undefined : key);
+  const columns = useMemo(() => findColumns(rows, isByProject), [rows, isByProject]);
   const listed = entries.flatMap((entry) => (entry.kind === 'session' ? entry.session : []));
   const drawRow = (index: number) => {
     const entry = entries[index];
@@ -99,43 +97,44 @@ export function History({ query, facets, selection, onSummary }: HistoryProps) {
         session={session}
         among={listed}
         selection={selection}
+        columns={columns}
         showsDay={isByProject || session.pinned}
       />
     );
   };
   return (
     <div
-      ref={scroller}
       class="scroll history"
       data-by-project={isByProject || undefined}
       aria-busy={pages.isStale}
-      onScroll={onScroll}
-      {...handlers}
+      {...place}
     >
-      <Await what="sessions" loaded={pages}>
-        {([first]) => (
-          <>
-            {!!first?.rebuilding && (
-              <p class="list-note">
-                {formatCount(first.rebuilding, 'older session')} will appear once the upgrade has
-                read them.
-              </p>
-            )}
-            {entries.length === 0 && <NoSessions />}
-            <VirtualList
-              label="Sessions"
-              scroller={scroller}
-              total={entries.length}
-              rowHeight={isPhone.value ? 60 : 36}
-              row={drawRow}
-              onVisibleRange={(_first, last) => {
-                if (last > entries.length - NEAR_ROWS) pages.loadMore?.();
-              }}
-            />
-            {pages.loadMore && <Failure what="older sessions" {...pages} />}
-          </>
-        )}
-      </Await>
+      <div {...handlers}>
+        <Await what="sessions" loaded={pages}>
+          {([first]) => (
+            <>
+              {!!first?.rebuilding && (
+                <p class="list-note">
+                  {formatCount(first.rebuilding, 'older session')} will appear once the upgrade has
+                  read them.
+                </p>
+              )}
+              {entries.length === 0 && <NoSessions isImporting={isImporting} />}
+              <VirtualList
+                label="Sessions"
+                scroller={place.ref}
+                total={entries.length}
+                rowHeight={isNarrow.value ? 58 : 36}
+                row={drawRow}
+                onVisibleRange={(_first, last) => {
+                  if (last > entries.length - NEAR_ROWS) pages.loadMore?.();
+                }}
+              />
+              {pages.loadMore && <Failure what="older sessions" {...pages} />}
+            </>
+          )}
+        </Await>
+      </div>
     </div>
   );
 }
@@ -163,13 +162,23 @@ function nameDay(day: number, today: number): string {
   return `${WEEKDAYS[new Date(day).getDay()] ?? ''}, ${formatDate(day, today)}`;
 }
 
-function groupByProject(rows: readonly Session[], facets: Facets | undefined): Entry[] {
+function groupByProject(rows: readonly Session[], facets: Facets | undefined, total = 0): Entry[] {
   const projects = new Map(facets?.project.map((project) => [project.value, project]));
+  const chosen = readList('project');
+  const inProjects = [...projects.values()]
+    .filter(({ value }) => chosen.length === 0 || chosen.includes(value))
+    .reduce((sum, { sessions }) => sum + sessions, 0);
+  const without = { sessions: facets && total - inProjects, cost: undefined };
+
   return [...Map.groupBy(rows, ({ project }) => project)].flatMap(([path, sessions]): Entry[] => {
-    const { sessions: count = sessions.length, cost } = projects.get(path ?? '') ?? {};
-    const more =
-      path !== null && count > sessions.length ? [{ kind: 'more', path, count } as const] : [];
-    return [{ kind: 'project', path, count, cost }, ...sessions.map(toEntry), ...more];
+    const facet = path === null ? without : projects.get(path);
+    const count = Math.max(sessions.length, facet?.sessions ?? 0);
+    const more = { kind: 'more', path: path ?? NO_PROJECT, count } as const;
+    return [
+      { kind: 'project', path, count, cost: facet?.cost },
+      ...sessions.map(toEntry),
+      ...(count > sessions.length ? [more] : []),
+    ];
   });
 }
 
@@ -205,15 +214,16 @@ function Heading({ entry }: { entry: Exclude<Entry, { kind: 'session' }> }) {
   );
 }
 
-function NoSessions() {
+function NoSessions({ isImporting }: { isImporting: boolean }) {
   if (isFiltered()) {
     const clear = <Button onClick={() => setQuery(NO_FILTERS)}>Clear filters</Button>;
     return <Empty title="No sessions match these filters" action={clear} />;
   }
+  if (isImporting) return <Empty title="Your newest sessions are on their way" />;
   return (
     <Empty
       title="No sessions yet"
-      action={<LinkButton href="settings?tab=privacy">Import history</LinkButton>}
+      action={<LinkButton href={settingHref('Import history')}>Import history</LinkButton>}
     >
       Start an agent in any terminal, or import your past sessions.
     </Empty>

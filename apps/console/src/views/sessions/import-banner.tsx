@@ -2,17 +2,17 @@
 import './import-banner.css';
 
 import type { ImportProgress } from '@aepkit/api';
-import { describeLeftOut, describeProgress, stageFraction } from '@aepkit/api/import-text';
+import { describeLeftOut, stageFraction } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 
-import { minute } from '../../data/live.js';
+import { findOfflineReason, minute } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, isPaired } from '../../data/source.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
-import { MINUTE_MS, visible } from '../../ui/format.js';
+import { formatAge, formatNumber, MINUTE_MS, visible } from '../../ui/format.js';
 import * as icons from '../../ui/icons.js';
 import { Meter } from '../../ui/marks.js';
 import { Banner } from '../../ui/states.js';
@@ -21,12 +21,16 @@ const POLL_MS = 500;
 /** How long the result of an import stays in view. */
 const RESULT_MS = 10 * MINUTE_MS;
 
+/** Before this much of a stage is done, the estimate mostly reflects the time to start up. */
+const MIN_FRACTION = 0.05;
+
 /** The start of the import whose result was dismissed. */
 const dismissed = signal<number>();
 
-/** Loads the latest import, and polls while it runs. */
-export function useImport() {
+/** Loads the latest import, and polls while it runs. A new `revision` looks for a new one. */
+export function useImport(revision?: unknown) {
   const { data, reload } = useLoad('GET /api/import', isPaired() ? {} : undefined, {
+    revision,
     pauseMs: POLL_MS,
   });
   const job = data?.import ?? undefined;
@@ -37,10 +41,6 @@ export function useImport() {
   return { job, reload };
 }
 
-export function ImportBanner() {
-  return <ImportStatus {...useImport()} />;
-}
-
 export function ImportStatus({ job, reload }: ReturnType<typeof useImport>) {
   const { run, alert } = useAction();
   if (job === undefined) return null;
@@ -48,6 +48,7 @@ export function ImportStatus({ job, reload }: ReturnType<typeof useImport>) {
     const cancel = (
       <Button
         variant="ghost"
+        disabledReason={findOfflineReason()}
         onClick={() => run(() => api.call('DELETE /api/import').then(() => void reload()))}
       >
         Cancel
@@ -64,8 +65,9 @@ export function ImportStatus({ job, reload }: ReturnType<typeof useImport>) {
     );
   }
 
-  if (dismissed.value === job.startedAt || minute.value - (job.endedAt ?? Infinity) > RESULT_MS)
+  if (dismissed.value === job.startedAt || minute.value - (job.endedAt ?? Infinity) > RESULT_MS) {
     return null;
+  }
   const dismiss = (): void => {
     dismissed.value = job.startedAt;
   };
@@ -83,25 +85,43 @@ export function ImportStatus({ job, reload }: ReturnType<typeof useImport>) {
   );
 }
 
+/** Returns `812 sessions · newest first · about 40s left`. */
+function describeProgress(job: ImportProgress): string {
+  const { stage, sessions, remainingMs } = job;
+  const isKnown = remainingMs !== null && (stage === 'calls' || stageFraction(job) >= MIN_FRACTION);
+  return [
+    sessions > 0 && formatCount(sessions, 'session'),
+    stage === 'calls' ? 'adding tool calls' : 'newest first',
+    isKnown && `about ${formatAge(Math.max(remainingMs, 1000))} left`,
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}
+
 function Result({ job }: { job: ImportProgress }) {
-  if (job.state === 'failed')
+  if (job.state === 'failed') {
     return <>The import failed: {visible(job.error ?? '')}. aepkit will retry.</>;
+  }
   const leftOut = describeLeftOut(job);
   const damaged = job.damagedFiles.length;
   return (
-    <>
-      <b>Imported {formatCount(job.sessions, 'session')}</b>
-      {job.state === 'stopped' && ' before you cancelled'}
+    <div class="import-result">
+      <b>
+        Imported {formatCount(job.sessions, 'session')}
+        {job.state === 'stopped' && ' before you cancelled'}
+      </b>
       {leftOut.length > 0 && (
-        <details class="import-details">
+        <details>
           <summary>
-            {damaged > 0 ? `${damaged} couldn’t be read completely` : 'Some parts were left out'}
+            {damaged > 0
+              ? `${formatNumber(damaged)} couldn’t be read in full`
+              : 'Some parts were left out'}
           </summary>
           {leftOut.map((line) => (
             <p key={line}>{visible(line)}</p>
           ))}
         </details>
       )}
-    </>
+    </div>
   );
 }

@@ -6,6 +6,8 @@ import { minute } from '../../data/live.js';
 import { team } from '../../data/senders.js';
 import { sessionHref } from '../../shell/route.js';
 import { formatClock, formatCost, formatWhen, visible } from '../../ui/format.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';
 import { findState, findTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
 import { describeCommit, LineCounts, Tests } from '../../ui/work.js';
@@ -14,19 +16,46 @@ import type { Selection } from './selection.js';
 /** These states need no word beside their mark. */
 const ORDINARY: readonly State[] = ['needs-you', 'working', 'done', 'idle'];
 
+/** The columns between the title and the time. A cell is false if its session has no such fact. */
+const CELLS = {
+  'in-project': ({ project }) => project !== null && <ProjectLabel path={project} />,
+  branch: ({ branch, worktree, project }) =>
+    branch !== null && (
+      <>
+        <span class="cut">{visible(branch)}</span>
+        {worktree !== project && <span class="tag">worktree</span>}
+      </>
+    ),
+  tested: (session) => session.tests !== null && <Tests {...session} />,
+  changed: (session) =>
+    [session.linesAdded, session.linesRemoved].some(Boolean) && <LineCounts {...session} />,
+  commit: (session) => describeCommit(session) ?? false,
+  'by-agent': ({ agent }) => <Agent agent={agent} />,
+  cost: ({ cost }) => !!cost?.usd && formatCost(cost),
+} satisfies Record<string, (session: Session) => ComponentChildren>;
+type Column = keyof typeof CELLS;
+
+/** Returns the columns that aren't empty. Below the heading of a project, its name is left out. */
+export function findColumns(sessions: readonly Session[], isByProject = false): Column[] {
+  return (Object.keys(CELLS) as Column[])
+    .filter((column) => !isByProject || column !== 'in-project')
+    .filter((column) => sessions.some((session) => CELLS[column](session) !== false));
+}
+
 interface LineProps {
   readonly session: Session;
   /** The sessions of its list, in order, for selecting a range. */
   readonly among: readonly Session[];
   readonly selection: Selection;
+  readonly columns: readonly Column[];
   /** False under the heading of a day, where the time is enough. */
   readonly showsDay: boolean;
   /** Replaces the plain title. */
   readonly children?: ComponentChildren;
 }
 
-export function Line({ session, among, selection, showsDay, children }: LineProps) {
-  const { sessionId, name, project, worktree, branch, cost, lastAt, sender } = session;
+export function Line({ session, among, selection, columns, showsDay, children }: LineProps) {
+  const { sessionId, name, lastAt, sender } = session;
   const state = findState(session);
   const isSelected = selection.has(session);
   const person = team.value?.labelSender(sender);
@@ -42,6 +71,7 @@ export function Line({ session, among, selection, showsDay, children }: LineProp
         <input
           type="checkbox"
           checked
+          tabIndex={-1}
           aria-label={`Select ${visible(name)}`}
           onChange={() => selection.toggle(session)}
         />
@@ -61,24 +91,16 @@ export function Line({ session, among, selection, showsDay, children }: LineProp
         {!ORDINARY.includes(state) && (
           <span class={`number small ${findTone(state) ?? 'dim'}`}>{STATE_NAMES[state]}</span>
         )}
+        {session.pinned && <Icon svg={icons.pin} label="Pinned" class="dim" />}
         {person !== undefined && <span class="tag">{person}</span>}
       </div>
-      <span class="in-project">
-        <ProjectLabel path={project} />
-      </span>
-      <span class="branch inline dim">
-        <span class="cut">{visible(branch ?? '')}</span>
-        {worktree !== project && <span class="tag">worktree</span>}
-      </span>
-      <span class="tested">
-        <Tests {...session} />
-      </span>
-      <span class="changed">
-        <LineCounts {...session} />
-      </span>
-      <span class="commit small dim">{describeCommit(session)}</span>
-      <Agent agent={session.agent} />
-      <span class="cost number">{!!cost?.usd && formatCost(cost)}</span>
+      <div class="facts">
+        {columns.map((column) => (
+          <span key={column} class={column}>
+            {CELLS[column](session)}
+          </span>
+        ))}
+      </div>
       <time class="dim">
         {showsDay ? formatWhen(lastAt, minute.value).replace(/,.*/, '') : formatClock(lastAt)}
       </time>

@@ -1,10 +1,12 @@
 // Search results: each session once, with its best hits.
+import { findToolAction } from '@aepkit/activity';
 import type { SearchResult, SessionFilter } from '@aepkit/api';
 import { PLACES } from '@aepkit/api/client';
 import { describePending } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
 import { useEffect } from 'preact/hooks';
 
+import { agents } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { usePages } from '../../data/pages.js';
 import { api } from '../../data/source.js';
@@ -12,9 +14,11 @@ import { readChoice, readQuery, sessionHref, setQuery } from '../../shell/route.
 import { Button } from '../../ui/button.js';
 import { formatNumber, visible } from '../../ui/format.js';
 import { Await, Empty, Failure } from '../../ui/states.js';
+import { settingHref } from '../settings/tabs.js';
 import { isFiltered, NO_FILTERS, readList } from './filter.js';
 import { PLACE_NAMES } from './filter-menus.js';
-import { Line } from './line.js';
+import { findColumns, Line } from './line.js';
+import { usePlace } from './place.js';
 import type { Selection } from './selection.js';
 
 const CODE_PLACES: readonly string[] = ['command', 'path', 'output', 'error'];
@@ -35,19 +39,19 @@ export function Results({ filter, selection, onSummary }: ResultsProps) {
     sort: readChoice('sort', ['best', 'latest']),
   };
   // A search is costly, and results shouldn't change while they're being read.
-  const pages = usePages(
-    JSON.stringify(input),
-    (before) => api.call('GET /api/search', { ...input, before }),
-    true,
-  );
+  const key = JSON.stringify(input);
+  const pages = usePages(key, (before) => api.call('GET /api/search', { ...input, before }), true);
   const [first] = pages.data ?? [];
   const results = pages.data?.flatMap((page) => page.results) ?? [];
   const among = results.map(({ session }) => session);
 
-  const summary = first && describeTotal(first.total);
+  const columns = findColumns(among);
+  const place = usePlace(pages.isStale ? undefined : key);
+
+  const summary = results.length > 0 ? first && describeTotal(first.total) : undefined;
   useEffect(() => onSummary(summary), [onSummary, summary]);
   return (
-    <div class="scroll" aria-busy={pages.isStale}>
+    <div class="scroll" aria-busy={pages.isStale} {...place}>
       <Await what="results" loaded={pages}>
         {() => (
           <>
@@ -58,7 +62,7 @@ export function Results({ filter, selection, onSummary }: ResultsProps) {
             <ol class="results" aria-label="Results" data-list>
               {results.map((result) => (
                 <li key={result.session.sessionId}>
-                  <Line session={result.session} among={among} selection={selection} showsDay>
+                  <Line session={result.session} {...{ among, selection, columns }} showsDay>
                     <Marked text={result.session.name} matches={result.titleMatches} />
                   </Line>
                   <Hits {...result} />
@@ -98,7 +102,9 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
   const rest = count - hits.length;
   return (
     <div class="hits">
-      {hits.map(({ event, place, text, matches }) => {
+      {hits.map(({ event, place, tool, text, matches }) => {
+        const isEdit =
+          (place === 'path' || place === 'output') && findToolAction(tool ?? '') === 'edit';
         const Text = CODE_PLACES.includes(place) ? 'code' : 'span';
         return (
           <a
@@ -106,7 +112,7 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
             href={sessionHref(sessionId, { tab: 'conversation', at: event })}
             data-row
           >
-            <span class="small dim">{PLACE_NAMES[place]}</span>{' '}
+            <span class="small dim">{isEdit ? 'Edit' : PLACE_NAMES[place]}</span>{' '}
             <Text class="cut">
               <Marked text={text} matches={matches} />
             </Text>
@@ -134,6 +140,8 @@ function Marked({ text, matches }: { text: string; matches: SearchResult['titleM
 function NoResults({ text }: { text: string | undefined }) {
   const input = isFiltered() && text !== undefined ? { text, limit: 1 } : undefined;
   const elsewhere = useLoad('GET /api/search', input).data?.total.sessions ?? 0;
+  const capture = [...agents.value.values()].find(({ hooks }) => hooks)?.hooks?.capture;
+  const savesText = capture === undefined || ['redacted', 'full'].includes(capture);
   const clear = isFiltered() && <Button onClick={() => setQuery(NO_FILTERS)}>Clear filters</Button>;
   return (
     <Empty
@@ -142,7 +150,16 @@ function NoResults({ text }: { text: string | undefined }) {
     >
       {input &&
         elsewhere > 0 &&
-        `Without filters, there ${elsewhere === 1 ? 'is' : 'are'} ${formatCount(elsewhere, 'session')}.`}
+        `Without filters, there ${elsewhere === 1 ? 'is' : 'are'} ${formatCount(elsewhere, 'session')}.`}{' '}
+      {!savesText && (
+        <>
+          Conversations aren’t being saved, so only titles can be searched. You can change that in{' '}
+          <a class="address" href={settingHref('Save conversations')}>
+            Privacy
+          </a>
+          .
+        </>
+      )}
     </Empty>
   );
 }

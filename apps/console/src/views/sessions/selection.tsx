@@ -1,14 +1,15 @@
 // Selecting rows to export or delete them.
 import type { Session } from '@aepkit/api';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 
 import { findOfflineReason } from '../../data/live.js';
 import { preferences } from '../../data/preferences.js';
 import { isPaired } from '../../data/source.js';
+import { address } from '../../shell/route.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
-import { useKeys } from '../../ui/keys.js';
+import { nameKey, useKeys } from '../../ui/keys.js';
 import { DeleteDialog } from '../session/delete-dialog.js';
 import { exportAsMarkdown } from '../session/export.js';
 
@@ -16,6 +17,9 @@ export type Selection = ReturnType<typeof useSelection>;
 
 export function useSelection() {
   const [sessions, setSessions] = useState<readonly Session[]>([]);
+  // Rows that a new filter hides must not be deleted along with the others.
+  const { search } = address.value;
+  useEffect(() => setSessions([]), [search]);
   const has = ({ sessionId }: Session): boolean =>
     sessions.some((each) => each.sessionId === sessionId);
 
@@ -33,10 +37,9 @@ export function useSelection() {
     setSessions([...sessions, ...between, session]);
   };
   const isPossible = isPaired();
-  const onKey = ({ key, ctrlKey, metaKey, shiftKey }: KeyboardEvent, session: Session): void => {
+  const onKey = (event: KeyboardEvent, session: Session): void => {
     // Shift Enter is a click, so selecting also works with single keys turned off.
-    const isX = key === 'x' && !ctrlKey && !metaKey && !shiftKey && preferences.value.keys;
-    if (isX && isPossible) toggle(session);
+    if (nameKey(event) === 'x' && preferences.value.keys && isPossible) toggle(session);
   };
   return { sessions, isPossible, has, toggle, onKey, clear: () => setSessions([]) };
 }

@@ -4,6 +4,7 @@ import './sessions.css';
 import type { Facets } from '@aepkit/api';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { deletions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { useChangeCount } from '../../data/pages.js';
 import { isPaired } from '../../data/source.js';
@@ -14,11 +15,11 @@ import { Dialog } from '../../ui/dialog.js';
 import { isPhone } from '../../ui/hooks.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
-import { useKeys } from '../../ui/keys.js';
+import { moveFocus, useKeys } from '../../ui/keys.js';
 import { isFiltered, readFilter, ZONE } from './filter.js';
 import { DateFilter, FacetFilter, LinkedFilters, PlaceFilter } from './filter-menus.js';
 import { History } from './history.js';
-import { ImportBanner } from './import-banner.js';
+import { ImportStatus, useImport } from './import-banner.js';
 import { Results } from './results.js';
 import { SelectionBar, useSelection } from './selection.js';
 
@@ -37,8 +38,10 @@ export function Sessions() {
   const selection = useSelection();
   const filter = readFilter();
   const query = { ...filter, finding: readQuery('finding') };
-  const revision = useChangeCount();
+  const revision = `${useChangeCount()} ${deletions.value}`;
   const facets = useLoad('GET /api/facets', { ...query, zone: ZONE }, { revision }).data;
+  const latestImport = useImport(revision);
+  const isImporting = latestImport.job?.state === 'running';
   const isSearch = isPaired() && (readQuery('q') ?? readQuery('changed')) !== undefined;
 
   return (
@@ -52,14 +55,18 @@ export function Sessions() {
           <Controls facets={facets} isSearch={isSearch} />
         </div>
       )}
-      <ImportBanner />
+      <ImportStatus {...latestImport} />
       {isSearch ? (
         <Results filter={filter} selection={selection} onSummary={setSummary} />
       ) : (
-        <History {...{ query, facets, selection }} onSummary={setSummary} />
+        <History {...{ query, facets, selection, isImporting }} onSummary={setSummary} />
       )}
     </>
   );
+}
+
+function isSearchable(text: string): boolean {
+  return /[^\s"]/.test(text);
 }
 
 function SearchBox() {
@@ -73,8 +80,9 @@ function SearchBox() {
   useEffect(() => {
     if (draft === undefined) return undefined;
     const timer = setTimeout(() => {
-      setQuery({ q: draft.trim() === '' ? null : draft, finding: null, about: null });
-      setDraft(undefined);
+      setQuery({ q: isSearchable(draft) ? draft : null, finding: null, about: null });
+      // An opening quote isn't a search yet, but has to stay in the box.
+      if (isSearchable(draft) || draft === '') setDraft(undefined);
     }, TYPING_MS);
     return () => clearTimeout(timer);
   }, [draft]);
@@ -87,9 +95,16 @@ function SearchBox() {
         role="searchbox"
         aria-label="Search sessions"
         placeholder="Search titles, prompts, files…"
+        autoComplete="off"
+        spellcheck={false}
         enterKeyHint="search"
         value={draft ?? readQuery('q') ?? ''}
         onInput={({ currentTarget }) => setDraft(currentTarget.value)}
+        onKeyDown={(event) => {
+          if (event.isComposing || !['ArrowDown', 'Enter'].includes(event.key)) return;
+          event.preventDefault();
+          moveFocus(1);
+        }}
       />
       <Key>/</Key>
     </label>
@@ -101,12 +116,14 @@ function Controls({ facets, isSearch }: { facets: Facets | undefined; isSearch: 
   const [isOpen, setOpen] = useState(false);
   const controls = (
     <>
-      <LinkedFilters />
-      {(['project', 'branch', 'agent', 'outcome', 'person'] as const).map((name) => (
-        <FacetFilter key={name} name={name} facets={facets} />
-      ))}
-      <DateFilter />
-      {isSearch && <PlaceFilter />}
+      <div class="filters">
+        <LinkedFilters />
+        {(['project', 'branch', 'agent', 'outcome', 'person'] as const).map((name) => (
+          <FacetFilter key={name} name={name} facets={facets} hasCounts={!isSearch} />
+        ))}
+        <DateFilter facets={facets} hasCounts={!isSearch} />
+        {isSearch && <PlaceFilter />}
+      </div>
       {isSearch && (
         <div class="end">
           <Segmented

@@ -22,11 +22,17 @@ const RELOAD_MS = 1000;
 /** How long a request waits here before the terminal shows it, in seconds. */
 const HOLD_S = 60;
 
-const ADD_ON_LABELS = {
-  'status-line': 'Track usage limits',
-  mcp: 'History search',
-  notes: 'Replies as notes',
-};
+const ADD_ONS = {
+  'status-line': [
+    'Track usage limits',
+    'Reads limits and context from the status line, and leaves yours intact.',
+  ],
+  mcp: [
+    'History search',
+    'Lets the agent search this project’s past sessions. Results go to its model.',
+  ],
+  notes: ['Replies as notes', 'Delivers your replies outside tmux, Zellij and kitty, as a note.'],
+} as const;
 const CHANGES = {
   connect: {
     route: 'connect',
@@ -42,11 +48,6 @@ const CHANGES = {
     route: 'disconnect',
     action: 'Disconnect',
     text: 'aepkit removes its hooks. Your history stays.',
-  },
-  hide: {
-    route: 'hide',
-    action: 'Add rules to',
-    text: 'These rules keep the agent out of aepkit’s data folder.',
   },
 } as const;
 type Change = (typeof CHANGES)[keyof typeof CHANGES];
@@ -147,14 +148,14 @@ function AgentCard(props: AgentProps) {
       {change && (
         <ChangeDialog
           title={`${change.action} ${title}`}
-          action={change.action.replace(/ to$/, '')}
+          action={change.action}
           preview={() => api.call(`GET /api/setup/agents/{agent}/${change.route}`, { agent })}
           apply={() =>
             api.call(`POST /api/setup/agents/{agent}/${change.route}`, { agent }).then(onChange)
           }
           onClose={() => setChange(undefined)}
         >
-          {change.text} {change === CHANGES.connect && known?.limits.join(' ')}
+          {change.text}
         </ChangeDialog>
       )}
     </Card>
@@ -165,8 +166,9 @@ function AgentCard(props: AgentProps) {
 function Status({ setup: { title, found, connected, problems }, known }: AgentProps) {
   const lastCallAt = known?.hooks?.lastCallAt ?? null;
   const untested = known?.untried ? ' · untested' : '';
-  if (!connected)
+  if (!connected) {
     return <p class="status">{(found ? 'Found on this machine' : 'Not found') + untested}</p>;
+  }
   if (problems.length > 0) return <p class="status bad">Not connected yet</p>;
   return (
     <p class="status">
@@ -187,17 +189,17 @@ function Extras({
   onChange,
   onPropose,
 }: AgentProps & { onPropose: (change: Change) => void }) {
-  const { agent, title, connected, outdated, canHide, holdS, addOns } = setup;
+  const { agent, title, connected, outdated, isHidden, holdS, addOns } = setup;
   const disabledReason = findOfflineReason();
-  const offer = (label: string, change: Change) => () => (
-    <Button disabledReason={disabledReason} onClick={() => onPropose(change)}>
-      {label}
+  const update = () => (
+    <Button disabledReason={disabledReason} onClick={() => onPropose(CHANGES.update)}>
+      Update…
     </Button>
   );
   return (
     <>
       {outdated && (
-        <Row label="Hooks are out of date" control={offer('Update…', CHANGES.update)}>
+        <Row label="Hooks are out of date" control={update}>
           They’re from an older version of aepkit.
         </Row>
       )}
@@ -218,10 +220,10 @@ function Extras({
       )}
       {addOns
         .filter(({ installed }) => connected || installed)
-        .map(({ name, description, installed }) => (
+        .map(({ name, installed }) => (
           <Switch
             key={name}
-            label={ADD_ON_LABELS[name]}
+            label={ADD_ONS[name][0]}
             isOn={installed}
             disabledReason={disabledReason}
             onChange={(isOn) =>
@@ -233,13 +235,22 @@ function Extras({
                 .then(onChange)
             }
           >
-            {description}
+            {ADD_ONS[name][1]}
           </Switch>
         ))}
-      {connected && canHide && (
-        <Row label="Hide aepkit’s files" control={offer('Hide…', CHANGES.hide)}>
+      {isHidden !== undefined && (connected || isHidden) && (
+        <Switch
+          label="Hide aepkit’s files"
+          isOn={isHidden}
+          disabledReason={disabledReason}
+          onChange={(isOn) =>
+            api
+              .call(`${isOn ? 'POST' : 'DELETE'} /api/setup/agents/{agent}/hide`, { agent })
+              .then(onChange)
+          }
+        >
           Adds rules that keep the agent out of aepkit’s data folder.
-        </Row>
+        </Switch>
       )}
     </>
   );

@@ -2,6 +2,7 @@
 import type { Line } from '@aepkit/preview/lines';
 import type { ComponentChildren } from 'preact';
 
+import { findOfflineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
@@ -35,7 +36,7 @@ export function FileChangeView({ file, diff }: FileChange) {
     return { type, text: type === 'hunk' ? '…' : line.slice(1) };
   };
   return (
-    <div class="file">
+    <div class="file" tabIndex={0}>
       <header>
         <FilePath path={withTilde(file)} />
       </header>
@@ -63,13 +64,14 @@ export function ChangeDialog({
   children,
 }: ChangeDialogProps) {
   const change = useResource(title, preview);
-  const { run, isBusy, alert } = useAction();
+  const { run, alert } = useAction();
   const confirm = (
     <>
       {alert}
       <Button
         variant="primary"
-        disabled={isBusy || !change.data}
+        disabled={!change.data}
+        disabledReason={findOfflineReason()}
         onClick={() => run(() => apply().then(() => onClose(true)))}
       >
         {action}

@@ -58,10 +58,14 @@ export function Devices() {
   );
 }
 
+function readAddresses() {
+  const all = (findSetting('public-url')?.value ?? []) as readonly string[];
+  const forwarded = all.filter((url) => LOOPBACK.test(url));
+  return { urls: all.filter((url) => !forwarded.includes(url)), forwarded };
+}
+
 function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
-  const addresses = (findSetting('public-url')?.value ?? []) as readonly string[];
-  const forwarded = addresses.filter((url) => LOOPBACK.test(url));
-  const urls = addresses.filter((url) => !forwarded.includes(url));
+  const { urls, forwarded } = readAddresses();
   const [url] = urls;
   const tailscale = useLoad('GET /api/tailscale', {}, { revision: urls.join() }).data;
   const usesTailscale =
@@ -132,7 +136,11 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
         <Row
           label="Phone access"
           saving={saving}
-          control={() => <Button onClick={() => saving.save(turnOff)}>Turn off</Button>}
+          control={() => (
+            <Button disabledReason={findOfflineReason()} onClick={() => saving.save(turnOff)}>
+              Turn off
+            </Button>
+          )}
         >
           Phones reach aepkit at <code>{visible(url)}</code>
         </Row>
@@ -179,7 +187,11 @@ function Browser({
   const saving = useSaving();
   const remove = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
   const control = () => (
-    <fieldset class="inline" disabled={findOfflineReason() !== undefined}>
+    <fieldset
+      class="inline"
+      disabled={findOfflineReason() !== undefined}
+      title={findOfflineReason()}
+    >
       <Button variant="ghost" label={`Remove ${visible(name)}`} onClick={() => saving.save(remove)}>
         Remove
       </Button>

@@ -6,8 +6,9 @@ import { useLoad } from '../../data/load.js';
 import { changePreferences, preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
 import { showOverlay } from '../../shell/overlays.js';
-import { Button, Segmented } from '../../ui/button.js';
+import { Button, LinkButton, Segmented } from '../../ui/button.js';
 import { sentence, visible } from '../../ui/format.js';
+import { isPhone } from '../../ui/hooks.js';
 import { withTilde } from './change-dialog.js';
 import { Card, Row, SettingField, SettingSwitch, Switch, useSaving } from './rows.js';
 import { findSetting, saveSettings, settingStates } from './values.js';
@@ -46,6 +47,11 @@ export function Appearance() {
         label="Keyboard shortcuts"
         control={() => <Button onClick={() => showOverlay('keys')}>Show all</Button>}
       />
+      {isPhone.value && (
+        <Row label="Events" control={() => <LinkButton href="inspect">Open</LinkButton>}>
+          A live list of raw Events from all senders.
+        </Row>
+      )}
     </Card>
   );
 }
@@ -83,14 +89,15 @@ function KeepRunning() {
   const service = useLoad('GET /api/setup/service', {});
   if (service.isStale && service.error === undefined) return null;
   const isOn = findSetting('autostart')?.value === true || service.data?.installed === true;
+  const hasService = service.data?.installed === true || service.data?.text !== undefined;
+  // The service comes first: it's the likelier one to fail, and the switch then stays as it was.
   const change = async (wanted: boolean): Promise<void> => {
+    if (hasService && service.data?.installed !== wanted) {
+      await api.call(`${wanted ? 'PUT' : 'DELETE'} /api/setup/service`).then(service.reload);
+    }
     await saveSettings({ autostart: wanted });
-    if (service.data === undefined || service.data.installed === wanted) return;
-    await api
-      .call(`${wanted ? 'PUT' : 'DELETE'} /api/setup/service`)
-      .finally(() => void service.reload());
   };
-  const atLogin = service.data && (service.data.installed || !isOn) ? 'when you log in, and ' : '';
+  const atLogin = hasService && (service.data?.installed || !isOn) ? 'when you log in, and ' : '';
   return (
     <Switch
       label="Keep aepkit running"
@@ -107,7 +114,7 @@ const COMMAND_STATES: Readonly<Record<CommandSetup['state'], string>> = {
   ready: 'It’s installed and on your PATH.',
   added: 'It’s installed. Open a new terminal to use it.',
   taken: 'Another program on your PATH already has this name.',
-  missing: 'Check, search and answer your agents from any terminal.',
+  missing: 'For any terminal.',
 };
 
 function Command() {
@@ -123,7 +130,6 @@ function Command() {
   const control = () =>
     state === 'missing' && (
       <Button
-        disabled={saving.isBusy}
         disabledReason={findOfflineReason()}
         onClick={() => saving.save(install, 'Installed')}
       >
@@ -136,14 +142,13 @@ function Command() {
       {state === 'missing' && (
         <>
           {' '}
-          Creates <code>{visible(withTilde(file))}</code>.
-        </>
-      )}
-      {profile && (
-        <>
-          {' '}
-          Adds <code>{visible(profile.line)}</code> to{' '}
-          <code>{visible(withTilde(profile.file))}</code>.
+          Creates <code>{visible(withTilde(file))}</code>
+          {profile && (
+            <>
+              , and adds it to your PATH in <code>{visible(withTilde(profile.file))}</code>
+            </>
+          )}
+          .
         </>
       )}
     </Row>

@@ -11,6 +11,7 @@ import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import {
   Card,
+  findDisabledReason,
   Row,
   SettingChoice,
   SettingField,
@@ -95,6 +96,16 @@ export async function sendTest(channel: string): Promise<void> {
   if (typeof problem === 'string') throw new CodedError('not-sent', `the test failed: ${problem}`);
 }
 
+/** Rejects, and leaves them off, if this computer can't show notifications. */
+export async function toggleDesktop(isOn: boolean): Promise<void> {
+  await saveSettings({ 'notify-desktop': isOn || null });
+  if (!isOn) return;
+  await sendTest('desktop').catch(async (error: unknown) => {
+    await saveSettings({ 'notify-desktop': null });
+    throw error;
+  });
+}
+
 export function BrowserNotifications() {
   const { notify, push } = preferences.value;
   const label = 'Notify me when an agent needs me';
@@ -142,17 +153,13 @@ export function Notifications() {
     const others = reasons.filter((each) => each !== reason);
     return saveSettings({ 'notify-on': isOn ? [...others, reason] : others });
   };
-  const toggleDesktop = async (isOn: boolean): Promise<void> => {
-    await saveSettings({ 'notify-desktop': isOn || null });
-    if (isOn) await sendTest('desktop');
-  };
   return (
     <>
       <Card title="Channels">
         <Switch
           label="This computer"
           isOn={findSetting('notify-desktop')?.value === true}
-          disabledReason={findOfflineReason()}
+          disabledReason={findDisabledReason(findSetting('notify-desktop'))}
           onChange={toggleDesktop}
         >
           Desktop notifications, even while this page is closed.
@@ -170,7 +177,7 @@ export function Notifications() {
             key={reason}
             label={label}
             isOn={reasons.includes(reason)}
-            disabledReason={findOfflineReason()}
+            disabledReason={findDisabledReason(findSetting('notify-on'))}
             onChange={(isOn) => toggle(reason, isOn)}
           >
             {text}
@@ -199,7 +206,11 @@ function ChannelRow({ channel }: { channel: Channel }) {
     );
 
   const control = () => (
-    <fieldset class="inline" disabled={findOfflineReason() !== undefined}>
+    <fieldset
+      class="inline"
+      disabled={findOfflineReason() !== undefined}
+      title={findOfflineReason()}
+    >
       {isOn && (
         <Button variant="ghost" label={`Turn off ${title}`} onClick={turnOff}>
           Turn off

@@ -1,5 +1,5 @@
 // What's saved, the import of past sessions, retention, and the audit log.
-import type { Transcripts } from '@aepkit/api';
+import type { BrowserKeyInfo, Transcripts } from '@aepkit/api';
 import { formatBytes } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
@@ -120,7 +120,7 @@ function Import() {
   return (
     <Card title="Import">
       <Row label="Import history" saving={saving} control={control}>
-        {describeTranscripts(found.data)}
+        {found.error === undefined && describeTranscripts(found.data)}
       </Row>
       <Failure what="past sessions" {...found} />
       <ImportStatus {...latest} />
@@ -169,7 +169,7 @@ function Storage() {
         <Dialog
           title="Delete old sessions"
           actions={
-            <Button variant="primary" onClick={prune}>
+            <Button variant="primary" disabledReason={findOfflineReason()} onClick={prune}>
               Delete
             </Button>
           }
@@ -182,10 +182,34 @@ function Storage() {
   );
 }
 
+/**
+ * The log has the ids of browsers, since they choose their own names. A removed browser's name is
+ * still in the entry that added it.
+ */
+function nameDevices(
+  entries: readonly { text: string }[],
+  browsers: readonly BrowserKeyInfo[] = [],
+) {
+  const added = entries.flatMap(({ text }) => {
+    const [, name, id] = /browser key of (.*) \((\w{26})\)$/.exec(text) ?? [];
+    return name === undefined ? [] : [{ id, name }];
+  });
+  const names = new Map([...added, ...browsers].map(({ id, name }) => [id, name]));
+  return (text: string): string =>
+    visible(
+      text
+        .replace(/ \(\w{26}\)$/, '')
+        .replace(/^browser (\w{26})$/, (all, id: string) => names.get(id) ?? all)
+        .replace(/(?<=browser key )\w{26}$/, (id) => (names.has(id) ? `of ${names.get(id)}` : id)),
+    );
+}
+
 function AuditLog() {
   const log = useLoad('GET /api/audit', {}, { revision: settingStates.value });
   const [showsAll, setShowsAll] = useState(false);
+  const browsers = useLoad('GET /api/browser-keys', {}).data?.browserKeys;
   const entries = log.data?.entries ?? [];
+  const withNames = nameDevices(entries, browsers);
   const shown = showsAll ? entries : entries.slice(0, FIRST_ENTRIES);
   return (
     <Card
@@ -199,7 +223,10 @@ function AuditLog() {
           <li key={index} class="setting">
             <p>
               {outcome === 'rejected' && <span class="bad">Rejected: </span>}
-              {visible(text)} <span class="dim">by {visible(by)}</span>
+              {withNames(text)}{' '}
+              <span class="dim" title={visible(by)}>
+                by {withNames(by)}
+              </span>
             </p>
             <time class="small dim">{formatTime(at, minute.value)}</time>
           </li>

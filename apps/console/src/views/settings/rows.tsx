@@ -1,9 +1,10 @@
 // Every setting is a row: a label, one sentence, one control. Changes save at once.
 import type { SettingState } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
 
 import { findOfflineReason } from '../../data/live.js';
+import { readQuery } from '../../shell/route.js';
 import { useAction } from '../../ui/action.js';
 import { Segmented } from '../../ui/button.js';
 import { classes } from '../../ui/format.js';
@@ -11,6 +12,16 @@ import { useFlash } from '../../ui/hooks.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { findSetting, saveSettings } from './values.js';
+
+/** Returns the props that mark a row or card, and take the user to it, if the URL names it. */
+function useTarget<T extends HTMLElement>(label: string) {
+  const ref = useRef<T>(null);
+  const isTarget = readQuery('row') === label;
+  useEffect(() => {
+    if (isTarget) ref.current?.focus();
+  }, [isTarget]);
+  return { ref, tabIndex: isTarget ? -1 : undefined };
+}
 
 interface CardProps {
   readonly title: string;
@@ -22,7 +33,7 @@ interface CardProps {
 
 export function Card({ title, mark, aside, children }: CardProps) {
   return (
-    <section class="card" aria-label={title}>
+    <section class="card" aria-label={title} {...useTarget(title)}>
       <header>
         {mark}
         <h2>{title}</h2>
@@ -62,7 +73,7 @@ export function Row(
   const { label, children, saving, control } = props;
   const id = useId();
   return (
-    <div class="setting" aria-busy={saving?.isBusy}>
+    <div class="setting" aria-busy={saving?.isBusy} {...useTarget<HTMLDivElement>(label)}>
       <div>
         <b id={`${id}-label`}>{label}</b>
         <p id={`${id}-hint`} class="dim">
@@ -115,8 +126,8 @@ interface SettingProps extends RowProps {
   readonly setting: string;
 }
 
-export function findDisabledReason({ origin }: SettingState): string | undefined {
-  const isFixed = origin === 'flag' || origin === 'environment';
+export function findDisabledReason(state: SettingState | undefined): string | undefined {
+  const isFixed = state?.origin === 'flag' || state?.origin === 'environment';
   return isFixed ? 'A flag or environment variable sets this.' : findOfflineReason();
 }
 
@@ -141,7 +152,7 @@ export function SettingChoice(
   const state = findSetting(setting);
   if (state === undefined) return null;
   const control = () => (
-    <fieldset disabled={findDisabledReason(state) !== undefined}>
+    <fieldset disabled={findDisabledReason(state) !== undefined} title={findDisabledReason(state)}>
       <Segmented
         label={row.label}
         choices={choices}
@@ -187,10 +198,16 @@ export function SettingField({
         title={findDisabledReason(state)}
         value={draft ?? saved}
         onInput={({ currentTarget }) => setDraft(currentTarget.value)}
+        onKeyDown={(event) => {
+          // Otherwise Escape would leave the field, which saves it.
+          if (event.key !== 'Escape' || draft === undefined) return;
+          event.stopPropagation();
+          setDraft(undefined);
+        }}
         onBlur={save}
         {...names}
       />
-      <span class="number dim">{state.unit}</span>
+      <span class="number dim">{(draft ?? saved) !== '' && state.unit}</span>
     </form>
   );
   return <Row {...row} saving={saving} control={control} />;

@@ -17,7 +17,7 @@ import { Card, SettingField } from './rows.js';
 import { SETTINGS_TABS } from './tabs.js';
 import { loadSettings } from './values.js';
 
-/** The part of each tab that belongs to this browser, and the part that belongs to the collector. */
+/** Each tab has a part for the collector's owner, and some have one for any browser. */
 const CONTENTS = {
   agents: { Owner: Agents },
   notifications: { Browser: BrowserNotifications, Owner: Notifications },
@@ -64,8 +64,13 @@ export function Settings() {
 }
 
 function NotOwner() {
-  if (isPaired())
-    return <Empty title="Change the other settings on the computer that runs aepkit" />;
+  if (isPaired()) {
+    return (
+      <Empty title="Paired devices can’t change aepkit’s settings">
+        Open this page on the computer that runs aepkit.
+      </Empty>
+    );
+  }
   return (
     <Empty title="This browser can’t change settings">
       Run <code>{aep.value} open</code> to pair it, or <code>{aep.value} setup</code> to use the

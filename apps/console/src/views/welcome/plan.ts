@@ -4,9 +4,11 @@ import { formatCount } from '@aepkit/utils';
 
 import { aep } from '../../data/aep-command.js';
 import { api } from '../../data/source.js';
-import { type FileChange, withTilde } from '../settings/change-dialog.js';
+import type { FileChange } from '../settings/change-dialog.js';
+import { toggleDesktop } from '../settings/notifications.js';
 import { countNew } from '../settings/privacy.js';
 import { findSetting, loadSettings, saveSettings } from '../settings/values.js';
+import { notes } from './next-steps.js';
 
 /** One line of the first run. */
 export interface Step {
@@ -18,12 +20,13 @@ export interface Step {
   /** The collector's settings that it changes. */
   readonly settings?: Readonly<Record<string, string | boolean>>;
   readonly run?: (agents: readonly AgentSetup[]) => Promise<unknown>;
-  /** Runs instead if the line is unticked. */
-  readonly decline?: () => Promise<unknown>;
+  /** The settings that it changes instead if the line is unticked. */
+  readonly otherwise?: Step['settings'];
 }
 
 export interface PlannedFile {
   readonly file: string;
+  /** Returns the change, or a sentence about a file that isn't worth reading. */
   readonly preview: () => Promise<FileChange | string>;
 }
 
@@ -56,27 +59,32 @@ export async function loadPlan(): Promise<Plan> {
     loadSettings(),
   ]);
   const found = agents.filter((each) => each.found);
+  const limited = found.filter((agent) => findStatusLines([agent]).length > 0);
   const past = countNew(transcripts);
 
+  // Containers and WSL often have no service manager. Agents can still start aepkit there.
+  const atLogin = service?.installed === true || service?.text !== undefined;
+  const newService = service?.installed === false ? service.text : undefined;
   const keepRunning: Step = {
     id: 'running',
     label: 'Keep aepkit running',
-    text: `Starts ${service ? 'at login' : 'with your agents'}${command?.state === 'missing' ? ' and installs the aep command' : ''}.`,
+    text: `Starts ${atLogin ? 'at login' : 'with your agents'}${command?.state === 'missing' ? ' and installs the aep command' : ''}.`,
     settings: { autostart: true },
     files: () =>
       [
-        service?.installed === false &&
-          describeFile(service.file, 'Starts aepkit when you log in.'),
-        command?.state === 'missing' && describeFile(command.file, 'The aep command.'),
-        command?.profile &&
-          describeFile(command.profile.file, `Adds the line: ${command.profile.line}`),
+        service && newService !== undefined && addLines(service.file, newService),
+        command?.state === 'missing' && {
+          file: command.file,
+          preview: () => Promise.resolve('A small script that runs aepkit.'),
+        },
+        command?.profile && addLines(command.profile.file, command.profile.line),
       ].filter((each) => typeof each === 'object'),
     async run() {
       if (command?.state === 'missing') {
         await api.call('POST /api/setup/command');
         aep.value = 'aep';
       }
-      if (service?.installed === false) await api.call('PUT /api/setup/service');
+      if (newService !== undefined) await api.call('PUT /api/setup/service');
     },
   };
   const extras: (Step | false)[] = [
@@ -85,7 +93,7 @@ export async function loadPlan(): Promise<Plan> {
       label: 'Save conversations',
       text: 'Prompts, commands and diffs, with known secrets removed.',
       settings: { capture: 'redacted' },
-      decline: () => saveSettings({ capture: 'default' }),
+      otherwise: { capture: 'default' },
     },
     past > 0 && {
       id: 'import',
@@ -100,12 +108,22 @@ export async function loadPlan(): Promise<Plan> {
       text: 'Browsers you pair can send prompts, which can run commands.',
       settings: { replies: true },
     },
-    findStatusLines(found).length > 0 && TRACK_LIMITS,
+    limited.length > 0 && {
+      ...TRACK_LIMITS,
+      text: `Reads them from ${limited.length === 1 ? limited[0]?.title : 'each agent'}’s status line, and leaves yours intact.`,
+    },
     {
       id: 'notify',
       label: 'Notify me when an agent needs me',
       text: 'On this computer. You can add your phone later.',
       settings: { 'notify-desktop': true },
+      // A computer without a desktop is no reason to hold up the first run.
+      run: () =>
+        toggleDesktop(true).catch(() => {
+          notes.value = [
+            'Desktop notifications don’t work here. Settings has other ways to notify you',
+          ];
+        }),
     },
     keepRunning,
   ];
@@ -123,8 +141,9 @@ function isPossible({ settings = {} }: Step): boolean {
   });
 }
 
-function describeFile(file: string, text: string): PlannedFile {
-  return { file, preview: () => Promise.resolve(`${withTilde(file)}: ${text}`) };
+export function addLines(file: string, text: string): PlannedFile {
+  const diff = text.trimEnd().replace(/^/gm, '+');
+  return { file, preview: () => Promise.resolve({ file, diff }) };
 }
 
 function findStatusLines(agents: readonly AgentSetup[]) {
@@ -138,7 +157,6 @@ function findStatusLines(agents: readonly AgentSetup[]) {
 const TRACK_LIMITS: Step = {
   id: 'limits',
   label: 'Track usage limits',
-  text: 'Reads them from the agent’s status line, and leaves yours intact.',
   files: (agents) =>
     findStatusLines(agents).map(({ file, input }) => ({
       file,

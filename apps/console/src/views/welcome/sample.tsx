@@ -2,14 +2,16 @@ import '../../requests/request.css';
 
 import type { ComponentChildren } from 'preact';
 
+import { Agent } from '../../ui/labels.js';
 import { type State, StateMark } from '../../ui/marks.js';
 
 /** A picture of Now. Nothing in it can be used. */
-export function Sample() {
+export function Sample({ agents }: { agents: readonly string[] }) {
+  const [first, second = first, third = first] = agents;
   return (
     <div class="sample" inert aria-hidden="true">
       <div class="request">
-        <SampleRow state="needs-you" title="Fix cart totals that are off by a cent">
+        <SampleRow agent={first} state="needs-you" title="Fix cart totals that are off by a cent">
           <b class="ask">Wants to run a command</b> in shop
         </SampleRow>
         <div class="stack">
@@ -21,11 +23,11 @@ export function Sample() {
         </div>
       </div>
       <div class="card">
-        <SampleRow state="done" title="Fix broken links in the API guide">
+        <SampleRow agent={second} state="done" title="Fix broken links in the API guide">
           <b class="good">Done</b> · Tests passed · +7 −2
         </SampleRow>
         <hr />
-        <SampleRow state="working" title="Rate-limit the public API">
+        <SampleRow agent={third} state="working" title="Rate-limit the public API">
           Running <code>npm run e2e</code>
         </SampleRow>
       </div>
@@ -33,7 +35,14 @@ export function Sample() {
   );
 }
 
-function SampleRow(props: { state: State; title: string; children: ComponentChildren }) {
+interface SampleRowProps {
+  readonly agent: string | undefined;
+  readonly state: State;
+  readonly title: string;
+  readonly children: ComponentChildren;
+}
+
+function SampleRow(props: SampleRowProps) {
   return (
     <div class="row">
       <StateMark state={props.state} isDecorative />
@@ -41,6 +50,7 @@ function SampleRow(props: { state: State; title: string; children: ComponentChil
         <p class="title">{props.title}</p>
         <p class="summary">{props.children}</p>
       </div>
+      {props.agent !== undefined && <Agent agent={props.agent} isDecorative />}
     </div>
   );
 }

@@ -5,23 +5,36 @@ import type { AgentSetup } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { findOfflineReason } from '../../data/live.js';
+import { connection, findOfflineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { changePreferences } from '../../data/preferences.js';
 import { errorText } from '../../data/source.js';
+import { Banners } from '../../shell/banners.js';
 import { Logo } from '../../shell/logo.js';
 import { usePageTitle } from '../../shell/page.js';
 import { go } from '../../shell/route.js';
 import { useAction, withValues } from '../../ui/action.js';
 import { announce } from '../../ui/announce.js';
 import { Button } from '../../ui/button.js';
+import { Dialog } from '../../ui/dialog.js';
+import { FilePath } from '../../ui/diff.js';
 import { visible } from '../../ui/format.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent } from '../../ui/labels.js';
 import { Await } from '../../ui/states.js';
-import { FileChangeView } from '../settings/change-dialog.js';
-import { loadPlan, type Plan, type PlannedFile, runStep, type Step, toAgentStep } from './plan.js';
+import { FileChangeView, withTilde } from '../settings/change-dialog.js';
+import { saveSettings } from '../settings/values.js';
+import { remindOfNextSteps } from './next-steps.js';
+import {
+  addLines,
+  loadPlan,
+  type Plan,
+  type PlannedFile,
+  runStep,
+  type Step,
+  toAgentStep,
+} from './plan.js';
 import { Sample } from './sample.js';
 
 /** By step id: true once it's done, or else why it failed. */
@@ -34,6 +47,7 @@ export function Welcome() {
     <main class="welcome">
       <div class="welcome-form">
         <Logo />
+        {connection.value.hasFailed && <Banners />}
         <div>
           <h1>
             All your coding agents, <br />
@@ -54,7 +68,7 @@ export function Welcome() {
           }
         </Await>
       </div>
-      <Sample />
+      <Sample agents={plan.data?.agents.map(({ agent }) => agent) ?? []} />
     </main>
   );
 }
@@ -92,22 +106,31 @@ function Form({ plan }: { plan: Plan }) {
     ...agents.map(toAgentStep),
     ...plan.extras.filter(({ id }) => !unticked.includes(id)),
   ];
+  const declined = Object.fromEntries(
+    plan.extras.flatMap(({ id, otherwise = {} }) =>
+      unticked.includes(id) ? Object.entries(otherwise) : [],
+    ),
+  );
   const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
+
+  const action = hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`;
 
   const connect = async (): Promise<void> => {
     const next: Record<string, true | string | undefined> = { ...results };
-    for (const { id, decline } of plan.extras) if (unticked.includes(id)) await decline?.();
+    if (Object.keys(declined).length > 0) await saveSettings(declined);
     for (const step of steps.filter(({ id }) => next[id] !== true)) {
       // An import stores only what the capture level allows, so it waits for that choice.
       const isBlocked =
         step.id === 'import' && !unticked.includes('capture') && typeof next.capture === 'string';
-      if (!isBlocked)
+      if (!isBlocked) {
         next[step.id] = await runStep(step, agents).then(() => true as const, errorText);
+      }
       setResults({ ...next });
     }
     if (steps.some(({ id }) => next[id] !== true)) return;
     announce(`Connected ${formatCount(agents.length, 'agent')}`);
-    leave();
+    remindOfNextSteps();
+    go('./', { replace: true });
   };
   const tick = (id: string) =>
     results[id] === true ? (
@@ -133,7 +156,7 @@ function Form({ plan }: { plan: Plan }) {
     );
 
   return (
-    <form aria-busy={isBusy} onSubmit={withValues(() => run(connect))}>
+    <form data-keys aria-busy={isBusy} onSubmit={withValues(() => run(connect))}>
       <fieldset>
         <legend>Found on this machine</legend>
         <div class="wrap">
@@ -169,50 +192,65 @@ function Form({ plan }: { plan: Plan }) {
           disabled={agents.length === 0}
           disabledReason={findOfflineReason()}
         >
-          {hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`}
+          {isBusy ? 'Connecting…' : action}
         </Button>
         <Button variant="ghost" onClick={leave}>
           {hasFailed ? 'Continue anyway' : 'Skip for now'}
         </Button>
       </div>
-      <Changes steps={steps} agents={agents} />
+      <Changes {...{ steps, agents, declined }} />
     </form>
   );
 }
 
-function Changes({ steps, agents }: { steps: readonly Step[]; agents: readonly AgentSetup[] }) {
+interface ChangesProps {
+  readonly steps: readonly Step[];
+  readonly agents: readonly AgentSetup[];
+  /** The settings of the unticked lines. */
+  readonly declined: Step['settings'];
+}
+
+function Changes({ steps, agents, declined }: ChangesProps) {
   const [isOpen, setOpen] = useState(false);
-  const files = steps.flatMap((step) => step.files?.(agents) ?? []);
-  const settings = steps.flatMap((step) => Object.entries(step.settings ?? {}));
-  const count = new Set(files.map(({ file }) => file)).size + Number(settings.length > 0);
+  const settings = [declined, ...steps.map((step) => step.settings)]
+    .flatMap((each) => Object.entries(each ?? {}))
+    .map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
+  const files = [
+    ...steps.flatMap((step) => step.files?.(agents) ?? []),
+    ...(settings.length > 0 ? [addLines('aepkit/config.toml', settings.join('\n'))] : []),
+  ];
+  const byFile = [...Map.groupBy(files, ({ file }) => file)];
+  const count = formatCount(byFile.length, 'file');
   return (
-    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary class="small dim">
-        This changes {formatCount(count, 'file')}. You can undo it in Settings.
-      </summary>
+    <div>
+      <button type="button" class="changes with-icon small dim" onClick={() => setOpen(true)}>
+        <Icon svg={icons.chevronRight} />
+        This changes {count}. You can undo it in Settings.
+      </button>
       {isOpen && (
-        <div class="stack">
-          <Previews id={steps.map(({ id }) => id).join()} files={files} />
-          {settings.length > 0 && (
-            <FileChangeView
-              file="aepkit’s config.toml"
-              diff={settings.map(([key, value]) => `+${key} = ${JSON.stringify(value)}`).join('\n')}
-            />
-          )}
-        </div>
+        <Dialog title={`Changes to ${count}`} class="planned" onClose={() => setOpen(false)}>
+          {byFile.map(([file, changes]) => (
+            <Preview key={file} file={file} changes={changes} />
+          ))}
+        </Dialog>
       )}
-    </details>
+    </div>
   );
 }
 
-function Previews({ id, files }: { id: string; files: readonly PlannedFile[] }) {
-  const previews = useResource(id, () => Promise.all(files.map(({ preview }) => preview())));
+function Preview({ file, changes }: { file: string; changes: readonly PlannedFile[] }) {
+  const previews = useResource(file, () => Promise.all(changes.map(({ preview }) => preview())));
   return (
-    <Await what="the changes" loaded={previews}>
+    <Await what={visible(withTilde(file))} loaded={previews}>
       {(all) =>
         all.map((each) =>
           typeof each === 'string' ? (
-            <p class="well">{visible(each)}</p>
+            <div class="file">
+              <header>
+                <FilePath path={withTilde(file)} />
+              </header>
+              <p>{each}</p>
+            </div>
           ) : (
             <FileChangeView {...each} />
           ),

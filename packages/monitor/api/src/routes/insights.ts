@@ -47,7 +47,9 @@ export type CostFinding = Data<typeof COST_FINDING>;
 
 const COST_TABLE = Type.Object({
   rows: Type.Array(COST_FINDING),
-  others: nullable(Type.Object({ groups: NUMBER, cost: COST, previous: nullable(COST) })),
+  others: nullable(
+    Type.Object({ ...FINDING, groups: NUMBER, cost: COST, previous: nullable(COST) }),
+  ),
 });
 
 const CACHE_MISSES = {

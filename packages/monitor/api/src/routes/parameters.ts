@@ -47,7 +47,9 @@ export type Given<Parameters extends Readonly<Record<string, Type.TSchema>>> = {
 
 /** Parameters that select sessions. A session has to match each one, by any of its values. */
 export const SESSION_FILTER = {
-  project: folders('path of a project, or its name, such as `web` or `acme/web`; needs a token'),
+  project: folders(
+    'path of a project, or its name, such as `web` or `acme/web`, or `(none)`; needs a token',
+  ),
   branch: Type.Array(Type.String(), {
     description: 'Git branch that the session has worked on; needs a token',
   }),

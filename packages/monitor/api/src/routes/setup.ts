@@ -58,7 +58,7 @@ const AGENT_SETUP = Type.Object({
   found: Type.Boolean(),
   connected: Type.Boolean(),
   outdated: Type.Boolean(),
-  canHide: Type.Boolean(),
+  isHidden: Type.Optional(Type.Boolean()),
   holdS: Type.Optional(NUMBER),
   addOns: Type.Array(
     Type.Object({
@@ -74,8 +74,8 @@ const AGENT_SETUP = Type.Object({
 });
 /**
  * An agent on this machine. It is `outdated` if connecting it again would change its hooks, for
- * example after an upgrade. With `canHide`, aepkit can add rules that hide its files from the
- * agent. `holdS` is how long its prompts wait in aepkit before its terminal shows them.
+ * example after an upgrade. `isHidden` says whether its rules keep it out of aepkit's files, if it
+ * has such rules. `holdS` is how long its prompts wait in aepkit before its terminal shows them.
  * `addOns` are the entries that a person can choose besides the hooks.
  */
 export type AgentSetup = Data<typeof AGENT_SETUP>;
@@ -140,9 +140,11 @@ export const SETUP_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/setup/service', {
-    summary: 'whether the collector starts when you log in, and the `file` that says so',
+    summary:
+      'whether the collector starts when you log in, and the `text` that `PUT` writes to `file`. ' +
+      'Without a `text`, this machine or collector has no way to start at login',
     scope: 'owner',
-    response: SERVICE_SETUP,
+    response: Type.Object({ ...SERVICE_SETUP.properties, text: Type.Optional(Type.String()) }),
   }),
 
   defineRoute('PUT /api/setup/service', {
@@ -195,10 +197,15 @@ export const SETUP_ROUTES = routeTable(
     response: CHANGED_AGENT,
   }),
 
-  defineRoute('GET /api/setup/agents/{agent}/hide', PREVIEW),
-
   defineRoute('POST /api/setup/agents/{agent}/hide', {
     summary: 'adds rules that keep an agent from reading the data and the settings of aepkit',
+    scope: 'owner',
+    parameters: AGENT,
+    response: CHANGED_AGENT,
+  }),
+
+  defineRoute('DELETE /api/setup/agents/{agent}/hide', {
+    summary: 'removes the rules that `POST` has added',
     scope: 'owner',
     parameters: AGENT,
     response: CHANGED_AGENT,

@@ -142,7 +142,7 @@ function costTable(
   toName: (row: CostFinding) => string,
 ): (width: number) => string[] {
   const named = rows.map((row) => ({ ...row, name: oneLine(toName(row)) }));
-  const rest = others && { ...others, finding: '', name: formatCount(others.groups, 'other') };
+  const rest = others && { ...others, name: formatCount(others.groups, 'other') };
   const all = rest === null ? named : [...named, rest];
   const most = Math.max(...all.map(({ cost }) => cost.usd ?? 0));
   const columns: Column<(typeof all)[number]>[] = [

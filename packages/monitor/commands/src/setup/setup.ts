@@ -1,5 +1,5 @@
 import {
-  canHideFolders,
+  areFoldersHidden,
   describeProblem,
   hideFolders,
   hookStatus,
@@ -112,7 +112,7 @@ async function offerHiding(
   folders: readonly string[],
 ): Promise<void> {
   const { title, file, hooks } = await hookStatus(agent);
-  if (hooks.length === 0 || !(await canHideFolders(agent, folders))) return;
+  if (hooks.length === 0 || (await areFoldersHidden(agent, folders)) !== false) return;
   const answer = await choose(
     context,
     `Hide aepkit's history and settings from ${title} and its sandbox? This adds rules to ${file}`,

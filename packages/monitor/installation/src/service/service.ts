@@ -98,6 +98,17 @@ export class Service {
     return this.#manager.running.test(state);
   }
 
+  /** Returns the text that {@link Service.install} would write. Undefined without a manager. */
+  async preview(pathVariables: readonly string[] = []): Promise<string | undefined> {
+    if (!(await succeeds(this.#manager.probe))) return undefined;
+    const { node, main } = installPaths();
+    return this.#describe({ node, main, env: selectVariables(pathVariables) });
+  }
+
+  #describe(program: ServiceProgram): string {
+    return this.#manager.describe({ ...program, env: { [MARKER]: '1', ...program.env } });
+  }
+
   /**
    * Installs a copy of aepkit, and writes the service that runs it. Follow it with
    * {@link Service.enable} or {@link Service.register}.
@@ -134,9 +145,8 @@ export class Service {
     });
     await this.#rejectForeignFile();
 
-    const text = this.#manager.describe({ ...program, env: { [MARKER]: '1', ...program.env } });
     makeFolder(dirname(file));
-    await replaceFile(file, Buffer.from(text, encoding));
+    await replaceFile(file, Buffer.from(this.#describe(program), encoding));
   }
 
   /**

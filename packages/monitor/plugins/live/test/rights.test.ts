@@ -36,7 +36,7 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'POST /api/setup/agents/{agent}/connect': ['owner'],
   'GET /api/setup/agents/{agent}/disconnect': ['owner'],
   'POST /api/setup/agents/{agent}/disconnect': ['owner'],
-  'GET /api/setup/agents/{agent}/hide': ['owner'],
+  'DELETE /api/setup/agents/{agent}/hide': ['owner'],
   'POST /api/setup/agents/{agent}/hide': ['owner'],
   'GET /api/setup/agents/{agent}/add-ons/{addOn}': ['owner'],
   'PUT /api/setup/agents/{agent}/add-ons/{addOn}': ['owner'],

@@ -31,6 +31,8 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/setup/agents/{agent}/disconnect': (_input, { agent }) => `Disconnected ${agent.title}`,
   'POST /api/setup/agents/{agent}/hide': (_input, { agent }) =>
     `Hid aepkit's files from ${agent.title}`,
+  'DELETE /api/setup/agents/{agent}/hide': (_input, { agent }) =>
+    `Stopped hiding aepkit's files from ${agent.title}`,
   'PUT /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
     `Added the ${addOn} add-on to ${agent.title}`,
   'DELETE /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>

@@ -58,6 +58,22 @@ it('cost by day, project, model and branch is compared with the period before', 
   expect(filtered.cost).toMatchObject({ total: { usd: 2 }, previous: { usd: null } });
 });
 
+it('the others of a cost table lead to their sessions', async () => {
+  await using collector = await startHistory({ prices });
+  const sessions = [3, 2, 1].map((usd) =>
+    new Session({ project: `~/p${usd}` }).respond(dollars(usd)),
+  );
+  await store(collector, sessions);
+  const { others } = (await readInsights(collector, `${PERIOD}&limit=1`)).cost.byProject;
+  expect(others).toMatchObject({ groups: 2, sessions: 2, cost: { usd: 3 } });
+  expect((await listSessions(collector, others!)).sort()).toEqual(
+    sessions
+      .slice(1)
+      .map(({ name }) => name)
+      .sort(),
+  );
+});
+
 it('a filter by branch counts only the tokens that were used on it', async () => {
   await using collector = await startHistory({ prices });
   const session = new Session({ branch: 'main' }).respond(dollars(1)).reply(MINUTE);

@@ -15,15 +15,17 @@ export const loginServicePlugin = definePlugin({
   setup(_host, _values, { api, program, settings: { sources } }) {
     const service = new Service();
     const describe = () => ({ installed: service.isInstalled, file: service.file });
+    // The service gets no flags, so with these it would start another collector than this one.
+    const installation =
+      (sources.flags?.data ?? sources.config) === undefined ? program?.installation : undefined;
 
     async function install(): Promise<void> {
-      // The service gets no flags, so it would start another collector than this one.
-      if (program === undefined || (sources.flags?.data ?? sources.config) !== undefined) {
+      if (installation === undefined) {
         const detail =
           'the service cannot start a collector with --data or --config. Put your settings into the usual file';
         throw new RouteError(409, 'no-service', detail);
       }
-      await service.install(program.installation, await agentFolderVariables());
+      await service.install(installation, await agentFolderVariables());
       try {
         await service.register();
       } catch (error) {
@@ -32,7 +34,10 @@ export const loginServicePlugin = definePlugin({
       }
     }
 
-    api(ROUTES['GET /api/setup/service'], describe);
+    api(ROUTES['GET /api/setup/service'], async () => ({
+      ...describe(),
+      text: installation && (await service.preview(await agentFolderVariables())),
+    }));
     api(ROUTES['PUT /api/setup/service'], () => install().then(describe, throwForCaller));
     api(ROUTES['DELETE /api/setup/service'], () =>
       service.unregister().then(describe, throwForCaller),

@@ -1,7 +1,7 @@
 import { AGENTS } from '@aepkit/agents';
 import {
   type AddOnName,
-  canHideFolders,
+  areFoldersHidden,
   describeProblem,
   findAddOns,
   hideFolders,
@@ -10,6 +10,7 @@ import {
   installAddOn,
   installHooks,
   textDiff,
+  unhideFolders,
   uninstallAddOn,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
@@ -39,7 +40,7 @@ export function setupRoutes(deps: SetupDeps): void {
     return { agents };
   });
 
-  for (const action of ['connect', 'disconnect', 'hide'] as const) {
+  for (const action of ['connect', 'disconnect'] as const) {
     api(ROUTES[`GET /api/setup/agents/{agent}/${action}`], async (input) => {
       const preview = await changeHooks(deps, { ...input, action, dryRun: true });
       return { file: preview.file, diff: textDiff(preview) };
@@ -48,6 +49,17 @@ export function setupRoutes(deps: SetupDeps): void {
     api(ROUTES[`POST /api/setup/agents/{agent}/${action}`], async (input) => {
       const { backup } = await changeHooks(deps, { ...input, action, dryRun: false });
       return { agent: await readAgentSetup(input.agent, data), backup };
+    });
+  }
+  for (const [method, change] of [
+    ['POST', hideFolders],
+    ['DELETE', unhideFolders],
+  ] as const) {
+    api(ROUTES[`${method} /api/setup/agents/{agent}/hide`], async ({ agent }) => {
+      checkAgent(agent);
+      requireProgram(deps);
+      const { backup } = await change(agent, { folders: privateFolders(data) });
+      return { agent: await readAgentSetup(agent, data), backup };
     });
   }
   addOnRoutes(deps);
@@ -96,7 +108,7 @@ function requireProgram({ program }: SetupDeps): NonNullable<SetupDeps['program'
 interface HookRequest {
   /** Name of the agent. A request never names a file. */
   readonly agent: string;
-  readonly action: 'connect' | 'disconnect' | 'hide';
+  readonly action: 'connect' | 'disconnect';
   /** New wait for an answer, in seconds. 0 turns it off. Default: the installed one stays. */
   readonly holdS?: number | undefined;
   /** Only says how the settings of the agent would change. */
@@ -111,7 +123,6 @@ async function changeHooks(
   checkAgent(agent);
   const { hookCommand, installation } = requireProgram(deps);
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
-  if (action === 'hide') return await hideFolders(agent, { folders: privateFolders(data), dryRun });
 
   const holdS = chosenS === 0 ? undefined : (chosenS ?? (await hookStatus(agent)).holdS);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
@@ -127,7 +138,7 @@ async function readAgentSetup(agent: string, data: string): Promise<AgentSetup> 
     connected: hooks.length > 0,
     outdated,
     holdS,
-    canHide: await canHideFolders(agent, privateFolders(data)),
+    isHidden: await areFoldersHidden(agent, privateFolders(data)),
     addOns: await findAddOns(agent),
     problems: problems.map(describeProblem),
     notes,

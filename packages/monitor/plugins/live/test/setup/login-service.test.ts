@@ -39,8 +39,9 @@ async function start({ hasProgram = true, failing = '', sources }: Options = {})
 
 it('the service is installed and removed without starting or stopping a collector', async () => {
   const { call, file, keep, readCalls } = await start();
-  expect(await call('GET')).toEqual({ installed: false, file });
+  const before = await call('GET');
   expect(await call('PUT')).toEqual({ installed: true, file });
+  expect(before).toEqual({ installed: false, file, text: await readFile(file, 'utf8') });
   expect(keep).toHaveBeenCalledOnce();
   expect(await call('DELETE')).toEqual({ installed: false, file });
   expect(await readCalls()).toMatch(/\nenable aepkit\ndisable aepkit\n$/);
@@ -51,8 +52,9 @@ it.for<Options>([
   { sources: { flags: { data: '/elsewhere' } } },
   { sources: { config: '/dev/null' } },
   { failing: 'show' },
-])('with %j, nothing is installed or copied', async (options) => {
+])('with %j, nothing is offered, installed or copied', async (options) => {
   const { call, file, keep } = await start(options);
+  expect(await call('GET')).toEqual({ installed: false, file });
   expect(await call('PUT')).toMatchObject({ error: 'no-service' });
   expect([existsSync(file), keep.mock.calls]).toEqual([false, []]);
 });

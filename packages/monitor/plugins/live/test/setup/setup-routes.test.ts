@@ -78,7 +78,7 @@ it('connecting changes what the preview has shown, and disconnecting restores ev
 it('no preview writes anything', async () => {
   needs('sh');
   const { home, installation, call } = await start();
-  for (const path of ['connect', 'hide', 'add-ons/mcp', 'add-ons/status-line', 'add-ons/notes']) {
+  for (const path of ['connect', 'add-ons/mcp', 'add-ons/status-line', 'add-ons/notes']) {
     expect((await call('GET', `/agents/claude-code/${path}`)).body.diff).toContain('\n+');
   }
   await call('GET', '');
@@ -103,10 +103,12 @@ it('connecting again keeps the wait for an answer, unless a new one is chosen', 
 it("hiding denies the agent aepkit's data folder, and does not connect it", async () => {
   const { home, call } = await start();
   const { agent } = (await call('POST', '/agents/claude-code/hide')).body;
-  expect(agent).toMatchObject({ canHide: false, connected: false });
+  expect(agent).toMatchObject({ isHidden: true, connected: false });
   expect(JSON.parse(await readFile(agent.file, 'utf8')).sandbox.filesystem.denyRead).toContain(
     home.file('data'),
   );
+  expect((await call('DELETE', '/agents/claude-code/hide')).body.agent.isHidden).toBe(false);
+  expect(JSON.parse(await readFile(agent.file, 'utf8'))).toEqual({});
 });
 
 it('an add-on is installed and removed on its own', async () => {

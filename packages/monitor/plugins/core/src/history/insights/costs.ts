@@ -97,16 +97,29 @@ export class Costs {
   }
 
   #viewTable(tallies: Iterable<readonly [key: string, tally: Tally]>): Insights['cost']['byModel'] {
-    const { limit, previous } = this.#report;
+    const report = this.#report;
     const sorted = [...tallies].sort(([, a], [, b]) => compare(a, b));
-    const rows = sorted.slice(0, limit).map(([key, tally]) => this.#viewRow(key, tally));
-    const others = { groups: sorted.length - rows.length, cost: noCost(), previous: noCost() };
-    for (const [, tally] of sorted.slice(limit)) {
-      addCost(others.cost, tally.cost);
-      addCost(others.previous, tally.previous);
+    // The others are known by the first of them, so their link doesn't depend on the limit.
+    const othersKeys = sorted.map(([key]) => `from ${key}`);
+    const sought = othersKeys.findIndex((key) => report.isSought('cost', key));
+    const end = sought < 0 ? report.limit : sought;
+    const rows = sorted.slice(0, end).map(([key, tally]) => this.#viewRow(key, tally));
+    const othersKey = othersKeys[end];
+    if (othersKey === undefined) return { rows, others: null };
+
+    const { cost, previous, sessionIds } = this.#createTally({});
+    for (const [, tally] of sorted.slice(end)) {
+      addCost(cost, tally.cost);
+      addCost(previous, tally.previous);
+      for (const sessionId of tally.sessionIds) sessionIds.add(sessionId);
     }
-    const rest = { ...others, previous: previous && others.previous };
-    return { rows, others: others.groups === 0 ? null : rest };
+    const others = {
+      ...report.link('cost', [othersKey], sessionIds),
+      groups: sorted.length - end,
+      cost,
+      previous: report.previous && previous,
+    };
+    return { rows, others };
   }
 
   #viewRow(key: string, { subject, cost, previous, dailyUsd, sessionIds }: Tally): CostFinding {

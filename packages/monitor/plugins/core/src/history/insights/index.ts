@@ -44,6 +44,7 @@ export function insightsRoute(api: AddRoute, history: CatalogReader, prices: Pri
       ...basics,
       limit,
       link: (section, [key = ''], { size }) => ({ finding: toId(section, key), sessions: size }),
+      isSought: () => false,
     };
     const scan = { history, prices, period, report, branches: parameters.branch };
     const { since, until } = period;
@@ -76,14 +77,16 @@ export async function testFinding(
   const parameters = { ...filter, since: filter.since ?? 0, sessionId: undefined };
   const { period, basics } = await prepare(history, parameters, caller);
   let found: ReadonlySet<number> = new Set();
+  const isSought: Report['isSought'] = (section, key) => toId(section, key) === finding;
   const report: Report = {
     ...basics,
+    isSought,
     limit: Infinity,
     days: [],
     previous: null,
     link(section, keys, sessionIds) {
-      const isSought = keys.some((key) => toId(section, key) === finding);
-      if (isSought && sessionIds.size > found.size) found = sessionIds;
+      const isMatch = keys.some((key) => isSought(section, key));
+      if (isMatch && sessionIds.size > found.size) found = sessionIds;
       return { finding, sessions: sessionIds.size };
     },
   };
@@ -120,7 +123,7 @@ async function prepare(history: CatalogReader, parameters: PeriodParameters, cal
 
   const places = new Map<number, Entry>(entries.map((entry) => [entry.sessionId, entry]));
   const names = findProjectNames(entries);
-  const basics: Omit<Report, 'limit' | 'link'> = {
+  const basics: Omit<Report, 'limit' | 'link' | 'isSought'> = {
     mayRead: mayReadContent(caller),
     days: calendar.listDays(Math.max(since, until - MAX_LISTED_MS), until),
     previous: findPrevious(since, until, firstAt),

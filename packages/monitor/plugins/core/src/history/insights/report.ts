@@ -28,6 +28,8 @@ export interface Report {
     keys: readonly string[],
     sessionIds: ReadonlySet<number>,
   ): { readonly finding: string; readonly sessions: number };
+  /** Whether the report only serves to list the sessions of the finding with this key. */
+  isSought(section: Section, key: string): boolean;
   placeOf(sessionId: number): Place;
   nameProject(project: string | null): {
     readonly project: string | null;

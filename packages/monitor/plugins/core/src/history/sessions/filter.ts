@@ -3,6 +3,7 @@ import type { Principal } from '@aepkit/access';
 import { isTrusted } from '@aepkit/access/principal';
 import { isInScope, isProjectNamed } from '@aepkit/activity';
 import type { SessionFilter } from '@aepkit/api';
+import { NO_PROJECT } from '@aepkit/api/client';
 import { isInFolder, isSamePath, withTilde } from '@aepkit/config/folders';
 
 import { requireContentRight } from '../views.js';
@@ -53,7 +54,8 @@ export function toTests(filter: SessionFilter, caller: Principal): Tests {
       project,
       (path, wanted) => isSamePath(path, wanted) || isProjectName(path, wanted),
     );
-    tests.project = (entry) => isWanted(entry.project);
+    tests.project = (entry) =>
+      entry.project === null ? project.includes(NO_PROJECT) : isWanted(entry.project);
   }
   if (folder !== undefined) {
     // Only where a session began counts. An agent could report that any session has moved here.

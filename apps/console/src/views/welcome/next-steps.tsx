@@ -1,0 +1,46 @@
+// Some agents need one more step that only the user can take, such as trusting the new hooks.
+import { signal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+
+import { sessions } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { extraBanner } from '../../shell/banners.js';
+import { Button } from '../../ui/button.js';
+import { sentence } from '../../ui/format.js';
+import * as icons from '../../ui/icons.js';
+import { Banner } from '../../ui/states.js';
+
+const RELOAD_MS = 5000;
+
+/** What the first run couldn't do, although it has moved on. */
+export const notes = signal<readonly string[]>([]);
+
+/** Shows a bar above every view, for as long as a connected agent has such a step left. */
+export function remindOfNextSteps(): void {
+  extraBanner.value = <NextSteps />;
+}
+
+function dismiss(): void {
+  extraBanner.value = undefined;
+}
+
+function NextSteps() {
+  const { data } = useLoad('GET /api/setup', {}, { revision: sessions.value, pauseMs: RELOAD_MS });
+  const problems = data?.agents.flatMap((agent) => (agent.connected ? agent.problems : []));
+  const lines = [...(problems ?? []).map(sentence), ...notes.value];
+  const isDone = problems !== undefined && lines.length === 0;
+  useEffect(() => {
+    if (isDone) dismiss();
+  }, [isDone]);
+  if (lines.length === 0) return null;
+  const action = (
+    <Button variant="ghost" onClick={dismiss}>
+      Dismiss
+    </Button>
+  );
+  return (
+    <Banner icon={icons.info} action={action}>
+      <b>Almost there</b> {lines.join('. ')}
+    </Banner>
+  );
+}
