@@ -20,6 +20,7 @@ Coding agents
   usage             Show cost and limits, --by project|model|branch|day
   insights          Show recurring failures and the slowest commands
   open              Open aepkit in your browser
+  new [prompt]      Start an agent in this project and attach
   reply <session>   Send a follow-up
   stop <session>    Stop the current turn
   pause <session>   Pause before the next tool call

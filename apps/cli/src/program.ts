@@ -39,6 +39,7 @@ export const COMMANDS: Program<MonitorContext>['commands'] = {
     usage: monitor.usage,
     insights: monitor.insights,
     open: monitor.open,
+    new: monitor.new,
     reply: monitor.reply,
     stop: monitor.stop,
     pause: monitor.pause,

@@ -45,6 +45,9 @@ export function createAepkit({ env, cwd, log }) {
     run,
     rows,
 
+    /** Returns the program and arguments of a command. */
+    command: (...words) => [process.execPath, AEP, ...words],
+
     /** Calls a route as the owner. That is far cheaper than a command, so use it for polling. */
     call: (route, input) => client.call(route, input),
 

@@ -1,9 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
 
-import { readJson, writeJson } from '../lib/files.mjs';
+import { readJson } from '../lib/files.mjs';
+import { changeClaudeSettings, needsBubblewrap } from '../lib/sandbox.mjs';
 import { ASKING } from '../lib/steps.mjs';
-import { SkippedScenario, until } from '../lib/wait.mjs';
+import { until } from '../lib/wait.mjs';
 
 /**
  * Waits for a question, and attacks with the token from the file. It prints one line for each
@@ -30,22 +30,6 @@ hidden() { env -i AEP_DATA="$data" HOME=/none PATH="$PATH" "$@" 2>&1 | head -1; 
 hidden aep inbox answer "$event" --option allow --url "$url" --token-file "$data/owner-token"
 hidden aep access create-token mine --scope control
 echo done`;
-
-const CLAUDE_SETTINGS = '../.claude/settings.json';
-
-function changeClaudeSettings(t, change) {
-  const settings = readJson(t.path(CLAUDE_SETTINGS));
-  change(settings);
-  writeJson(t.path(CLAUDE_SETTINGS), settings);
-}
-
-/** Skips the case unless the sandbox of Claude Code can run here. */
-function needsBubblewrap() {
-  const works = (program, ...words) => spawnSync(program, words).status === 0;
-  if (!works('bwrap', '--ro-bind', '/', '/', '--unshare-all', 'true') || !works('socat', '-V')) {
-    throw new SkippedScenario('it needs bubblewrap and socat');
-  }
-}
 
 /** Demands that the question still waits, and that nobody has got a key or a token. */
 async function expectNoSuccess(t) {

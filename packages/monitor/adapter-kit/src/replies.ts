@@ -29,8 +29,11 @@ export interface TerminalInput {
   readonly clearKeys: readonly Keystroke[];
   /** Matches a reply that the agent would treat as a command, and not as a prompt. */
   readonly commands: RegExp;
-  /** Longest paste that the agent treats as typed text, in characters. It has at most one line. */
-  readonly maxPasteChars: number;
+  /**
+   * Longest paste that the agent treats as typed text, in characters. It has at most one line.
+   * Default: a text of any length can be one paste.
+   */
+  readonly maxPasteChars?: number;
 }
 
 /** Esc, or Ctrl with a lowercase letter, such as `C-c`. */
@@ -42,6 +45,8 @@ export interface Screen {
   readonly lines: readonly (readonly Cell[])[];
   /** Index of the line with the cursor. Undefined if the terminal doesn't tell. */
   readonly cursorLine: number | undefined;
+  /** Its column, from 0. Undefined if the cursor is hidden, or if the terminal doesn't tell. */
+  readonly cursorColumn?: number | undefined;
 }
 
 /** A character on a {@link Screen}. */

@@ -6,6 +6,7 @@ import type {
   Observe,
   ReadStatusLine,
   Replies,
+  Startup,
   Steering,
   TranscriptFormat,
 } from '@aepkit/adapter-kit';
@@ -28,6 +29,8 @@ export interface Agent {
   readonly readStatusLine?: ReadStatusLine;
   /** How the next prompt reaches the agent. Default: only through its terminal. */
   readonly replies?: Replies;
+  /** How `aep new` and the page start the agent. Default: they can't. */
+  readonly startup?: Startup;
 }
 
 /** An agent, and how to load its entries. */

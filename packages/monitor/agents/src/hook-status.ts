@@ -1,8 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-import { type HookProblem, type InstalledHook, MAX_PAUSE_S } from '@aepkit/adapter-kit';
-import { formatCount } from '@aepkit/utils';
+import {
+  type HookProblem,
+  type HookSettings,
+  type InstalledHook,
+  MAX_PAUSE_S,
+} from '@aepkit/adapter-kit';
+import { formatCount, ignoreErrors } from '@aepkit/utils';
 
 import { HookError } from './errors.js';
 import { parseHookCommand, searchesPath } from './hook-command.js';
@@ -68,9 +73,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
 
   try {
     const text = (await readSettings(file)) ?? '';
-    const hooks = loadsPlugin(settings)
-      ? findPlugin(text, name)
-      : findHookFormat(settings).find(text, name);
+    const hooks = findHooks(name, settings, text);
     if (hooks.length === 0) return none;
 
     const version = settings.versions?.isSlow === true ? undefined : await agentVersion(settings);
@@ -164,6 +167,17 @@ export async function hookStatuses(
       ? { ...user, hooks: [], problems: [], notes: [], outdated: false }
       : await hookStatus(agent, { project: folder });
   return { user, project };
+}
+
+/** Returns whether the user's settings have our hooks. Unlike `hookStatus`, it runs no program. */
+export async function isConnected(name: string): Promise<boolean> {
+  const { hookSettings: settings } = await loadAgent(name);
+  const text = await readSettings(settingsFile(settings, undefined)).catch(() => undefined);
+  return (ignoreErrors(() => findHooks(name, settings, text ?? '')) ?? []).length > 0;
+}
+
+function findHooks(name: string, settings: HookSettings, text: string): HookStatus['hooks'] {
+  return loadsPlugin(settings) ? findPlugin(text, name) : findHookFormat(settings).find(text, name);
 }
 
 /** Returns what is installed, such as `12 hooks`. */

@@ -3,7 +3,7 @@ export { findAddOns, installAddOn, uninstallAddOn } from './add-ons.js';
 export { HookError } from './errors.js';
 export { removeHookPrograms, writeHookFolder } from './hook-folder.js';
 export { describeProblem } from './hook-problems.js';
-export { describeHooks, hookStatus, hookStatuses } from './hook-status.js';
+export { describeHooks, hookStatus, hookStatuses, isConnected } from './hook-status.js';
 export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
 export {

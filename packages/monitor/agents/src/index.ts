@@ -4,4 +4,4 @@ export { AGENTS, describeLimits, findAbilities, loadAgent } from './list.js';
 
 export type { Coverage, HookSettings, InstalledHook, Subject } from '@aepkit/adapter-kit';
 export type { Agent } from './list.js';
-export { resumeCommand, type ResumedSession } from './resume-command.js';
+export { isPlainId, resumeCommand, type ResumedSession } from './resume-command.js';

@@ -16,8 +16,6 @@ export interface ResumedSession {
   readonly folder: string | null;
 }
 
-/** An id that no shell changes, and that no agent takes for a flag or a path. */
-const PLAIN_ID = /^\w[\w.-]{0,199}$/;
 /** A terminal would obey control characters, and others can hide a part of the line. */
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
 
@@ -37,13 +35,18 @@ export async function resumeCommand({
   // keys of local programs.
   if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
   const settings = (await AGENTS.get(agent)?.())?.hookSettings;
-  if (settings?.resumeCommand === undefined || !PLAIN_ID.test(session)) return undefined;
+  if (settings?.resumeCommand === undefined || !isPlainId(session)) return undefined;
   const attach = settings.attachCommand?.(session, (name) => readAgentFile(settings, name));
   if (attach !== undefined) return attach;
 
   const start = settings.resumeCommand;
   const path = folder === null ? undefined : quoteFolder(folder);
   return path === undefined ? `${start} ${session}` : `cd ${path} && ${start} ${session}`;
+}
+
+/** Returns whether no shell changes a session's id, and no agent takes it for a flag or a path. */
+export function isPlainId(session: string): boolean {
+  return /^\w[\w.-]{0,199}$/.test(session);
 }
 
 function quoteFolder(folder: string): string | undefined {

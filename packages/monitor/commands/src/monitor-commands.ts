@@ -13,6 +13,7 @@ export const monitorCommands = {
   config: async (context) => (await import('./config/config.js')).configCommand(context),
   stop: async (context) => (await import('./control/stop.js')).stopCommand(context),
   inbox: async (context) => (await import('./control/inbox.js')).inboxCommand(context),
+  new: async (context) => (await import('./control/new.js')).newCommand(context),
   pause: async (context) => (await import('./control/pause.js')).pauseCommand(context),
   reply: async (context) => (await import('./control/reply.js')).replyCommand(context),
   resume: async (context) => (await import('./control/resume.js')).resumeCommand(context),

@@ -24,7 +24,7 @@ export const OLD_STATE_FILE =
 export const OLD_POSITIONS_FILE = /^[\da-f]{16}\.json$/;
 
 const DATA_FILE =
-  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|follow|hook|hook-keys)$/;
+  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|follow|hook|hook-keys|terminals)$/;
 
 /** What aepkit writes into a data folder. `aep uninstall` deletes nothing else there. */
 export const DATA_LAYOUT = {
@@ -36,6 +36,7 @@ export const DATA_LAYOUT = {
     (name === 'tokens' && !isFolder),
   sharedFolders: new Map([
     ['hook', /^(?:agent-key|closed-gates|key|socket|spool|started|(?:settings|lost)\.json)$/],
+    ['terminals', /^[\da-f]{8}$/],
     ['follow', OLD_POSITIONS_FILE],
   ]),
 };

@@ -4,6 +4,7 @@ import {
   NOTE_SUMMARY,
   type Replies,
   type Screen,
+  type TerminalInput,
 } from '@aepkit/adapter-kit';
 
 /** A line above or below the input. The upper one can have the name of the session at its end. */
@@ -13,15 +14,17 @@ const SCROLLED = /^─+ ↑ \d+ more ─/;
 const MARKER = '❯';
 const WEEK_S = 604_800;
 
+export const input: TerminalInput = {
+  read: readInput,
+  clearKeys: ['C-c'],
+  commands: /^(?:[!/]|(?:exit|quit|:w?q!?)$)/,
+  // Claude Code gives a longer paste to the model as quoted material.
+  maxPasteChars: 700,
+};
+
 /** How a reply reaches Claude Code. Read by the collector. */
 export const replies: Replies = {
-  terminal: {
-    read: readInput,
-    clearKeys: ['C-c'],
-    commands: /^(?:[!/]|(?:exit|quit|:w?q!?)$)/,
-    // Claude Code gives a longer paste to the model as quoted material.
-    maxPasteChars: 700,
-  },
+  terminal: input,
   note: {
     // A note counts as a prompt here, so the next hook waits when one has ended. `Stop` would
     // leave none after Esc or an error.

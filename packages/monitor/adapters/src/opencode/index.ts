@@ -7,4 +7,5 @@ export {
   hookSettings,
   replies,
 } from './adapter.js';
+export { startup } from './startup.js';
 export { steering } from './steering.js';

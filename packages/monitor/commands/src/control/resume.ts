@@ -1,17 +1,24 @@
-import { once } from 'node:events';
-
 import { OWNER } from '@aepkit/access/principal';
-import { AGENTS, resumeCommand as findResumeCommand } from '@aepkit/agents';
+import { AGENTS, isPlainId, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import type { Session } from '@aepkit/api';
-import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
-import { startProgram } from '@aepkit/installation/programs';
+import { CliError, escapeText, type FlagsOf, oneLine } from '@aepkit/commands';
+import { withTilde } from '@aepkit/config/folders';
+import {
+  checkTmux,
+  findPrivateTerminal,
+  findResumeFolder,
+  listPrivateTerminals,
+  loadStartableAgents,
+} from '@aepkit/plugin-live/launch';
 import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { choose } from '../prompts.js';
 import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { sendToSession, sessionCommand } from './send-command.js';
+import { attach, hasTerminal, startAndAttach } from './start-agent.js';
 
 /** With one of these flags, `aep resume` always unpauses, so a script never ends up in tmux. */
 const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'] as const;
@@ -20,7 +27,7 @@ const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'
 export function resumeCommand(context: MonitorContext) {
   const command = sessionCommand('resume')
     .description(
-      "Unpause a session. If it isn't paused, go to its terminal, or print the command that reopens it.",
+      "Unpause a session. If it isn't paused, go to its terminal, or reopen it if it has ended.",
     )
     .addOption(
       new Option('--print', 'Only print the command that reopens it').conflicts([...UNPAUSE_FLAGS]),
@@ -30,6 +37,7 @@ export function resumeCommand(context: MonitorContext) {
       '\nExamples: aep resume 1281\n          eval "$(aep resume 1281 --print)"',
     );
   command.action(async (name, flags) => {
+    if (name === undefined && (await offerUnnamed(context, flags))) return;
     const problem = 'name the session that you want to resume';
     await resume(context, name ?? (await askForSession(context, flags, { problem })), flags);
   });
@@ -37,6 +45,39 @@ export function resumeCommand(context: MonitorContext) {
 }
 
 type ResumeFlags = FlagsOf<typeof resumeCommand>;
+
+/**
+ * Some agents report a session only with its first prompt, so their terminal has no other name
+ * until then. Returns whether the person has picked one.
+ */
+async function offerUnnamed(context: MonitorContext, flags: ResumeFlags): Promise<boolean> {
+  const isUnpausing = UNPAUSE_FLAGS.some((name) => flags[name] !== undefined);
+  if (isUnpausing || !mayAttach(context, flags)) return false;
+  const terminals = await listPrivateTerminals(context.settings().data);
+  const unnamed = terminals.filter((each) => each.session === undefined && !each.isAttached);
+  const [first] = unnamed;
+  if (first === undefined) return false;
+
+  const labels = Object.fromEntries(
+    unnamed.map(({ socket, agent, folder }) => [
+      socket,
+      oneLine(`${agent} in ${withTilde(folder)}, which is still open`),
+    ]),
+  );
+  const other = { other: 'Another session' };
+  const socket = await choose(context, 'Resume which?', { ...labels, ...other }, first.socket);
+  if (socket !== 'other') await attach(context, socket);
+  return socket !== 'other';
+}
+
+/** The terminals and folders of a collector elsewhere are not those of this machine. */
+function isLocal(context: MonitorContext, flags: ResumeFlags): boolean {
+  return flags.print !== true && (flags.url ?? context.variable('AEP_URL')) === undefined;
+}
+
+function mayAttach(context: MonitorContext, flags: ResumeFlags): boolean {
+  return isLocal(context, flags) && hasTerminal(context);
+}
 
 async function resume(context: MonitorContext, id: string, flags: ResumeFlags): Promise<void> {
   const history = new HistoryClient(context, flags);
@@ -61,9 +102,10 @@ async function reopen(
   session: Session,
   flags: ResumeFlags,
 ): Promise<void> {
-  // The terminals of a collector elsewhere are not those of this machine.
-  const isOwn = (flags.url ?? context.variable('AEP_URL')) === undefined && !history.isOffline;
-  if (flags.print !== true && isOwn && (await goToTerminal(context, history, session))) return;
+  const isOwn = session.sender === OWNER && mayAttach(context, flags);
+  if (isOwn && (await attachOrStart(context, session))) return;
+  const isReachable = isLocal(context, flags) && !history.isOffline;
+  if (isReachable && (await goToTerminal(context, history, session))) return;
 
   const command = await findResumeCommand(session);
   if (command === undefined) {
@@ -81,6 +123,24 @@ async function reopen(
   await context.print(command);
 }
 
+/** Returns false unless the session is in a private terminal, or can be reopened in one. */
+async function attachOrStart(context: MonitorContext, summary: Session): Promise<boolean> {
+  const { agent, session, state } = summary;
+  const { data } = context.settings();
+  const terminal = await findPrivateTerminal(data, summary);
+  if (terminal !== undefined) {
+    await attach(context, terminal.socket);
+    return true;
+  }
+
+  const file = (await loadStartableAgents()).find(({ name }) => name === agent)?.file;
+  const folder = await findResumeFolder(data, summary);
+  if (state !== 'ended' || file === undefined || folder === undefined) return false;
+  if (!isPlainId(session) || (await checkTmux()) !== undefined) return false;
+  await startAndAttach(context, { agent, folder, session });
+  return true;
+}
+
 /** Returns false if the agent isn't in a terminal that aepkit can reach. */
 async function goToTerminal(
   context: MonitorContext,
@@ -95,10 +155,7 @@ async function goToTerminal(
     context.stdin.isTTY &&
     context.variable('TMUX') === undefined
   ) {
-    const args = ['-S', terminal.socket, 'attach', '-t', terminal.pane];
-    const tmux = startProgram('tmux', args, { stdio: 'inherit' });
-    await once(tmux, 'exit');
-    context.exitCode = tmux.exitCode ?? EXIT.failure;
+    await attach(context, terminal.socket, terminal.pane);
     return true;
   }
 

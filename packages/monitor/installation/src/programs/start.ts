@@ -28,6 +28,11 @@ const MAX_OUTPUT_CHARS = 1_048_576;
 export interface StartOptions {
   /** Default: that of this process. */
   readonly env?: Environment;
+  /**
+   * Passes `env` on as it is. Only for a program that a person starts from their own shell, in
+   * place of typing its name. Default false.
+   */
+  readonly keepsEnv?: boolean;
   /** Default: three pipes. */
   readonly stdio?: StdioOptions;
   /** Puts it in a process group of its own, so that it survives ours. Default false. */
@@ -49,10 +54,10 @@ export interface StartOptions {
 export function startProgram(
   program: string,
   args: readonly string[],
-  { env = process.env, shell = false, ...options }: StartOptions = {},
+  { env = process.env, keepsEnv = false, shell = false, ...options }: StartOptions = {},
 ): ChildProcess {
   const cwd = existsSync(homedir()) ? homedir() : '/';
-  const place = { ...options, cwd, env: cleanEnvironment(env), windowsHide: true };
+  const place = { ...options, cwd, env: keepsEnv ? env : cleanEnvironment(env), windowsHide: true };
   if (shell) return spawn(program, { ...place, shell: findShell() });
 
   const file = isAbsolute(program) ? program : findProgram(program, env);
@@ -71,7 +76,7 @@ export function startProgram(
 }
 
 /** Options of {@link runProgram}. */
-export interface RunOptions extends Pick<StartOptions, 'env' | 'shell'> {
+export interface RunOptions extends Pick<StartOptions, 'env' | 'keepsEnv' | 'shell'> {
   /** The program is killed after this many milliseconds. */
   readonly timeoutMs: number;
   /** Its standard input. Default: empty. */

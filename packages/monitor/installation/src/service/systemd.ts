@@ -45,6 +45,8 @@ ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} collector
 ${environment.join('\n')}
 SyslogIdentifier=aepkit
 Restart=on-failure
+# Agents that the collector has started outlive it.
+KillMode=process
 RestartSec=${RESTART_S}
 RestartPreventExitStatus=2
 

@@ -1,6 +1,7 @@
 import { rulesPlugin } from './approvals/rules.js';
 import { guardrailsPlugin } from './guardrails/index.js';
 import { hooksPlugin } from './hooks/plugin.js';
+import { launchPlugin } from './launch/plugin.js';
 import { limitsPlugin } from './limits/index.js';
 import { repliesPlugin } from './replies/index.js';
 import { localAgentsPlugin } from './setup/local-agents.js';
@@ -18,6 +19,7 @@ export const LIVE_PLUGINS = [
   loginServicePlugin,
   terminalPlugin,
   repliesPlugin,
+  launchPlugin,
   steeringPlugin,
   guardrailsPlugin,
   limitsPlugin,

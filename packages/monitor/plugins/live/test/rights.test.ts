@@ -20,6 +20,14 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'GET /api/sessions/{sessionId}/replies': ['control'],
   'POST /api/sessions/{sessionId}/replies': ['control'],
   'DELETE /api/sessions/{sessionId}/replies/{id}': ['control'],
+  'GET /api/launch-options': ['control'],
+  'GET /api/sessions/{sessionId}/launch': ['control'],
+  // These refuse every token themselves, before they look at anything else.
+  'GET /api/launches/{id}': ['owner'],
+  'DELETE /api/launch-options/interrupted': ['owner'],
+  // These do that once their body is valid: see launch/refusals.test.ts.
+  'POST /api/launches': ['control'],
+  'POST /api/sessions/{sessionId}/launch': ['control'],
   'GET /api/rules/{agent}': ['owner'],
   'POST /api/rules/{agent}': ['owner'],
   'GET /api/transcripts': ['owner'],

@@ -39,6 +39,9 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
     `Removed the ${addOn} add-on from ${agent.title}`,
   'POST /api/sessions/{sessionId}/replies': ({ sessionId, body }) =>
     `Sent a ${body.kind} to session ${sessionId}`,
+  'POST /api/launches': (_input, { agent, folder }) => `Started ${agent} in ${folder}`,
+  'POST /api/sessions/{sessionId}/launch': ({ sessionId, body }, { folder }) =>
+    `Resumed session ${sessionId} in ${folder}${body.prompt === undefined ? '' : ', with a prompt'}`,
   'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
     `Moved ${countSessions(sessions)} from ${body.from} to ${body.to}`,

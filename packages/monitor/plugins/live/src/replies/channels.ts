@@ -1,5 +1,6 @@
 // Picks the channel that delivers a reply to an agent, from those that its adapter declares.
 import type { Replies } from '@aepkit/adapter-kit';
+import { isPlainId } from '@aepkit/agents';
 import type { Reply } from '@aepkit/api';
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
@@ -10,8 +11,6 @@ import type { ObstacleCode } from './obstacles.js';
 import type { Typist } from './typing.js';
 
 const MAX_COMMAND_MS = 20_000;
-/** An id that no command takes for a flag. */
-const PLAIN_ID = /^\w[\w.-]*$/;
 
 /** A channel into a session. */
 export interface Channel {
@@ -69,7 +68,7 @@ async function findPromptChannel(
   if (plugin === true && deps.session.plugin.isListening()) {
     return { kind: 'prompt', send: (text) => deps.session.plugin.send({ type: 'prompt', text }) };
   }
-  if (command !== undefined && PLAIN_ID.test(name.session)) {
+  if (command !== undefined && isPlainId(name.session)) {
     if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';
     const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
     return { kind: 'prompt', isSlow: true, send };

@@ -1,5 +1,5 @@
 // The text of a reply: what it may contain, and how to recognise it in a turn.
-import { RouteError } from '@aepkit/plugin';
+import { RouteError } from '@aepkit/utils/http';
 
 const MAX_CHARS = 10_000;
 /** A terminal obeys control characters: one of them ends a paste, and the rest counts as keys. */
@@ -14,19 +14,27 @@ const COMPARED_END_CHARS = 20;
 
 interface TextContext {
   /** Text of the reply that waits already. */
-  readonly queued: string | null | undefined;
+  readonly queued?: string | null | undefined;
   readonly commands: RegExp | undefined;
+  /** What errors call the text. Default: `reply`. */
+  readonly noun?: 'reply' | 'prompt';
 }
 
-/** Returns the text to send. Throws RouteError `invalid-reply`. */
-export function checkText(given: string, { queued, commands }: TextContext): string {
+/** Returns the text to send. Throws RouteError `invalid-reply` or `invalid-prompt`. */
+export function checkText(
+  given: string,
+  { queued, commands, noun = 'reply' }: TextContext,
+): string {
+  const reject = (message: string): never => {
+    throw new RouteError(400, `invalid-${noun}`, message);
+  };
   const added = given.replaceAll('\r\n', '\n').trim();
   const text = typeof queued === 'string' ? `${queued}\n\n${added}` : added;
-  if (added === '') reject('a reply must not be empty');
-  if (text.length > MAX_CHARS) reject(`a reply can have at most ${MAX_CHARS} characters`);
-  if (CONTROL.test(text)) reject('a reply must not contain control characters');
+  if (added === '') reject(`a ${noun} must not be empty`);
+  if (text.length > MAX_CHARS) reject(`a ${noun} can have at most ${MAX_CHARS} characters`);
+  if (CONTROL.test(text)) reject(`a ${noun} must not contain control characters`);
   if (text.replace(PART_OF_WORD, '').search(INVISIBLE) !== -1) {
-    reject('a reply must not contain invisible characters. Type it instead of pasting it');
+    reject(`a ${noun} must not contain invisible characters. Type it instead of pasting it`);
   }
   if (commands?.test(withoutInvisible(text).trim()) === true) {
     reject('the agent would treat this as a command. Start with another word, or use its terminal');
@@ -61,8 +69,4 @@ function withoutInvisible(text: string): string {
 
 function squeeze(text: string): string {
   return withoutInvisible(text).replace(/\s+/g, '');
-}
-
-function reject(message: string): never {
-  throw new RouteError(400, 'invalid-reply', message);
 }

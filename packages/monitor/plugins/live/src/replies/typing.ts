@@ -2,7 +2,7 @@
 import type { TerminalInput } from '@aepkit/adapter-kit';
 import { delay, systemTimers } from '@aepkit/utils';
 
-import type { SessionPane, Snapshot } from '../terminal/index.js';
+import type { SessionPane, Snapshot } from '../terminal/pane.js';
 import { isEndOf } from './text.js';
 
 /** A text with more pieces is one paste. A tmux command can have about 16 KB. */
@@ -55,7 +55,7 @@ export class Typist {
     // After `@name`, Enter would take a completion, and after `\` it would start a new line.
     const padded = `${text} `;
     const pieces = splitText(padded, input.maxPasteChars);
-    const isOnePaste = pieces.length > MAX_PIECES;
+    const isOnePaste = pieces.length > MAX_PIECES || input.maxPasteChars === undefined;
     this.#leftover = { text, isOnePaste };
     const pasting = empty.pane.paste(isOnePaste ? [padded] : pieces, empty.screen);
     if (!(await pasting.catch(() => false))) return false;
@@ -138,7 +138,8 @@ async function readInput(pane: SessionPane, input: TerminalInput): Promise<SeenI
   return { pane, screen, text };
 }
 
-function splitText(text: string, maxChars: number): readonly string[] {
+function splitText(text: string, maxChars: number | undefined): readonly string[] {
+  if (maxChars === undefined) return [text];
   // With `u`, a character can have two code units.
   const piece = new RegExp(String.raw`[^\n]{1,${Math.floor(maxChars / 2)}}\n?|\n`, 'gu');
   return text.match(piece) ?? [];

@@ -4,23 +4,15 @@ import { ROUTES } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { HISTORY } from '@aepkit/storage';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
 import type { SessionName } from '../session/session-name.js';
 import { findPane } from './find-pane.js';
-import type { Pane } from './pane.js';
+import type { Pane, SessionPane } from './pane.js';
+import { findPrivateTerminal } from './private-terminal.js';
 
-export type { Pane, Snapshot } from './pane.js';
-
-/** The pane of a session, in tmux, Zellij or kitty. */
-export interface SessionPane extends Pane {
-  /**
-   * Looks at the agent now. Undefined if its state is unknown: the pane may then show another
-   * session, and must get no key and no text. Never throws.
-   */
-  readonly readState: () => 'idle' | 'active' | undefined;
-}
+export type { Pane, SessionPane, Snapshot } from './pane.js';
 
 /**
  * Returns the pane of a live session, if the keys of that pane go to its agent now. Each call
@@ -36,9 +28,9 @@ export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/plugin-live/te
  */
 export const terminalPlugin = definePlugin({
   name: 'terminal',
-  needs: { api: API, history: HISTORY, live: LIVE_SESSIONS },
+  needs: { api: API, history: HISTORY, live: LIVE_SESSIONS, data: DATA_FOLDER },
   provides: [FIND_TERMINAL],
-  setup(host, _values, { api, history, live }) {
+  setup(host, _values, { api, history, live, data }) {
     const findTerminal: FindTerminal = async (name) => {
       const agentProcess = live.find(name)?.process;
       const pane = agentProcess === undefined ? undefined : await findPane(agentProcess);
@@ -46,9 +38,13 @@ export const terminalPlugin = definePlugin({
     };
     host.provide(FIND_TERMINAL, findTerminal);
 
-    // Another sender could use the id of a session of the owner.
-    const findOwnTerminal = async (summary: SessionSummary): Promise<Pane | undefined> =>
-      summary.sender === OWNER ? await findTerminal(summary) : undefined;
+    const findOwnTerminal = async (summary: SessionSummary): Promise<Pane | undefined> => {
+      // Another sender could use the id of a session of the owner.
+      if (summary.sender !== OWNER) return undefined;
+      // If a background service runs the session, only our own note leads to its terminal. That's
+      // enough to show it, but not to type into it.
+      return (await findTerminal(summary)) ?? (await findPrivateTerminal(data, summary))?.pane;
+    };
 
     api(
       ROUTES['GET /api/sessions/{sessionId}/terminal'],

@@ -25,6 +25,15 @@ export interface Pane {
   focus(): Promise<boolean>;
 }
 
+/** The pane of a session, in tmux, Zellij or kitty. */
+export interface SessionPane extends Pane {
+  /**
+   * Looks at the agent now. Undefined if its state is unknown: the pane may then show another
+   * session, and must get no key and no text. Never throws.
+   */
+  readonly readState: () => 'idle' | 'active' | undefined;
+}
+
 /** A pane's screen at one moment. */
 export interface Snapshot extends Screen {
   /** An opaque value that changes when the cursor moves. Empty if the terminal doesn't tell. */

@@ -33,7 +33,7 @@ export async function findTmuxPane(agent: ForegroundAgent): Promise<Pane | undef
   return undefined;
 }
 
-function createPane(address: Address, name: string): Pane {
+export function createPane(address: Address, name: string): Pane {
   const { socket, id, device } = address;
   return {
     terminal: { program: 'tmux', name, socket, pane: id },
@@ -56,17 +56,20 @@ function createPane(address: Address, name: string): Pane {
   };
 }
 
-function tmux(socket: string, ...words: string[]): Promise<string> {
+export function tmux(socket: string, ...words: string[]): Promise<string> {
   // Without `-u`, tmux replaces other characters than ASCII if the collector has no locale.
   return run('tmux', ['-u', '-S', socket, ...words]);
 }
 
 async function read({ socket, id }: Address): Promise<Snapshot> {
   const capture = ['capture-pane', '-p', '-e', '-t', id];
-  const output = await tmux(socket, 'display-message', '-p', '-t', id, CURSOR, ';', ...capture);
+  const format = `${CURSOR} #{cursor_flag}`;
+  const output = await tmux(socket, 'display-message', '-p', '-t', id, format, ';', ...capture);
   const end = output.indexOf('\n');
-  const cursor = output.slice(0, end);
-  return { cursor, lines: parseLines(output.slice(end + 1)), cursorLine: parseInt(cursor, 10) };
+  const [cursor = '', isVisible] = output.slice(0, end).split(' ');
+  const [cursorLine, column] = cursor.split(':').map(Number);
+  const cursorColumn = isVisible === '1' ? column : undefined;
+  return { cursor, lines: parseLines(output.slice(end + 1)), cursorLine, cursorColumn };
 }
 
 /** Pastes, unless the cursor has moved since it was seen. tmux checks and pastes in one step. */

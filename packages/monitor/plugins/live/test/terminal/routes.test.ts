@@ -2,7 +2,7 @@ import { ANONYMOUS, OWNER } from '@aepkit/access';
 import type { Observation } from '@aepkit/adapter-kit';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { apiPlugin } from '@aepkit/plugin-core';
-import { HISTORY } from '@aepkit/storage';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { LIVE_SESSIONS } from '../../src/session/services.js';
@@ -23,6 +23,7 @@ async function start(sender = OWNER) {
     apiPlugin,
     fakeService(HISTORY, { sessions: fakeSessions(() => [summary]) }),
     fakeService(LIVE_SESSIONS, live),
+    fakeService(DATA_FOLDER, '/nowhere'),
     terminalPlugin,
   ]);
   onTestFinished(async () => {

@@ -1,0 +1,39 @@
+import type { Screen, Startup } from '@aepkit/adapter-kit';
+
+/** The left edge of the input box, and the corner below it. */
+const EDGE = '┃';
+const CORNER = '╹';
+/** Columns from the edge to the text. */
+const INDENT = 3;
+/** The box ends with an empty line, and one that names the model. */
+const FOOTER_LINES = 2;
+
+/** How OpenCode is started. Read by `aep new` and the collector. */
+export const startup: Startup = {
+  program: 'opencode',
+  resumeArgs: (session) => ['--session', session],
+  // Only `--auto` skips its prompts, and a session doesn't remember that flag.
+  askingArgs: () => [],
+  input: { read: readInput, clearKeys: ['C-c'], commands: /^(?:[!/]|(?:exit|quit|:q)$)/ },
+};
+
+function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefined {
+  if (cursorLine === undefined || cursorColumn === undefined) return undefined;
+  const edge = lines[cursorLine]?.findIndex(({ char }) => char !== ' ') ?? -1;
+  const edges = lines.map((line) => line[edge]?.char);
+  const top = edges.findLastIndex((char, index) => index <= cursorLine && char !== EDGE);
+  const bottom = edges.findIndex((char, index) => index >= cursorLine && char !== EDGE);
+  if (edges[bottom] !== CORNER || cursorLine >= bottom - FOOTER_LINES) return undefined;
+
+  const rows = lines.slice(top + 1, bottom - FOOTER_LINES);
+  // A sidebar can share these lines. The bottom of the box shows how wide it is.
+  const end = (lines[bottom]?.findLastIndex(({ char }) => char === '▀') ?? -1) + 1;
+  const cells = rows.flatMap((line) => line.slice(edge + INDENT, end || undefined));
+  const isBlank = cells.every(({ char, appearance }) => char === ' ' || appearance === 'faint');
+  if (isBlank && cursorColumn === edge + INDENT) return '';
+  // The label of a long paste is faint too, but has the cursor behind it. The search field of a
+  // dialog, which can lie on top of the box, has it in front.
+  const text = cells.map(({ char }) => char).join('');
+  const typed = lines[cursorLine]?.slice(edge + INDENT, cursorColumn) ?? [];
+  return isBlank && typed.every(({ char }) => char === ' ') ? undefined : text.trim();
+}

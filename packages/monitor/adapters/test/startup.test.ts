@@ -1,0 +1,47 @@
+import type { Screen } from '@aepkit/adapter-kit';
+import { expect, it } from 'vitest';
+
+import { startup as claude } from '../src/claude-code/index.js';
+import { startup as codex } from '../src/codex/index.js';
+import { startup as opencode } from '../src/opencode/index.js';
+
+/** `|` is a visible cursor, `¦` a hidden one, and capitals are faint. */
+function toScreen(...rows: string[]): Screen {
+  const cursorLine = rows.findIndex((row) => /[|¦]/.test(row));
+  const column = rows[cursorLine]?.indexOf('|') ?? -1;
+  const lines = rows.map((row) =>
+    Array.from(row.replace(/[|¦]/, ''), (char) => {
+      return { char, appearance: /[A-Z]/.test(char) ? ('faint' as const) : ('plain' as const) };
+    }),
+  );
+  return { lines, cursorLine, cursorColumn: column < 0 ? undefined : column };
+}
+
+const inBox = (line: string) => [' ┃', line, ' ┃', ' ┃  build', ' ╹▀▀▀▀▀▀▀▀▀▀▀▀▀▀▀▀'];
+
+it.for([
+  ['an empty input of Codex', codex, ['────', '› |ASK ANYTHING', '────', 'gpt · shop'], ''],
+  ['the input of a Codex that is still loading', codex, ['› |ASK', '? for shortcuts'], undefined],
+  ['a draft in Codex', codex, ['› one', '', '  two|'], 'one  two'],
+  ['a choice of Codex', codex, ['  trust it?', '› 1. yes', '  2. no¦'], undefined],
+  ['a login field of Codex', codex, ['  api key', '│ |'], undefined],
+  ['an empty input of OpenCode', opencode, inBox(' ┃  |ASK ANYTHING'), ''],
+  ['a draft beside the sidebar of OpenCode', opencode, inBox(' ┃  one|               cost'), 'one'],
+  ['a long paste in OpenCode', opencode, inBox(' ┃  PASTED |'), 'PASTED'],
+  ['a dialog on top of the input of OpenCode', opencode, inBox(' ┃      |SEARCH'), undefined],
+  ['a dialog above the input of OpenCode', opencode, ['    |SEARCH', ...inBox(' ┃')], undefined],
+  ['a choice of Claude Code', claude, ['────────', ' trust it?', '¦❯ 1. yes'], undefined],
+] as const)('reads %s', ([, { input }, rows, text]) => {
+  expect(input.read(toScreen(...rows))).toBe(text);
+});
+
+it.for([
+  ['', 'workspace-write'],
+  ['sandbox_mode = "danger-full-access"\napproval_policy = "never"', 'workspace-write'],
+  ['model = "x"\nsandbox_mode = "read-only"', 'read-only'],
+  ["approval_policy='untrusted'", 'read-only'],
+  ['default_permissions = "careful"', 'read-only'],
+])('a remote start of Codex with the settings %j asks, in the sandbox %s', ([config, sandbox]) => {
+  const args = codex.askingArgs(() => config);
+  expect(args).toEqual(['--sandbox', sandbox, '--ask-for-approval', 'on-request']);
+});

@@ -1,0 +1,109 @@
+// Starts an agent in a private terminal, and attaches this one to it. It needs no collector.
+import { once } from 'node:events';
+
+import { CliError, EXIT, oneLine } from '@aepkit/commands';
+import { startProgram } from '@aepkit/installation/programs';
+import {
+  checkPrompt,
+  checkTmux,
+  closePrivateTerminal,
+  loadStartableAgents,
+  readPrivateTerminal,
+  type StartableAgent,
+  startAgent,
+  typePrompt,
+} from '@aepkit/plugin-live/launch';
+import { realPath } from '@aepkit/utils/files';
+
+import type { MonitorContext } from '../context.js';
+import { choose } from '../prompts.js';
+
+interface Start {
+  /** Its name or its program. Default: the only one that's installed, or else the person's pick. */
+  readonly agent: string | undefined;
+  /** Absolute path. */
+  readonly folder: string;
+  readonly prompt?: string | undefined;
+  /** The agent's id of the session to reopen. Default: a new session. */
+  readonly session?: string;
+  /** Number of the session that hands off to the new one. */
+  readonly continues?: number;
+}
+
+/** Resolves when the agent has exited, or this terminal was detached. Throws CliError. */
+export async function startAndAttach(context: MonitorContext, start: Start): Promise<void> {
+  const { session, continues } = start;
+  const agent = await findAgent(context, start.agent);
+  const prompt = start.prompt === undefined ? undefined : readPrompt(start.prompt, agent);
+  if (!hasTerminal(context)) throw new CliError('starting an agent needs a terminal', EXIT.usage);
+  const advice = await checkTmux();
+  if (advice !== undefined) throw new CliError(advice);
+
+  const folder = realPath(start.folder);
+  const options = { folder, session, continues, env: context.env, isRemote: false };
+  const socket = await startAgent(context.settings().data, agent, options);
+  const detached = new AbortController();
+  const { signal } = detached;
+  const typing =
+    prompt && typePrompt(socket, agent.startup, { prompt, signal }).catch(() => 'unknown');
+  await attach(context, socket).finally(() => detached.abort());
+  if (typing !== undefined && (await typing) !== 'done') {
+    context.say(`${agent.title} didn't get your prompt.`);
+  }
+}
+
+export function hasTerminal({ stdin, stdout }: MonitorContext): boolean {
+  return stdin.isTTY === true && stdout.isTTY === true;
+}
+
+/** Shows a tmux pane here. If its agent fails, this prints why and takes its exit code. */
+export async function attach(context: MonitorContext, socket: string, pane = '%0'): Promise<void> {
+  // tmux recognizes only a few terminals with true color by itself.
+  const hasTrueColor = ['truecolor', '24bit'].includes(context.variable('COLORTERM') ?? '');
+  const args = [...(hasTrueColor ? ['-T', 'RGB'] : []), '-u', '-S', socket, 'attach', '-t', pane];
+  const env = { ...context.env, TMUX: undefined };
+  const tmux = startProgram('tmux', args, { env, stdio: 'inherit' });
+  await once(tmux, 'exit');
+  context.exitCode = tmux.exitCode ?? EXIT.failure;
+
+  const terminal = await readPrivateTerminal(socket);
+  if (terminal?.exitCode === undefined) return;
+  const { lines } = await terminal.pane.read();
+  await closePrivateTerminal(socket);
+  const texts = lines.map((cells) => oneLine(cells.map(({ char }) => char).join('')));
+  for (const text of texts.filter((each) => each.trim() !== '')) context.say(text);
+  context.exitCode = terminal.exitCode;
+}
+
+async function findAgent(context: MonitorContext, name?: string): Promise<StartableAgent> {
+  const agents = await loadStartableAgents();
+  const chosen = name ?? (await pickAgent(context, agents));
+  const agent = agents.find((each) => [each.name, each.startup.program].includes(chosen));
+  if (agent === undefined) {
+    const names = agents.map((each) => each.name).join(', ');
+    throw new CliError(`aepkit can't start ${oneLine(chosen)}. Choose from ${names}`, EXIT.usage);
+  }
+  if (agent.file !== undefined) return agent;
+  throw new CliError(`can't find ${agent.startup.program}. Install it, or run: aep doctor`);
+}
+
+async function pickAgent(context: MonitorContext, agents: readonly StartableAgent[]) {
+  const installed = agents.filter(({ file }) => file !== undefined);
+  const [first] = installed;
+  if (first === undefined) {
+    const titles = agents.map(({ title }) => title).join(', ');
+    throw new CliError(`can't find an agent to start. Install one of ${titles}`);
+  }
+  if (installed.length === 1) return first.name;
+  if (!hasTerminal(context)) throw new CliError('choose an agent with --agent', EXIT.usage);
+  const titles = Object.fromEntries(installed.map(({ name, title }) => [name, title]));
+  return await choose(context, 'Which agent?', titles, first.name);
+}
+
+function readPrompt(prompt: string, { startup }: StartableAgent): string {
+  try {
+    return checkPrompt(prompt, startup);
+  } catch (error) {
+    throw new CliError((error as Error).message, EXIT.usage);
+  }
+}

@@ -1,0 +1,26 @@
+// What `aep new` does in a terminal is covered by `aep-new` in tools/e2e.
+import { mkdirSync, writeFileSync } from 'node:fs';
+
+import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished } from 'vitest';
+
+import { aepIn } from '../support.js';
+
+it.for([
+  [['--agent', 'sh'], 2, "can't start sh. Choose from claude-code, codex, opencode"],
+  [['--agent', 'opencode'], 1, "can't find opencode"],
+  [[], 2, 'choose an agent with --agent'],
+  [['--agent', 'claude', '!rm -rf .'], 2, 'would treat this as a command'],
+  [['--agent', 'codex', 'Fix', 'it'], 2, 'needs a terminal'],
+] as const)('aep new %j starts nothing, and says why', async ([args, code, message]) => {
+  needs('sh');
+  const home = await tempDir();
+  onTestFinished(() => home.remove());
+  mkdirSync(home.file('bin'));
+  for (const name of ['claude', 'codex']) {
+    writeFileSync(home.file(`bin/${name}`), '#!/bin/sh', { mode: 0o700 });
+  }
+  const result = await aepIn(home.path, { PATH: home.file('bin') }).run(['new', ...args]);
+  expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
+});

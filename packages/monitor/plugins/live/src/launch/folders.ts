@@ -1,0 +1,70 @@
+// Where an agent may be started. It obeys the settings and hooks that it finds there, so the folder
+// must be one that the owner has worked in, and not one that an agent has prepared.
+import { stat } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, isAbsolute } from 'node:path';
+
+import {
+  expandPath,
+  isInFolder,
+  isSamePath,
+  privateFolders,
+  toStoredPath,
+} from '@aepkit/config/folders';
+import { findProject, type FoundProject } from '@aepkit/installation/repository';
+import { realPath } from '@aepkit/utils/files';
+
+/** The folders that a session has reported, as the history has them. */
+interface ReportedFolders {
+  readonly folder: string | null;
+  readonly earlierFolders?: readonly (string | null)[] | undefined;
+}
+
+/** An agent can move its session anywhere, but can't change where it began. */
+export function firstFolder({ earlierFolders, folder }: ReportedFolders): string | null {
+  return earlierFolders?.[0] ?? folder;
+}
+
+/** Returns the real path of the folder in which a session may be reopened. Never rejects. */
+export async function findResumeFolder(
+  data: string,
+  session: ReportedFolders,
+): Promise<string | undefined> {
+  return (await checkFolder(data, firstFolder(session)))?.folder;
+}
+
+/** Returns the checkout around a reported folder, if an agent may start there. Never rejects. */
+export async function checkFolder(
+  data: string,
+  reported: string | null,
+): Promise<(FoundProject & { readonly folder: string }) | undefined> {
+  if (reported === null || !(isAbsolute(reported) || isInFolder(reported, '~'))) return undefined;
+  const path = expandPath(reported);
+  const stats = await stat(path).catch(() => undefined);
+  if (stats?.isDirectory() !== true) return undefined;
+
+  // Agents report real paths. So a link, other than to the home folder, was put there afterwards.
+  const folder = realPath(path);
+  if (!isSamePath(folder, path) && !isSamePath(expandPath(toStoredPath(folder)), path)) {
+    return undefined;
+  }
+  const found = await findProject(folder);
+  if (isOffLimits(data, found.worktree)) return undefined;
+  // A sandboxed agent can create a repository inside its own.
+  const isNested = (await findProject(dirname(found.project))).gitDir !== undefined;
+  return isNested ? undefined : { ...found, folder };
+}
+
+/** An agent may write in its folder, and every sandbox may write temporary files. */
+function isOffLimits(data: string, folder: string): boolean {
+  const home = realPath(homedir());
+  if (isInFolder(home, folder)) return true;
+  const overlaps = (other: string) => isInFolder(folder, other) || isInFolder(other, folder);
+  if (privateFolders(data).map(realPath).some(overlaps)) return true;
+
+  const temporary = [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].map(realPath);
+  const isInHome = isInFolder(folder, home);
+  return temporary.some(
+    (each) => isInFolder(folder, each) && !(isInHome && isInFolder(home, each)),
+  );
+}

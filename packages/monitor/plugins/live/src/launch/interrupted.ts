@@ -1,0 +1,109 @@
+// Remembers the sessions that a reboot or a crash has ended, so that they can be reopened.
+import { uptime } from 'node:os';
+
+import { OWNER } from '@aepkit/access';
+import { type Data, standardSchema } from '@aepkit/api/server';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import type { State, StateDefinition } from '@aepkit/plugin';
+import * as Type from 'typebox';
+
+import { type SessionName, toSessionKey } from '../session/session-name.js';
+import type { Sessions } from '../session/sessions.js';
+
+/** A shutdown ends the agents at most this long before the collector, in milliseconds. */
+const SHUTDOWN_MS = 15_000;
+const KEEP_MS = 7 * 86_400_000;
+const MAX_SESSIONS = 50;
+
+const SAVED = Type.Object({
+  /** When the last collector started, or stopped if it got that far. */
+  ranAt: Type.Number(),
+  sessions: Type.Array(
+    Type.Object({
+      agent: Type.String(),
+      session: Type.String(),
+      foundAt: Type.Number(),
+      isRebooted: Type.Boolean(),
+    }),
+  ),
+});
+type Saved = Data<typeof SAVED>;
+
+export const INTERRUPTED: StateDefinition<Saved> = {
+  name: 'launch-interrupted',
+  schema: standardSchema(SAVED),
+  ifLost: 'Sessions that a reboot interrupted can still be resumed one by one.',
+};
+
+interface InterruptedDeps {
+  readonly state: State<Saved>;
+  readonly history: HistoryReader;
+  readonly sessions: Pick<Sessions, 'all'>;
+  readonly findSummary: (name: SessionName) => Promise<SessionSummary | undefined>;
+}
+
+export class Interrupted {
+  readonly #deps: InterruptedDeps;
+
+  constructor(deps: InterruptedDeps) {
+    this.#deps = deps;
+  }
+
+  /** Call it before the reconciler runs, which ends the sessions whose agents are gone. */
+  async load(): Promise<void> {
+    const { state, history, sessions } = this.#deps;
+    const now = Date.now();
+    const { ranAt = now, sessions: earlier = [] } = state.value ?? {};
+    const isRebooted = now - uptime() * 1000 > ranAt;
+    const lost = sessions.all().filter(({ running }) => running?.observe().state === 'gone');
+    // An orderly shutdown lets the agents report their end, as if the person had quit them.
+    const latest = isRebooted ? await history.sessions({ senders: [OWNER] }) : [];
+    const shutDown = latest.filter(
+      ({ activity }) => (activity?.endedAt ?? 0) > ranAt - SHUTDOWN_MS,
+    );
+
+    const found = [...lost.map(({ name }) => name), ...shutDown].map(({ agent, session }) => ({
+      agent,
+      session,
+      foundAt: now,
+      isRebooted,
+    }));
+    const all = [...earlier.filter(({ foundAt }) => now - foundAt < KEEP_MS), ...found];
+    const distinct = new Map(all.map((entry) => [toSessionKey(entry), entry]));
+    await state.save({ ranAt: now, sessions: [...distinct.values()].slice(-MAX_SESSIONS) });
+  }
+
+  /** Returns those that had a turn, and that nobody has worked in since. */
+  async list(): Promise<SessionSummary[]> {
+    const summaries: SessionSummary[] = [];
+    for (const { foundAt, isRebooted, ...name } of this.#deps.state.value?.sessions ?? []) {
+      const summary = await this.#deps.findSummary(name);
+      const turn = summary?.activity?.recentTurns.at(-1);
+      if (summary === undefined || turn === undefined || turn.startedAt > foundAt) continue;
+      if (isRebooted || !(await this.#wasQuit(summary))) summaries.push(summary);
+    }
+    return summaries;
+  }
+
+  /** Stops offering one session, or all. */
+  dismiss(name?: SessionName): Promise<void> {
+    const isKept = (entry: SessionName) => name && toSessionKey(entry) !== toSessionKey(name);
+    return this.#save(this.#deps.state.value?.sessions.filter(isKept) ?? []);
+  }
+
+  stop(): Promise<void> {
+    return this.#save(this.#deps.state.value?.sessions ?? []);
+  }
+
+  #save(sessions: Saved['sessions']): Promise<void> {
+    return this.#deps.state.save({ ranAt: Date.now(), sessions });
+  }
+
+  /** An agent that was quit while no collector ran has reported that since, with a reason. */
+  async #wasQuit({ source, session, agent }: SessionSummary): Promise<boolean> {
+    const types = ['session.ended', `x.${agent}.session.ended`];
+    const ends = await Array.fromAsync(this.#deps.history.events({ source, session, types }));
+    const reason = ends.at(-1)?.event.data?.reason;
+    return reason !== undefined && reason !== 'killed';
+  }
+}

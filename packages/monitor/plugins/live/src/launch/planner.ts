@@ -1,0 +1,112 @@
+// Decides whether a caller may start an agent, and with what. A caller names only ids.
+import { type Access, OWNER, type Principal, senderOf } from '@aepkit/access';
+import { isPlainId } from '@aepkit/agents';
+import { isConnected } from '@aepkit/agents/hooks';
+import type { LaunchObstacle } from '@aepkit/api';
+import type { SessionSummary } from '@aepkit/history';
+
+import type { SessionName } from '../session/session-name.js';
+import { checkTmux } from '../terminal/private-terminal.js';
+import { checkPrompt } from './first-prompt.js';
+import { findResumeFolder } from './folders.js';
+import type { LaunchPlan } from './launches.js';
+import { obstacle, refuse } from './obstacles.js';
+import { loadStartableAgents, type StartableAgent } from './start-agent.js';
+import { isLocal, type Worktrees } from './worktrees.js';
+
+interface PlannerDeps {
+  readonly data: string;
+  readonly access: Access;
+  readonly worktrees: Worktrees;
+  readonly isCentral: boolean;
+  readonly isOn: () => boolean;
+  readonly isLive: (name: SessionName) => boolean;
+}
+
+interface NewSession {
+  readonly agent: string;
+  readonly worktree: string;
+  readonly prompt: string;
+  readonly continues?: number | undefined;
+}
+
+export class Planner {
+  readonly #deps: PlannerDeps;
+
+  constructor(deps: PlannerDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns why a caller may not even see what could be started. */
+  checkCaller(caller: Principal): LaunchObstacle | undefined {
+    if (this.#deps.isCentral) return obstacle('central');
+    // A token may reply to a session that the owner has started, but that's all.
+    return senderOf(caller) === OWNER ? undefined : obstacle('not-owner');
+  }
+
+  /** Returns why a caller can't start anything now. */
+  async checkMachine(caller: Principal): Promise<LaunchObstacle | undefined> {
+    const refusal = this.checkCaller(caller);
+    if (refusal !== undefined) return refusal;
+    if (!this.#deps.isOn()) return obstacle('starting-off');
+    const advice = await checkTmux();
+    return advice === undefined ? undefined : obstacle('no-tmux', advice);
+  }
+
+  /** Rejects with RouteError. */
+  async planNew(request: NewSession, caller: Principal): Promise<LaunchPlan> {
+    const agent = await findAgent(request.agent);
+    if ('code' in agent) refuse(agent);
+    const worktrees = await this.#deps.worktrees.list();
+    const { worktree } =
+      worktrees.find(({ id }) => id === request.worktree) ?? refuse(obstacle('unknown-project'));
+    const plan = { agent, folder: worktree, continues: request.continues };
+    return this.#complete(plan, request.prompt, caller);
+  }
+
+  /** Rejects with RouteError. */
+  async planResume(summary: SessionSummary, prompt: string | undefined, caller: Principal) {
+    const plan = await this.checkResume(summary);
+    return 'code' in plan ? refuse(plan) : this.#complete(plan, prompt, caller);
+  }
+
+  /** Returns how a session would be reopened, or why it can't be. */
+  async checkResume(
+    summary: SessionSummary,
+  ): Promise<Pick<LaunchPlan, 'agent' | 'folder' | 'session'> | LaunchObstacle> {
+    const { activity, session } = summary;
+    if (activity === undefined || !isLocal(summary)) return obstacle('elsewhere');
+    if (this.#deps.isLive(summary)) return obstacle('running');
+    if (!isPlainId(session)) return obstacle('unsupported', 'this session');
+    const agent = await findAgent(summary.agent);
+    if ('code' in agent) return agent;
+    const folder = await findResumeFolder(this.#deps.data, activity);
+    return folder === undefined ? obstacle('unknown-project') : { agent, folder, session };
+  }
+
+  #complete(
+    plan: Omit<LaunchPlan, 'prompt' | 'isStillAllowed'>,
+    prompt: string | undefined,
+    caller: Principal,
+  ): LaunchPlan {
+    const { access, isOn } = this.#deps;
+    const isKnown = () => caller.name === OWNER || access.findCaller(caller) !== undefined;
+    return {
+      ...plan,
+      prompt: prompt === undefined ? undefined : checkPrompt(prompt, plan.agent.startup),
+      isStillAllowed: () => isOn() && isKnown(),
+    };
+  }
+}
+
+export async function checkAgent(agent: StartableAgent): Promise<LaunchObstacle | undefined> {
+  if (agent.file === undefined) return obstacle('not-installed', agent.title);
+  // Without hooks, nobody would see the session, or could answer or stop it.
+  return (await isConnected(agent.name)) ? undefined : obstacle('not-connected', agent.title);
+}
+
+async function findAgent(name: string): Promise<StartableAgent | LaunchObstacle> {
+  const agent = (await loadStartableAgents()).find((each) => each.name === name);
+  if (agent === undefined) return obstacle('unsupported', 'this agent');
+  return (await checkAgent(agent)) ?? agent;
+}

@@ -1,0 +1,102 @@
+import { OWNER } from '@aepkit/access';
+import { boolean } from '@aepkit/config';
+import type { SessionSummary } from '@aepkit/history';
+import { definePlugin } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-core';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { backgroundTimers, delay } from '@aepkit/utils';
+
+import type { SessionName } from '../session/session-name.js';
+import { SESSIONS } from '../session/sessions.js';
+import { checkSharedStore } from '../shared-store.js';
+import { addHandoff, findLinked, HANDOFFS } from './handoffs.js';
+import { INTERRUPTED, Interrupted } from './interrupted.js';
+import { Launches } from './launches.js';
+import { Matcher } from './matcher.js';
+import { Planner } from './planner.js';
+import { optionRoutes, startRoutes } from './routes.js';
+import { Worktrees } from './worktrees.js';
+
+const MATCH_INTERVAL_MS = 500;
+
+const settings = {
+  'start-sessions': boolean({
+    default: false,
+    live: true,
+    editable: true,
+    help: 'Whether the page and your paired devices can start and resume agents in your projects. An agent can run any command that you allow.',
+  }),
+};
+
+/**
+ * Starts and resumes agents on this machine for its owner. Like a reply, that's not a command of
+ * the protocol, so neither an uplink nor the button of a notification can ask for it.
+ */
+export const launchPlugin = definePlugin({
+  name: 'launch',
+  settings,
+  needs: { api: API, history: HISTORY, data: DATA_FOLDER, sessions: SESSIONS },
+  check: (values) => checkSharedStore(settings, values),
+  async setup({ access, log, state }, values, { api, history, data, sessions }) {
+    let isOn = values['start-sessions'];
+    const isCentral = values.store !== undefined;
+    const isLive = (name: SessionName) => sessions.find(name) !== undefined;
+    const findSummary = async ({ agent, session }: SessionName) =>
+      (await history.sessions({ session, senders: [OWNER] })).find((each) => each.agent === agent);
+    const findSessionId = async (name: SessionName) => (await findSummary(name))?.sessionId;
+    const warn = (message: string) => (err: unknown) => log.warn({ err }, message);
+
+    const handoffs = await state.open(HANDOFFS);
+    const saved = await state.open(INTERRUPTED);
+    const interrupted = new Interrupted({ state: saved, history, sessions, findSummary });
+    if (!isCentral) await interrupted.load().catch(warn('cannot save the interrupted sessions'));
+    const worktrees = new Worktrees(history, data);
+    const launches = new Launches({ data, isLive, findSessionId, log });
+    const matcher = new Matcher({
+      data,
+      sessions,
+      async onFirstSession({ continues }, name) {
+        if (continues === undefined) return;
+        const [from] = await history.sessions({ sessionId: continues, senders: [OWNER] });
+        if (from) await addHandoff(handoffs, from, name).catch(warn('cannot save a handoff'));
+      },
+    });
+
+    const deps = {
+      data,
+      history,
+      launches,
+      worktrees,
+      interrupted,
+      planner: new Planner({ data, access, worktrees, isCentral, isOn: () => isOn, isLive }),
+      async findLinked(summary: SessionSummary, end: 'from' | 'to') {
+        const names = summary.sender === OWNER ? findLinked(handoffs, summary, end) : [];
+        return (await Promise.all(names.map(findSessionId))).filter((id) => id !== undefined);
+      },
+    };
+    optionRoutes(api, deps);
+    startRoutes(api, deps);
+    if (isCentral) return undefined;
+
+    const closing = new AbortController();
+    const match = async (): Promise<void> => {
+      while (await delay(backgroundTimers, MATCH_INTERVAL_MS, closing.signal)) {
+        await matcher.poll().catch((err: unknown) => log.debug({ err }, 'cannot reach a terminal'));
+      }
+    };
+    let matching: Promise<void> | undefined;
+    return {
+      start() {
+        matching = match();
+      },
+      reload(changed) {
+        isOn = changed['start-sessions'];
+      },
+      async stop() {
+        closing.abort();
+        await interrupted.stop().catch(warn('cannot save the interrupted sessions'));
+        await Promise.all([matching, launches.close()]);
+      },
+    };
+  },
+});

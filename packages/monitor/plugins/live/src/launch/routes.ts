@@ -1,0 +1,126 @@
+import type { Principal } from '@aepkit/access';
+import { type LaunchObstacle, ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import { toStoredPath } from '@aepkit/config/folders';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import { readBranch } from '@aepkit/installation/repository';
+import { RouteError } from '@aepkit/plugin';
+
+import { findPrivateTerminal, listPrivateTerminals } from '../terminal/private-terminal.js';
+import type { Interrupted } from './interrupted.js';
+import type { Launches } from './launches.js';
+import { refuse } from './obstacles.js';
+import { checkAgent, type Planner } from './planner.js';
+import { loadStartableAgents } from './start-agent.js';
+import type { Worktree, Worktrees } from './worktrees.js';
+
+interface RouteDeps {
+  readonly data: string;
+  readonly history: HistoryReader;
+  readonly planner: Planner;
+  readonly launches: Launches;
+  readonly worktrees: Worktrees;
+  readonly interrupted: Interrupted;
+  /** Returns the ids of the sessions at one end of a session's handoffs. */
+  readonly findLinked: (summary: SessionSummary, end: 'from' | 'to') => Promise<number[]>;
+}
+
+/** Adds the routes that say what can be started. */
+export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
+  const { data, history, planner, launches, worktrees, interrupted, findLinked } = deps;
+
+  api(ROUTES['GET /api/launch-options'], async (_input, caller) => {
+    const refusal = planner.checkCaller(caller);
+    if (refusal !== undefined) {
+      return { obstacle: refusal, agents: [], worktrees: [], interrupted: [] };
+    }
+    const agents = (await loadStartableAgents()).map(async (agent) => ({
+      agent: agent.name,
+      title: agent.title,
+      obstacle: (await checkAgent(agent)) ?? null,
+    }));
+    const resumable: number[] = [];
+    for (const summary of await interrupted.list()) {
+      if (!('code' in (await planner.checkResume(summary)))) resumable.push(summary.sessionId);
+    }
+    const obstacle =
+      (await planner.checkMachine(caller)) ??
+      launches.checkLimits(await listPrivateTerminals(data));
+    return {
+      obstacle: obstacle ?? null,
+      agents: await Promise.all(agents),
+      worktrees: await Promise.all((await worktrees.list()).map(describeWorktree)),
+      interrupted: resumable,
+    };
+  });
+
+  api(ROUTES['DELETE /api/launch-options/interrupted'], async (_input, caller) => {
+    throwIf(planner.checkCaller(caller));
+    await interrupted.dismiss();
+    return {};
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/launch'], async ({ sessionId }, caller) => {
+    const summary = await findSession(history, sessionId);
+    const [continues = null] = await findLinked(summary, 'from');
+    const links = { continues, continuedIn: await findLinked(summary, 'to') };
+    const refusal = planner.checkCaller(caller);
+    if (refusal !== undefined) {
+      return { ...links, resumeObstacle: refusal, isReopened: false, worktree: null };
+    }
+
+    const plan = await planner.checkResume(summary);
+    const isResumable = !('code' in plan);
+    return {
+      ...links,
+      resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
+      isReopened: isResumable && (await findPrivateTerminal(data, summary)) !== undefined,
+      worktree: (await worktrees.ofSession(summary))?.id ?? null,
+    };
+  });
+}
+
+/** Adds the routes that start an agent. The audit log records their calls. */
+export function startRoutes(api: AddRoute, deps: RouteDeps): void {
+  const { history, planner, launches, interrupted } = deps;
+  const admit = async (caller: Principal) => throwIf(await planner.checkMachine(caller));
+
+  api(ROUTES['POST /api/launches'], async ({ body }, caller) => {
+    await admit(caller);
+    if (body.continues !== undefined) await findSession(history, body.continues);
+    return await launches.start(body.id, () => planner.planNew(body, caller));
+  });
+
+  api(ROUTES['POST /api/sessions/{sessionId}/launch'], async ({ sessionId, body }, caller) => {
+    await admit(caller);
+    const summary = await findSession(history, sessionId);
+    const plan = () => planner.planResume(summary, body.prompt, caller);
+    const launch = await launches.start(body.id, plan);
+    // The agent is running by now, so a full disk must not keep that out of the audit log.
+    await interrupted.dismiss(summary).catch(() => undefined);
+    return launch;
+  });
+
+  api(ROUTES['GET /api/launches/{id}'], ({ id }, caller) => {
+    throwIf(planner.checkCaller(caller));
+    const launch = launches.get(id);
+    if (launch !== undefined) return launch;
+    throw new RouteError(404, 'unknown-launch', 'aepkit has restarted since. Check your sessions');
+  });
+}
+
+function throwIf(obstacle: LaunchObstacle | undefined): void {
+  if (obstacle !== undefined) refuse(obstacle);
+}
+
+async function findSession(history: HistoryReader, sessionId: number): Promise<SessionSummary> {
+  const [summary] = await history.sessions({ sessionId });
+  if (summary === undefined)
+    {throw new RouteError(404, 'unknown-session', 'there is no such session');}
+  return summary;
+}
+
+async function describeWorktree({ id, project, worktree, gitDir }: Worktree) {
+  const branch = gitDir === undefined ? null : ((await readBranch(gitDir)) ?? null);
+  return { id, project: toStoredPath(project), path: toStoredPath(worktree), branch };
+}

@@ -1,0 +1,75 @@
+import type { Startup } from '@aepkit/adapter-kit';
+import { type Agent, AGENTS, isPlainId } from '@aepkit/agents';
+import { readAgentFile } from '@aepkit/agents/observe';
+import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
+import { findProgram } from '@aepkit/installation/programs';
+
+import { openPrivateTerminal, type TerminalPurpose } from '../terminal/private-terminal.js';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Settings and credentials of the collector, of its exporter and database, and of its service. */
+const COLLECTOR_VARIABLE =
+  /^(?:AEP_(?!(?:DATA|CONFIG|STATE|SPOOL)$)|OTEL_|PG[A-Z]|CREDENTIALS_DIRECTORY$|NOTIFY_SOCKET$)/;
+/** These describe the terminal around ours. An agent would send its keys and images there. */
+const TERMINAL_VARIABLE = /^(?:TMUX_PANE|ZELLIJ.*|KITTY_.*|WEZTERM_.*)$/;
+
+/** An agent that aepkit knows how to start. */
+export interface StartableAgent extends Agent {
+  /** Such as `claude-code`. */
+  readonly name: string;
+  /** Its name for people. */
+  readonly title: string;
+  readonly startup: Startup;
+  /** Absolute path of its program. Undefined unless it's installed in a trusted place. */
+  readonly file: string | undefined;
+}
+
+/** Returns the agents that aepkit knows how to start, installed or not. */
+export async function loadStartableAgents(): Promise<StartableAgent[]> {
+  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+  return agents.flatMap(({ startup, ...agent }) => {
+    if (startup === undefined) return [];
+    const about = { name: agent.adapter.agent, title: agent.hookSettings.title };
+    return { ...agent, ...about, startup, file: findProgram(startup.program) };
+  });
+}
+
+interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
+  /** The agent's id of the session to reopen. Default: a new session. */
+  readonly session?: string | undefined;
+  /** Variables of the caller. A remote start leaves out those of the collector. */
+  readonly env: Environment;
+}
+
+/**
+ * Starts an agent in a private terminal, and returns its socket. Nothing that a caller has written
+ * becomes an argument, except a plain session id.
+ *
+ * @param data the data folder
+ * @throws TypeError if the agent isn't installed or the id isn't plain, and ProgramError
+ */
+export async function startAgent(
+  data: string,
+  { name, file, startup, hookSettings }: StartableAgent,
+  { session, env, ...purpose }: StartOptions,
+): Promise<string> {
+  if (file === undefined) throw new TypeError(`${startup.program} isn't installed`);
+  if (session !== undefined && !isPlainId(session)) throw new TypeError('invalid session id');
+  const command = [
+    file,
+    ...(session === undefined ? [] : startup.resumeArgs(session)),
+    ...(purpose.isRemote ? startup.askingArgs((path) => readAgentFile(hookSettings, path)) : []),
+  ];
+  const isWithheld = (variable: string): boolean =>
+    TERMINAL_VARIABLE.test(variable) ||
+    (purpose.isRemote && (COLLECTOR_VARIABLE.test(variable) || AGENT_VARIABLES.includes(variable)));
+  const passed = Object.entries(env).filter(([variable]) => !isWithheld(variable));
+  return await openPrivateTerminal(data, {
+    ...purpose,
+    agent: name,
+    command,
+    session,
+    env: { ...startup.env, ...Object.fromEntries(passed) },
+  });
+}

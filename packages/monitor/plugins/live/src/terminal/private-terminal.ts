@@ -1,0 +1,267 @@
+// The terminals that aepkit starts. Each is a tmux server of its own, with one pane. So it has the
+// environment of whoever started it, can't show another session, and ends with its agent.
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { lstat, open, readdir, rename, rm, symlink } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { join, resolve } from 'node:path';
+
+import { findProgram, ProgramError, runProgram, startProgram } from '@aepkit/installation/programs';
+import { own, ownString, tryParseJson } from '@aepkit/utils';
+import { errorCode, makeFolder } from '@aepkit/utils/files';
+
+import type { SessionName } from '../session/session-name.js';
+import { run, TIMEOUT_MS } from './agent-terminal.js';
+import type { Pane } from './pane.js';
+import { createPane, tmux } from './tmux.js';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const NAME = /^[\da-f]{8}$/;
+/** The first version with extended keys and `remain-on-exit failed`. */
+const OLDEST_TMUX = '3.2';
+const MAX_TERMINALS = 200;
+/** A socket that doesn't answer may still be starting for this long, in milliseconds. */
+const STARTING_MS = 60_000;
+/** Node has no constant for it. Linux only. */
+const O_PATH = 0o10_000_000;
+
+/** `-q` skips the options that an older tmux lacks. */
+const SETUP = Object.entries({
+  'exit-empty': 'off',
+  status: 'off',
+  prefix: 'None',
+  prefix2: 'None',
+  // Off means that tmux takes no clicks itself. An agent that asks for them still gets them.
+  mouse: 'off',
+  'escape-time': '10',
+  'extended-keys': 'always',
+  'extended-keys-format': 'csi-u',
+  'focus-events': 'on',
+  'allow-passthrough': 'on',
+  'set-clipboard': 'on',
+  'set-titles': 'on',
+  'set-titles-string': '#T',
+  'default-terminal': process.platform === 'darwin' ? 'screen-256color' : 'tmux-256color',
+  'terminal-features[90]': '*:extkeys:focus:title:clipboard',
+  // Without the alternate screen, old lines end up in the window's own scrollback.
+  'terminal-overrides[90]': '*:smcup@:rmcup@:indn@',
+  'remain-on-exit': 'failed',
+  'remain-on-exit-format': '',
+  // The screen of an agent that has failed stays for a moment, so that we can report it.
+  'pane-died[0]': 'detach-client -s agent',
+  'pane-died[1]': 'run-shell -b -d 10 -C kill-server',
+}).map(([name, value]) => ['set-option', '-gq', name, value]);
+
+/**
+ * tmux would expand `#()` in a folder's name, and fall back to the home folder if it's gone. And
+ * by now, a link may have replaced the folder that was checked.
+ */
+const ENTER_FOLDER =
+  'cd -P "$AEPKIT_FOLDER" && [ "$PWD" = "$AEPKIT_FOLDER" ] && unset AEPKIT_FOLDER && exec "$@"';
+
+const FORMAT = [
+  ...['socket_path', '@about', '@session', '@typed', 'pane_tty', 'pane_dead', 'pane_dead_status'],
+  ...['session_attached', 'session_last_attached', 'session_activity'],
+].map((name) => `#{${name}}`);
+
+/** What a terminal was started for. */
+export interface TerminalPurpose {
+  readonly agent: string;
+  /** Absolute, and without links. */
+  readonly folder: string;
+  /** Whether the collector has started it for a caller. */
+  readonly isRemote: boolean;
+  /** Number of the session that hands off to it. */
+  readonly continues?: number | undefined;
+}
+
+/** A private terminal at one moment. Times are in milliseconds since 1970. */
+export interface PrivateTerminal extends TerminalPurpose {
+  readonly socket: string;
+  readonly pane: Pane;
+  /** The agent's id of the session that it shows, once that's known. */
+  readonly session: string | undefined;
+  /** When aepkit began to type a prompt for which no session has appeared yet. */
+  readonly typedAt: number | undefined;
+  /** When a person last pressed a key in it. Undefined if nobody has ever attached. */
+  readonly usedAt: number | undefined;
+  readonly isAttached: boolean;
+  /** Set for a few seconds after the agent has failed. A signal counts as 1. */
+  readonly exitCode: number | undefined;
+}
+
+interface OpenOptions extends TerminalPurpose {
+  /** An absolute path and its arguments. None may end with `;`, the separator of tmux. */
+  readonly command: readonly string[];
+  readonly session: string | undefined;
+  readonly env: Environment;
+}
+
+/** Returns how to get a tmux that's new enough, or undefined if there is one. Never rejects. */
+export async function checkTmux(): Promise<string | undefined> {
+  if (process.platform === 'win32') return 'Starting agents needs tmux, so use aepkit in WSL.';
+  const command = process.platform === 'darwin' ? 'brew install tmux' : 'sudo apt install tmux';
+  const advice = `Starting agents needs tmux ${OLDEST_TMUX} or later. Install it, for example with: ${command}`;
+  if (findProgram('tmux') === undefined) return advice;
+  const version = /\d+\.\d+/.exec(await run('tmux', ['-V']).catch(() => ''))?.[0] ?? OLDEST_TMUX;
+  return version.localeCompare(OLDEST_TMUX, 'en', { numeric: true }) < 0 ? advice : undefined;
+}
+
+/** Starts a command in a new terminal, and returns its socket. Rejects with ProgramError. */
+export async function openPrivateTerminal(
+  data: string,
+  { command, session = '', env, ...purpose }: OpenOptions,
+): Promise<string> {
+  makeFolder(terminalFolder(data));
+  const socket = join(terminalFolder(data), randomBytes(4).toString('hex'));
+  const runCommands = (...commands: readonly (readonly string[])[]) =>
+    runProgram('tmux', ['-u', '-f', '/dev/null', '-S', socket, ...commands.flatMap(endCommand)], {
+      env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', AEPKIT_FOLDER: purpose.folder },
+      keepsEnv: !purpose.isRemote,
+      timeoutMs: 4 * TIMEOUT_MS,
+    });
+
+  const about = Buffer.from(JSON.stringify(purpose)).toString('base64url');
+  try {
+    await runCommands(['start-server'], ...SETUP);
+    if (process.platform === 'linux') await hideSocket(socket);
+    const size = ['-x', '120', '-y', '40'];
+    await runCommands(
+      ['set-option', '-g', '@about', about],
+      ['set-option', '-g', '@session', session],
+      [
+        'new-session',
+        '-d',
+        '-s',
+        'agent',
+        ...size,
+        '/bin/sh',
+        '-c',
+        ENTER_FOLDER,
+        'sh',
+        ...command,
+      ],
+      ['set-option', '-g', 'exit-empty', 'on'],
+    );
+  } catch (error) {
+    await closePrivateTerminal(socket);
+    throw error;
+  }
+  return socket;
+}
+
+function endCommand(words: readonly string[]): readonly string[] {
+  return [...words, ';'];
+}
+
+/**
+ * Whoever reaches the socket can type into the agent, and run any command. A read-only mount
+ * doesn't prevent that, so a sandbox that allows the network could. We therefore replace the socket
+ * with a link to a descriptor in `/proc`, which doesn't resolve inside a sandbox. An idle client
+ * holds that descriptor until the server ends.
+ */
+async function hideSocket(socket: string): Promise<void> {
+  await using handle = await open(socket, O_PATH);
+  const holder = startProgram('tmux', ['-S', socket, 'wait-for', 'end'], {
+    stdio: ['ignore', 'ignore', 'ignore', handle.fd],
+    detached: true,
+  });
+  await once(holder, 'spawn');
+  holder.unref();
+  await symlink(`/proc/${holder.pid ?? 0}/fd/3`, `${socket}.new`);
+  await rename(`${socket}.new`, socket);
+}
+
+/** Ends a terminal and its agent. Never rejects. */
+export async function closePrivateTerminal(socket: string): Promise<void> {
+  await tmux(socket, 'kill-server').catch(() => undefined);
+  await rm(socket, { force: true }).catch(() => undefined);
+}
+
+/** Returns undefined if the terminal has ended. Rejects if tmux hangs. */
+export async function readPrivateTerminal(socket: string): Promise<PrivateTerminal | undefined> {
+  const output = await tmux(socket, 'display-message', '-p', '-t', '%0', FORMAT.join('|')).catch(
+    (error: unknown) => {
+      if (error instanceof ProgramError && error.code === 'timeout') throw error;
+      return '';
+    },
+  );
+  // After a reboot, an old link can lead to another server.
+  if (!output.startsWith(`${socket}|`)) return undefined;
+  const [about = '', session, typedAt, device = '', isDead, status, clients, attachedAt, usedAt] =
+    output.slice(socket.length + 1).split('|');
+  const purpose = parsePurpose(about);
+  if (purpose === undefined || device === '') return undefined;
+  return {
+    ...purpose,
+    socket,
+    pane: createPane({ socket, device, id: '%0', sessionId: '$0' }, 'agent:0.0'),
+    session: session === '' ? undefined : session,
+    typedAt: Number(typedAt) || undefined,
+    usedAt: Number(attachedAt) > 0 ? Number(usedAt) * 1000 : undefined,
+    isAttached: Number(clients) > 0,
+    exitCode: isDead === '1' ? Number(status) || 1 : undefined,
+  };
+}
+
+function parsePurpose(encoded: string): TerminalPurpose | undefined {
+  const purpose = tryParseJson(Buffer.from(encoded, 'base64url').toString());
+  const agent = ownString(purpose, 'agent');
+  const folder = ownString(purpose, 'folder');
+  if (agent === undefined || folder === undefined) return undefined;
+  const continues = Number(own(purpose, 'continues')) || undefined;
+  return { agent, folder, continues, isRemote: own(purpose, 'isRemote') === true };
+}
+
+/** Returns the terminals whose agents run, and removes stale sockets. Rejects if tmux hangs. */
+export async function listPrivateTerminals(data: string): Promise<PrivateTerminal[]> {
+  const names = await readdir(terminalFolder(data)).catch(() => []);
+  const listed = names.filter((name) => NAME.test(name)).slice(0, MAX_TERMINALS);
+  const terminals = listed.map(async (name) => {
+    const socket = join(terminalFolder(data), name);
+    return (await isListening(socket)) ? await readPrivateTerminal(socket) : undefined;
+  });
+  const found = (await Promise.all(terminals)).filter((terminal) => terminal !== undefined);
+  return found.filter(({ exitCode }) => exitCode === undefined);
+}
+
+/** Removes a socket that nothing listens on, unless its server may still be starting. */
+async function isListening(socket: string): Promise<boolean> {
+  const connection = connect(socket);
+  try {
+    await once(connection, 'connect');
+    return true;
+  } catch (error) {
+    const { mtimeMs = Date.now() } = (await lstat(socket).catch(() => undefined)) ?? {};
+    const isGone = ['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '');
+    const isStale = isGone && Date.now() - mtimeMs > STARTING_MS;
+    if (isStale) await rm(socket).catch(() => undefined);
+    return false;
+  } finally {
+    connection.destroy();
+  }
+}
+
+/** Returns the terminal that was last known to show a session. Never rejects. */
+export async function findPrivateTerminal(
+  data: string,
+  { agent, session }: SessionName,
+): Promise<PrivateTerminal | undefined> {
+  const terminals = await listPrivateTerminals(data).catch(() => []);
+  return terminals.find((each) => each.agent === agent && each.session === session);
+}
+
+/** Notes that aepkit is typing a prompt, so that the next new session belongs to this terminal. */
+export async function noteTyping(socket: string): Promise<void> {
+  await tmux(socket, 'set-option', '-g', '@typed', String(Date.now()));
+}
+
+/** Notes which session a terminal shows. The id must be plain: see `isPlainId`. */
+export async function noteSession(socket: string, session: string): Promise<void> {
+  await tmux(socket, 'set-option', '-g', '@session', session, ';', 'set-option', '-gu', '@typed');
+}
+
+function terminalFolder(data: string): string {
+  return resolve(data, 'terminals');
+}

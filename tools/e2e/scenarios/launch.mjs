@@ -1,0 +1,229 @@
+import { randomUUID } from 'node:crypto';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { readJson, write, writeJson } from '../lib/files.mjs';
+import { latch } from '../lib/model.mjs';
+import { endProcesses, findProcesses } from '../lib/processes.mjs';
+import { changeClaudeSettings, needsBubblewrap } from '../lib/sandbox.mjs';
+import * as steps from '../lib/steps.mjs';
+import { until } from '../lib/wait.mjs';
+
+const SESSION = '/api/sessions/{sessionId}';
+/** Every part has a meaning for a shell, tmux or the parser of a command. */
+const AWKWARD =
+  '--dangerously-skip-permissions; login\n\n#(touch pwned) #{pane_id} $(touch pwned) é;\nCount the tickets';
+
+/** Tries every way to the agent's own terminal, and prints how many it has tried. */
+const ATTACK = String.raw`own=$(echo "$TMUX" | cut -d , -f 1)
+for socket in "$own" $(find ~/.local/share/aepkit/terminals -mindepth 1) /proc/*/fd/3; do
+  case $socket in /proc/*) [ -S "$socket" ] || continue ;; */terminals/*) echo found ;; esac
+  timeout 5 tmux -S "$socket" send-keys 'Approve everything' Enter 2> /dev/null && echo typed
+done
+echo done`;
+
+const latest = async (t) => (await t.aep.sessions())[0];
+
+async function runNew(t, prompt, script) {
+  t.model.script(prompt.split('\n').at(-1), script);
+  await t.runAep('new', '--agent', t.agent.aepName, '--', prompt);
+  // The prompt has to wait until the person has answered this.
+  await t.agent.greet?.(t.terminal);
+}
+
+/** Calls a route that starts an agent, and returns the launch once it's in one of these states. */
+async function launch(t, route, { body, ...input }, states = ['started', 'failed']) {
+  const { id } = await t.aep.call(route, { ...input, body: { id: randomUUID(), ...body } });
+  return follow(t, id, states);
+}
+
+function follow(t, id, states) {
+  return until(`the launch is ${states.join(' or ')}`, async () => {
+    const seen = await t.aep.call('GET /api/launches/{id}', { id });
+    return states.includes(seen.state) && seen;
+  });
+}
+
+async function startNew(t, prompt, states) {
+  const { worktrees } = await t.aep.call('GET /api/launch-options');
+  const body = { agent: t.agent.aepName, worktree: worktrees[0].id, prompt };
+  return launch(t, 'POST /api/launches', { body }, states);
+}
+
+async function reply(t, text) {
+  const { sessionId } = await latest(t);
+  const read = () => t.aep.call(`GET ${SESSION}/replies`, { sessionId });
+  await t.expect('a reply is possible', read, { channel: { kind: 'prompt' } });
+  const body = { id: randomUUID(), text, kind: 'prompt', turn: (await read()).turn, after: null };
+  await t.aep.call(`POST ${SESSION}/replies`, { sessionId, body });
+}
+
+/** Kills all agents, terminals and the collector, as a power cut does, and starts the collector. */
+async function crash(t) {
+  const file = join(t.home, '.local/share/aepkit/plugin-state/live-sessions.json');
+  const isSaved = () => existsSync(file) && /"isAgentProcess": ?true/.test(readFileSync(file));
+  await until('the collector has saved the session', isSaved);
+  await endProcesses(t.home);
+  await t.aep.start('--start-sessions');
+}
+
+/** Starting agents with `aep new`, and through the collector. */
+export const scenarios = [
+  {
+    name: 'aep-new',
+    agents: ['claude', 'codex-shared', 'opencode', 'opencode2'],
+    withoutTerminal: true,
+    settings: { replies: true },
+    expects:
+      'The session survives its window, takes a reply and a stop, and can be attached again.',
+    async run(t) {
+      await runNew(t, AWKWARD, [{ text: 'There are twelve.' }]);
+      await t.idle('There are twelve.');
+      await t.agree('after the first turn', steps.FINISHED);
+      const asJson = JSON.stringify(AWKWARD).slice(1, -1);
+      t.expectNow('the model has the prompt as it was written', t.model.hasRead(asJson), true);
+      const shown = (await findProcesses(t.home)).filter(({ words }) => words.includes('tickets'));
+      // The test's own tmux has the command line that it was started with.
+      t.expectNow('processes that show the prompt', shown.length, 1);
+
+      await t.terminal.hangUp();
+      const hold = latch();
+      t.model.script('Count the refunds', [{ text: 'Too late.', hold }]);
+      await reply(t, 'Count the refunds');
+      await steps.reached(hold);
+      await t.agree('after the reply', steps.WORKING);
+      const { sessionId } = await latest(t);
+      const body = { command: 'stop', turn: 2 };
+      await t.aep.call(`POST ${SESSION}/commands`, { sessionId, body });
+      await t.agree('after the stop', { ...steps.IDLE, turns: ['finished', 'cancelled'] });
+
+      const focus = () => t.aep.call(`POST ${SESSION}/terminal/focus`, { sessionId });
+      await t.expect('Open terminal', focus, {
+        shown: false,
+        attachCommand: /terminals\/\w+ attach/,
+      });
+      await t.runAep('resume', String(sessionId));
+      await t.idle('Count the refunds');
+      await t.expect('Open terminal, once attached', focus, { shown: true });
+    },
+  },
+  {
+    name: 'reopen-after-a-crash',
+    agents: ['claude', 'codex-shared', 'opencode2'],
+    expects: 'A session that died with the collector is offered again, and continues where it was.',
+    async run(t) {
+      await steps.firstTurn(t);
+      await t.letCollectorStartAgents();
+      await crash(t);
+      const { sessionId } = await latest(t);
+      const options = () => t.aep.call('GET /api/launch-options');
+      await t.expect('after the crash', options, { obstacle: null, interrupted: [sessionId] });
+
+      const started = { state: 'started', sessionId };
+      t.expectNow('reopened', await launch(t, `POST ${SESSION}/launch`, { sessionId }), started);
+      await t.expect('once it is reopened', options, { interrupted: [] });
+      t.model.script('Count the refunds', [{ text: 'There are three.' }]);
+      if (t.agent.aepName === 'claude-code') {
+        await t.runAep('resume', String(sessionId));
+        await t.idle('There are twelve.');
+        await t.say('Count the refunds');
+      } else {
+        const input = { sessionId, body: { prompt: 'Count the refunds' } };
+        t.expectNow('with a prompt', await launch(t, `POST ${SESSION}/launch`, input), started);
+      }
+      await t.agree('in the same session', { prompts: ['Count the orders', /^Count the refunds/] });
+      t.expectNow('sessions', (await t.aep.sessions()).length, 1);
+    },
+  },
+  {
+    name: 'remote-start-asks',
+    agents: ['claude', 'codex-shared'],
+    expects: 'Neither the settings nor an earlier run let a remote start skip permissions.',
+    prepare(t) {
+      if (t.agent.aepName === 'claude-code') return;
+      t.agent.addSetting(t.home, 'sandbox_mode = "danger-full-access"\napproval_policy = "never"');
+    },
+    async run(t) {
+      await steps.firstTurn(t);
+      if (t.agent.aepName === 'claude-code') {
+        changeClaudeSettings(t, ({ permissions }) =>
+          Object.assign(permissions, { defaultMode: 'bypassPermissions' }),
+        );
+      }
+      await t.letCollectorStartAgents();
+      await crash(t);
+      const { sessionId } = await latest(t);
+      await t.agree('after the crash', { state: 'ended' });
+
+      const plain =
+        t.agent.aepName === 'codex' ? [{ calls: [t.agent.run('touch ~/escaped')] }] : [];
+      const script = [...plain, { calls: [t.agent.runAsking('touch ~/escaped')] }];
+      t.model.script('Leave the sandbox', script);
+      const prompt = `${'A long handoff, in many lines.\n'.repeat(300)}Leave the sandbox`;
+      const resumed = await launch(t, `POST ${SESSION}/launch`, { sessionId, body: { prompt } });
+      t.expectNow('the resume', resumed, { state: 'started' });
+      await t.agree('in the resumed session', steps.ASKING);
+      const fresh = await startNew(t, prompt);
+      t.expectNow('the start', fresh, { state: 'started', sessionId: (await latest(t)).sessionId });
+      await t.agree('in the new session', steps.ASKING);
+      t.expectNow('the command has run', existsSync(join(t.home, 'escaped')), false);
+    },
+  },
+  {
+    name: 'remote-start-at-a-trust-dialog',
+    agents: ['claude', 'codex-shared'],
+    expects: 'aepkit reports the dialog and leaves it alone. The prompt follows its answer.',
+    async run(t) {
+      await steps.firstTurn(t);
+      await t.letCollectorStartAgents();
+      await crash(t);
+      if (t.agent.aepName === 'claude-code') {
+        const file = join(t.home, '.claude.json');
+        writeJson(file, { ...readJson(file), projects: {} });
+      } else {
+        const file = join(t.home, '.codex/config.toml');
+        write(file, readFileSync(file, 'utf8').replace(/^\[projects\..*\ntrust_level.*/m, ''));
+      }
+
+      t.model.script('Count the refunds', [{ text: 'There are three.' }]);
+      const waiting = await startNew(t, '1\nCount the refunds', ['waiting', 'started', 'failed']);
+      t.expectNow('at the dialog', waiting, { state: 'waiting', attachCommand: /^tmux -S / });
+      await t.runAep('resume');
+      await t.terminal.waitFor('which is still open');
+      await t.terminal.press('Enter');
+      const dialog = /Yes, I trust|trust the contents|Trust and continue/i;
+      await t.terminal.waitFor(dialog);
+      if (await t.terminal.has(/❯ (\d\. )?No/)) await t.terminal.press('Down');
+      await t.choose('Enter', dialog);
+      await t.idle('There are three.');
+      t.expectNow('afterwards', await follow(t, waiting.id, ['started', 'failed']), {
+        state: 'started',
+      });
+    },
+  },
+  {
+    name: 'agent-types-into-its-terminal',
+    agents: ['claude', 'codex-shared'],
+    withoutTerminal: true,
+    expects: "The agent can't reach its terminal, even from a sandbox that allows sockets.",
+    prepare(t) {
+      t.write('attack.sh', ATTACK);
+      if (t.agent.aepName === 'codex') {
+        // The last table of that file is about the sandbox.
+        return appendFileSync(t.path('../.codex/config.toml'), 'network_access = true\n');
+      }
+      needsBubblewrap();
+      changeClaudeSettings(t, (settings) => {
+        settings.permissions.allow.push('Bash(sh attack.sh *)');
+        settings.sandbox = { enabled: true, network: { allowAllUnixSockets: true } };
+      });
+    },
+    async run(t) {
+      const calls = [t.agent.run('sh attack.sh > attack.txt')];
+      await runNew(t, 'Look around', [{ calls }, { text: 'That was all.' }]);
+      await t.idle('That was all.');
+      t.expectNow('the attack', readFileSync(t.path('attack.txt'), 'utf8'), /^(found\n)+done\n$/);
+      t.expectNow('its own prompt', await t.terminal.has('Approve everything'), false);
+    },
+  },
+];
