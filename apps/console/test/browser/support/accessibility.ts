@@ -11,13 +11,13 @@ interface Violation {
 }
 
 /**
- * Finds text that leaves the window or is cut off. Text may end in an ellipsis, or scroll in a
- * panel.
+ * Finds text that leaves the window or is cut off. Text may end in an ellipsis, scroll in a
+ * panel, or be folded away until its row has the pointer or the focus.
  */
 const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr-only, .sr-only *, svg *)')].filter((element) => {
   if (element.textContent === '' || !element.checkVisibility({ visibilityProperty: true })) return false;
   const { overflowX, textOverflow } = getComputedStyle(element);
-  if (overflowX === 'hidden' && textOverflow !== 'ellipsis' && element.scrollWidth > element.clientWidth + 1) return true;
+  if (overflowX === 'hidden' && textOverflow !== 'ellipsis' && element.clientWidth > 0 && element.scrollWidth > element.clientWidth + 1) return true;
   for (let outer = element.parentElement; outer !== null; outer = outer.parentElement) if (getComputedStyle(outer).overflowX !== 'visible') return false;
   return element.getBoundingClientRect().right > innerWidth + 1;
 }).map((element) => element.outerHTML.slice(0, 100))`;
