@@ -12,7 +12,7 @@ import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
 import { useMemo, useState } from 'preact/hooks';
 
-import { type Question, withAgentName } from '../data/live.js';
+import { connection, type Question, withAgentName } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { OpenTerminal } from '../steering/terminal.js';
 import { Button } from '../ui/button.js';
@@ -36,12 +36,14 @@ const IN_TERMINAL = 'so it can’t be allowed from here. Review it in the termin
 type MaybePreview = Preview | null | undefined;
 
 export function AgentRequest({ stored, preview }: { stored: Question; preview: MaybePreview }) {
-  const [isWhole, setWhole] = useState(false);
+  const [isExpanded, setExpanded] = useState(false);
+  // Offline, the buttons are off, and all of the input must still be readable.
+  const isWhole = isExpanded || connection.value.hasFailed === true;
   const question = useMemo(() => toRealQuestion(stored, preview), [stored, preview]);
   const all = useMemo(() => toParts(findBlocks(question, preview)), [question, preview]);
   const { parts, rest } = isWhole ? { parts: all, rest: undefined } : truncateParts(all);
   const more =
-    rest === undefined ? undefined : { label: `Show ${rest}`, show: () => setWhole(true) };
+    rest === undefined ? undefined : { label: `Show ${rest}`, show: () => setExpanded(true) };
 
   const canAnswer = mayDecide(stored);
   const blocker = canAnswer ? findBlocker(stored, preview) : undefined;

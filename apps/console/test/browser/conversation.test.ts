@@ -176,6 +176,14 @@ it('the conversation opens at its end, follows, and keeps its place when other i
   expect(await findTop(page, first)).toBeCloseTo(top, 0);
 });
 
+it('selecting text stops the conversation from following', async ({ collector, open, page }) => {
+  await open(await importSteps(collector, 'long', LONG));
+  await expectVisible(page, 'Remark 4.100');
+  await thread(page).getByText('Remark 4.100').selectText();
+  await collector.import(toEvents('long', [...LONG, say('Later')], LONG.length));
+  await button(page, '1 new').waitFor();
+});
+
 it('a prompt, a search and the keys lead to their places in a long conversation', async ({
   collector,
   open,

@@ -122,6 +122,7 @@ it('a result stays after its session has ended, until it is opened or dismissed'
   await button(row, 'Dismiss').click();
   await row.waitFor({ state: 'detached' });
   await link(page, 'Opened Unread').click();
+  await role(page, 'region', 'Conversation').waitFor();
   await link(page, 'Now').click();
   await heading(page, 'All clear').waitFor();
 });

@@ -163,10 +163,11 @@ describe('a permission request', () => {
     expect(enabledButtons()).toEqual([]);
   });
 
-  it('a disconnected page cannot decide', async () => {
-    await ask({});
+  it('a disconnected page cannot decide, but shows all of a long command', async () => {
+    await ask({ command: `${'echo fine\n'.repeat(100)}rm -r work` });
     await disconnect();
     expect(enabledButtons()).toEqual([]);
+    expect(pageText()).toContain('rm -r work');
   });
 
   it.for([

@@ -141,6 +141,6 @@ export function pageText(): string {
 }
 
 export async function disconnect(): Promise<void> {
-  live.connection.value = { live: false, since: NOW };
+  live.connection.value = { live: false, since: NOW, hasFailed: true };
   await settle();
 }

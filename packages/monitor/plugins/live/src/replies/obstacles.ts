@@ -1,16 +1,20 @@
+import type { Replies } from '@aepkit/adapter-kit';
 import type { ReplyObstacle } from '@aepkit/api';
 
 /** Why a session does not take a reply now, or why a reply was not sent. */
 export type ObstacleCode = ReplyObstacle['code'];
 
-const MESSAGES: Readonly<Record<ObstacleCode, (title: string) => string>> = {
+const MESSAGES: Readonly<Record<ObstacleCode, (title: string, replies: Replies) => string>> = {
   'replies-off': () => 'Replies are off, because a reply can make an agent run any command.',
   unsupported: (title) => `${title} doesn't take replies from here.`,
   elsewhere: () => "aepkit isn't following this session live, so it's read-only.",
   ended: () => 'The session has ended.',
   'asks-you': (title) => `${title} needs an answer first.`,
   sending: () => 'A reply is on its way.',
-  'no-way': (title) => `aepkit can't reach this ${title} session. Reply in its terminal.`,
+  'no-way': (title, { terminal }) =>
+    terminal === undefined
+      ? `To reply from here, restart ${title} so that it connects to aepkit.`
+      : `To reply from here, run ${title} in tmux, Zellij or kitty.`,
   draft: () => "There's unsent text in its terminal. Send or delete that first.",
   'no-input': () => "Its terminal isn't showing the input line.",
   interrupted: (title) => `After a stopped turn, ${title} only takes a prompt in its terminal.`,
@@ -24,7 +28,10 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string) => string>> = {
 
 export const OBSTACLE_CODES = Object.keys(MESSAGES) as readonly ObstacleCode[];
 
-/** Returns an obstacle with its sentence for people. `title` is the name of the agent. */
-export function describeObstacle(code: ObstacleCode, title: string): ReplyObstacle {
-  return { code, message: MESSAGES[code](title) };
+/** Returns an obstacle with its sentence for people, given the agent's name and channels. */
+export function describeObstacle(
+  code: ObstacleCode,
+  { title, replies }: { readonly title: string; readonly replies: Replies },
+): ReplyObstacle {
+  return { code, message: MESSAGES[code](title, replies) };
 }

@@ -106,7 +106,7 @@ export class ReplyQueue implements SessionPart {
     const entry = this.#entry;
     const known = { turn: session.turn, latest: entry === undefined ? null : view(entry, session) };
     if (typeof channel === 'string') {
-      return { ...known, channel: null, obstacle: describeObstacle(channel, session.title) };
+      return { ...known, channel: null, obstacle: describeObstacle(channel, session) };
     }
     const ifIdle = channel.isSlow === true ? 'soon' : 'now';
     const when = session.isWorking ? 'after-turn' : ifIdle;
@@ -124,7 +124,7 @@ export class ReplyQueue implements SessionPart {
 
     if ((latest?.id ?? null) !== reply.after) throw changed('another reply came first');
     if (typeof channel === 'string') {
-      throw new RouteError(409, channel, describeObstacle(channel, session.title).message);
+      throw new RouteError(409, channel, describeObstacle(channel, session).message);
     }
     if (channel.kind !== reply.kind) {
       throw changed(`your reply would now arrive as a ${channel.kind}`);
@@ -295,13 +295,13 @@ function changed(what: string): RouteError {
   return new RouteError(409, 'changed', `nothing was changed: ${what}. Check the session again`);
 }
 
-function view({ id, text, kind, state, obstacle }: Entry, { title }: SessionState): Reply {
+function view({ id, text, kind, state, obstacle }: Entry, session: SessionState): Reply {
   const isExplained = state === 'not-sent' && obstacle !== undefined;
   return {
     id,
     text,
     kind,
     state,
-    obstacle: isExplained ? describeObstacle(obstacle, title) : null,
+    obstacle: isExplained ? describeObstacle(obstacle, session) : null,
   };
 }
