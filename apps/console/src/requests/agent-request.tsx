@@ -83,7 +83,7 @@ interface AnswersProps {
 function Answers({ question, preview, isBlocked, more }: AnswersProps) {
   const { decide } = useCard();
   const payload = question.question;
-  const blocks = preview?.blocks ?? [];
+  const { blocks } = preview ?? { blocks: [] };
   const isFromHook = shownIn(payload) !== undefined;
   const offered = readItems(payload?.options).filter(
     ({ id }) => !isFromHook || id !== ALWAYS_ALLOW,
