@@ -103,13 +103,14 @@ export async function tidy(query: Query): Promise<void> {
 export async function mark(
   query: Query,
   session: number,
-  { name, pinned, seenAt, callsPending }: Partial<SessionMarks>,
+  { name, pinned, seenAt, callsPending, review }: Partial<SessionMarks>,
 ): Promise<void> {
   // `aep_after` returns a higher revision. Readers find changed sessions by the revision of their
   // activity.
   const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
       reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)
     UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at),
+      reviewed_edit = coalesce($7, reviewed_edit), reviewed_at = coalesce($8, reviewed_at),
       calls_pending = coalesce($6, calls_pending), seen_pos = CASE WHEN $5::bigint IS NULL THEN seen_pos ELSE coalesce(last_pos, 0) END FROM changed WHERE session = $1`;
   await query(
     sql,
@@ -119,6 +120,8 @@ export async function mark(
     pinned ?? null,
     seenAt ?? null,
     callsPending ?? null,
+    escaped(review?.lastEdit),
+    review?.time ?? null,
   );
 }
 

@@ -32,6 +32,11 @@ export const MIGRATIONS: readonly Migration[] = [
       ${REBUILD}`,
     isBreaking: true,
   },
+  {
+    from: 7,
+    to: 8,
+    sql: 'ALTER TABLE sessions ADD reviewed_edit text, ADD reviewed_at bigint NOT NULL DEFAULT 0;',
+  },
 ];
 
 /** Without a schema that the user may use, the first one of its search path has to be set up. */

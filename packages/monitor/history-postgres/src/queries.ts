@@ -42,6 +42,7 @@ const ORDERS = {
 
 const SUMMARIES = `SELECT session AS "sessionId", source, name AS session, agent, sender, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned, calls_pending AS "callsPending",
+    reviewed_edit AS "reviewedEdit", reviewed_at AS "reviewedAt",
     greatest(seen_at, (SELECT value FROM checkpoints WHERE name = 'seenAt')) AS "seenAt",
     greatest(seen_pos, (SELECT value FROM checkpoints WHERE name = 'seenOffset')) AS "seenOffset"
   FROM sessions LEFT JOIN activities USING (session)`;

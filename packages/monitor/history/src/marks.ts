@@ -16,13 +16,18 @@ export interface SessionMarks {
    * and tests, are still incomplete.
    */
   readonly callsPending: boolean;
+  /**
+   * The latest review of its changes: the id of the Event with the last edit that it covered, and
+   * its time in milliseconds since 1970.
+   */
+  readonly review?: { readonly lastEdit: string; readonly time: number };
 }
 
 /** Changes the marks of a session. Call it in a transaction. */
 export function setMarks(
   db: Database,
   sessionId: number,
-  { name, pinned, seenAt, callsPending }: Partial<SessionMarks>,
+  { name, pinned, seenAt, callsPending, review }: Partial<SessionMarks>,
 ): void {
   const set = (column: string, value: string | number | null): void => {
     db.run(`UPDATE sessions SET ${column} = ? WHERE session = ?`, value, sessionId);
@@ -30,6 +35,10 @@ export function setMarks(
   if (name !== undefined) set('label', name);
   if (pinned !== undefined) set('pinned', Number(pinned));
   if (callsPending !== undefined) set('calls_pending', Number(callsPending));
+  if (review !== undefined) {
+    set('reviewed_edit', review.lastEdit);
+    set('reviewed_at', review.time);
+  }
   if (seenAt !== undefined) {
     set('seen_at', seenAt);
     db.run('UPDATE sessions SET seen_offset = ifnull(last_offset, 0) WHERE session = ?', sessionId);

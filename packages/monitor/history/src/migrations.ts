@@ -21,6 +21,12 @@ export const MIGRATIONS: readonly Migration[] = [
     sql: `ALTER TABLE sessions ADD calls_pending INTEGER NOT NULL DEFAULT 0;
       ${REBUILD}`,
   },
+  {
+    from: 9,
+    to: 10,
+    sql: `ALTER TABLE sessions ADD reviewed_edit TEXT;
+      ALTER TABLE sessions ADD reviewed_at INTEGER NOT NULL DEFAULT 0;`,
+  },
 ];
 
 /** The version that this package writes. */

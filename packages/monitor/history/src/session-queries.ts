@@ -102,6 +102,7 @@ export const DEFAULT_LIMIT = 100;
 const SUMMARY = `session AS sessionId, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label, sender,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
   ifnull(revision, 0) AS revision, pinned, calls_pending AS callsPending, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt,
+  iif(reviewed_edit IS NULL, NULL, json_quote(reviewed_edit)) AS reviewedEdit, reviewed_at AS reviewedAt,
   max(seen_offset, ifnull((SELECT value FROM checkpoints WHERE checkpoints.name = 'seenOffset'), 0)) AS seenOffset`;
 
 /**
@@ -115,11 +116,13 @@ export interface SummaryRow extends Omit<SessionSummary, 'ended' | 'activity' | 
   readonly pinned: boolean | number;
   readonly callsPending: boolean | number;
   readonly seenAt: number;
+  readonly reviewedEdit: string | null;
+  readonly reviewedAt: number;
 }
 
 /** Returns the summary of a row. `decode` returns a name as it was before the store escaped it. */
 export function toSummary(
-  { json, label, pinned, seenAt, callsPending, ...row }: SummaryRow,
+  { json, label, pinned, seenAt, callsPending, reviewedEdit, reviewedAt, ...row }: SummaryRow,
   decode: (name: string) => string,
 ): SessionSummary {
   return {
@@ -134,6 +137,7 @@ export function toSummary(
       pinned: Boolean(pinned),
       seenAt,
       callsPending: Boolean(callsPending),
+      ...(reviewedEdit !== null && { review: { lastEdit: decode(reviewedEdit), time: reviewedAt } }),
     },
   };
 }

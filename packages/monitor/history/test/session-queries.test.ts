@@ -119,3 +119,18 @@ it('the mark callsPending survives a restart, selects sessions, and counts as a 
   expect(await history.sessions({ callsPending: true })).toEqual([]);
   expect((await history.changes(revision)).sessions).toMatchObject([{ session: 'a' }]);
 });
+
+it('a review survives a restart and other marks, and counts as a change', async () => {
+  await using store = await testStore();
+  await store.history.append([at(0, { session: 'a' }), at(0, { session: 'b' })]);
+  await store.history.caughtUp();
+  const { revision } = await store.history.changes(0);
+  const review = { lastEdit: 'an "edit"', time: 1_800_000_000_000 };
+  await store.history.mark(1, { review });
+  expect((await store.history.changes(revision)).sessions).toMatchObject([{ marks: { review } }]);
+
+  await store.history.mark(1, { pinned: true });
+  await store.history.close();
+  const sessions = await (await store.reopen()).sessions();
+  expect(sessions.map(({ marks }) => marks.review)).toEqual([undefined, review]);
+});

@@ -123,6 +123,7 @@ export const EDIT_ROUTES = routeTable(
       sessionId: SESSION_ID,
       turn: TURN,
       after: string('`lastEdit` of an earlier response: only what has changed since'),
+      until: string('`lastEdit` of an earlier response: nothing that has changed since'),
       path: string('`path` or `name` of a file; needs a token'),
       lines: withDefault(integer('maximum number of diff lines for each file', 0, 100_000), 0),
       from: withDefault(integer('index of the first file'), 0),

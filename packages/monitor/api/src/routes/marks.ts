@@ -47,7 +47,7 @@ export const MARK_ROUTES = routeTable(
   defineRoute('PUT /api/sessions/{sessionId}/marks', {
     summary:
       'changes the name of a session, whether it is pinned, and when a person saw it. ' +
-      '`null` removes the name',
+      '`null` removes the name. `reviewed` is the `lastEdit` of the changes that they reviewed',
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     body: Type.Object({
@@ -55,6 +55,7 @@ export const MARK_ROUTES = routeTable(
       pinned: Type.Optional(Type.Boolean()),
       // The sender chooses the time of an Event, so a session can lie before 1970.
       seenAt: Type.Optional(time(Number.MIN_SAFE_INTEGER)),
+      reviewed: Type.Optional(Type.String()),
     }),
     response: Type.Object({ name: CONTENT, pinned: Type.Boolean(), seenAt: NUMBER }),
   }),

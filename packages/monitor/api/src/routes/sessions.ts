@@ -56,6 +56,7 @@ export const SESSION = Type.Object(
     pinned: Type.Boolean(),
     seenAt: NUMBER,
     callsPending: Type.Optional(Type.Boolean()),
+    review: Type.Optional(Type.Object({ lastEdit: METADATA, time: NUMBER })),
     state: Type.Enum(['ended', 'asks-you', 'working', 'failed', 'quiet', 'your-turn']),
     outcome: nullable(OUTCOME),
     since: NUMBER,
@@ -103,6 +104,7 @@ export const SESSION = Type.Object(
  * - `project` is the top folder of its Git repository, or else its folder. `worktree` is that of
  *   its checkout. Unless `isProjectRecorded`, both are inferred.
  * - Up to `seenAt`, a person has seen what the agent did.
+ * - `review` says when a person last reviewed its changes, and up to which edit.
  * - `callsPending`: an import has stored its outline, and is still reading its calls. Until
  *   then, `tests` and the numbers of calls and changes are null, in its turns as well.
  * - Its `state` began at `since`, and is `inferred` if it follows from silence.

@@ -86,11 +86,16 @@ export function markRoute(api: AddRoute, history: History): void {
   api(ROUTES['PUT /api/sessions/{sessionId}/marks'], async ({ sessionId, body }) => {
     const summary = await findSummary(history, sessionId);
     if (summary === undefined) throw unknownSession();
+    const { reviewed } = body;
+    if (reviewed !== undefined && (await history.event(summary.source, reviewed)) === undefined) {
+      throw new RouteError(404, 'unknown-edit', 'this session has no such edit');
+    }
 
     const marks = defined({
       name: body.name === null ? null : body.name?.trim(),
       pinned: body.pinned,
       seenAt: body.seenAt === undefined ? undefined : Math.floor(body.seenAt),
+      review: reviewed === undefined ? undefined : { lastEdit: reviewed, time: Date.now() },
     });
     await history.mark(sessionId, marks);
     const { name, pinned, seenAt } = { ...summary.marks, ...marks };

@@ -84,6 +84,7 @@ export function viewSession(
     pinned: marks.pinned,
     seenAt,
     ...(marks.callsPending && { callsPending: true }),
+    ...(marks.review && { review: marks.review }),
     ...overview,
     name: findTitle(named, summary.sessionId),
     ...unknown,

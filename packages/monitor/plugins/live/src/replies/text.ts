@@ -1,7 +1,7 @@
 // The text of a reply: what it may contain, and how to recognise it in a turn.
+import { MAX_REPLY_CHARS } from '@aepkit/api/client';
 import { RouteError } from '@aepkit/utils/http';
 
-const MAX_CHARS = 10_000;
 /** A terminal obeys control characters: one of them ends a paste, and the rest counts as keys. */
 const CONTROL = /(?![\n\t])[\p{Cc}\p{Cs}\p{Zl}\p{Zp}]/u;
 /** An agent may drop these, and find a command in what is left. They can also hide a prompt. */
@@ -31,7 +31,7 @@ export function checkText(
   const added = given.replaceAll('\r\n', '\n').trim();
   const text = typeof queued === 'string' ? `${queued}\n\n${added}` : added;
   if (added === '') reject(`a ${noun} must not be empty`);
-  if (text.length > MAX_CHARS) reject(`a ${noun} can have at most ${MAX_CHARS} characters`);
+  if (text.length > MAX_REPLY_CHARS) reject(`a ${noun} can have at most ${MAX_REPLY_CHARS} characters`);
   if (CONTROL.test(text)) reject(`a ${noun} must not contain control characters`);
   if (text.replace(PART_OF_WORD, '').search(INVISIBLE) !== -1) {
     reject(`a ${noun} must not contain invisible characters. Type it instead of pasting it`);

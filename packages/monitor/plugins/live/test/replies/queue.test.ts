@@ -169,7 +169,7 @@ it.each([{ turn: 0 }, { kind: 'note' }] as const)(
   },
 );
 
-it.each([' \n', 'a\x1b[201~', 'a\rb', 'a\0', 'a\u009b', '\ud800', ' !rm', 'x'.repeat(10_001)])(
+it.each([' \n', 'a\x1b[201~', 'a\rb', 'a\0', 'a\u009b', '\ud800', ' !rm', 'x'.repeat(20_001)])(
   'the text number %# is rejected',
   async (text) => {
     await expect(createStage().add(text)).rejects.toMatchObject({ code: 'invalid-reply' });

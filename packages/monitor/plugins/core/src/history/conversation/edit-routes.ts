@@ -36,6 +36,7 @@ type EditRow = InTurn<StoredRow<'edits'>>;
 interface ChangesQuery {
   readonly turn?: number | undefined;
   readonly after?: string | undefined;
+  readonly until?: string | undefined;
   readonly path?: string | undefined;
   readonly lines: number;
   readonly from: number;
@@ -48,11 +49,11 @@ type ChangesReader = (session: OpenSession, query: ChangesQuery) => Promise<Chan
 export function createChangesReader(history: HistoryReader): ChangesReader {
   const known: KnownFiles = new BoundedMap(MAX_KNOWN_FILES);
 
-  return async (session, { turn, after, path, lines, from, count }) => {
+  return async (session, { turn, after, until, path, lines, from, count }) => {
     const { rows, textState } = session;
     const all = listEdits(rows);
-    const start = findStart(all, after);
-    const edits = all.slice(start).filter((edit) => (turn ?? edit.turn) === edit.turn);
+    const start = countUpTo(all, after) ?? 0;
+    const edits = all.slice(start, countUpTo(all, until)).filter((edit) => (turn ?? edit.turn) === edit.turn);
     const isWanted = ({ file }: NetFile) =>
       path === undefined || [file.path, file.name].includes(path);
 
@@ -158,11 +159,11 @@ function withTurns<Row extends { readonly call: number; readonly time: number }>
 }
 
 /** An Event names the place, because a row's number changes when the session is read again. */
-function findStart(edits: readonly EditRow[], after: string | undefined): number {
-  if (after === undefined) return 0;
-  const index = edits.findLastIndex(({ event }) => event === after);
+function countUpTo(edits: readonly EditRow[], last: string | undefined): number | undefined {
+  if (last === undefined) return undefined;
+  const index = edits.findLastIndex(({ event }) => event === last);
   if (index >= 0) return index + 1;
-  throw new RouteError(404, 'unknown-edit', 'this session has no such edit. Leave out `after`');
+  throw new RouteError(404, 'unknown-edit', 'this session has no such edit. Load its changes again');
 }
 
 /** A file's net change, without its diffs. */
