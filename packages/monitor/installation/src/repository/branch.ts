@@ -1,10 +1,13 @@
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
 
-import { readStart, readText } from './files.js';
+import { Cursor } from './cursor.js';
+import { readPart, readText } from './files.js';
 
+const HASH = /^(?:[\da-f]{40}|[\da-f]{64})$/;
 const SHORT_HASH_LENGTH = 7;
+const MAX_PACKED_REFS_BYTES = 16_777_216;
 /** What `HEAD` contains if the real one is in a reftable. */
 const IN_REFTABLE = 'ref: refs/heads/.invalid';
 /** Git merges tables as they pile up, so it has far fewer. */
@@ -23,15 +26,46 @@ const SYMBOLIC = 3;
 export async function readBranch(gitDir: string): Promise<string | undefined> {
   const file = await readText(join(gitDir, 'HEAD'));
   const head = file === IN_REFTABLE ? await readReftables(join(gitDir, 'reftable')) : file;
-  if (/^(?:[\da-f]{40}|[\da-f]{64})$/.test(head)) return head.slice(0, SHORT_HASH_LENGTH);
+  if (HASH.test(head)) return head.slice(0, SHORT_HASH_LENGTH);
   return /^ref: refs\/heads\/([^\s\p{Cc}]{1,255})$/u.exec(head)?.[1];
+}
+
+/**
+ * Returns the hash of a branch's last commit. Undefined if it has none, or is in a reftable. Never
+ * rejects.
+ *
+ * @param gitDir from {@link findProject}
+ * @param branch default: what is checked out
+ */
+export async function readCommit(gitDir: string, branch?: string): Promise<string | undefined> {
+  const head =
+    branch === undefined ? await readText(join(gitDir, 'HEAD')) : `ref: refs/heads/${branch}`;
+  if (HASH.test(head)) return head;
+  const ref = /^ref: (refs(?:\/[^\s\\/.][^\s\\/]*)+)$/.exec(head)?.[1];
+  if (ref === undefined) return undefined;
+
+  const commonDir = findCommonDir(gitDir);
+  const loose = await readText(join(commonDir, ref));
+  if (HASH.test(loose)) return loose;
+  const packed = await readText(join(commonDir, 'packed-refs'), MAX_PACKED_REFS_BYTES);
+  const [hash = ''] =
+    packed
+      .split('\n')
+      .find((line) => line.endsWith(` ${ref}`))
+      ?.split(' ') ?? [];
+  return HASH.test(hash) ? hash : undefined;
+}
+
+/** Returns the folder with the objects and refs that all worktrees of a repository share. */
+export function findCommonDir(gitDir: string): string {
+  return basename(dirname(gitDir)) === 'worktrees' ? dirname(dirname(gitDir)) : gitDir;
 }
 
 /** Returns HEAD as its file would have it. The newest table that mentions it counts. */
 async function readReftables(folder: string): Promise<string> {
   const names = (await readText(join(folder, 'tables.list'))).split('\n').slice(-MAX_TABLES);
   for (const name of names.filter((each) => /^[\w-]+\.ref$/.test(each)).reverse()) {
-    const table = await readStart(join(folder, name));
+    const table = await readPart(join(folder, name));
     const head = ignoreErrors(() => findHead(table));
     if (head !== undefined) return head;
   }
@@ -53,28 +87,17 @@ function findHead(table: Buffer): string | undefined {
   const isWhole = blockEnd < table.length;
   const end = isWhole ? blockEnd - 2 - 3 * table.readUInt16BE(blockEnd - 2) : blockEnd;
 
-  let offset = start + 4;
-  const readNumber = (high = 0): number => {
-    const byte = table.readUInt8(offset);
-    offset += 1;
-    return byte < 0x80 ? high + byte : readNumber((high + byte - 0x80 + 1) * 0x80);
-  };
-  const readBytes = (count: number): Buffer => {
-    if (offset + count > table.length) throw new RangeError('the table is cut');
-    offset += count;
-    return table.subarray(offset - count, offset);
-  };
-
+  const cursor = new Cursor(table, start + 4);
   let name = '';
-  while (offset < end && name < 'HEAD') {
-    const prefix = name.slice(0, readNumber());
-    const lengthAndKind = readNumber();
+  while (cursor.offset < end && name < 'HEAD') {
+    const prefix = name.slice(0, cursor.readOffset());
+    const lengthAndKind = cursor.readOffset();
     const kind = lengthAndKind % 8;
-    name = prefix + readBytes(Math.floor(lengthAndKind / 8)).toString();
+    name = prefix + cursor.readBytes(Math.floor(lengthAndKind / 8)).toString();
     // The index of the update doesn't matter.
-    readNumber();
+    cursor.readOffset();
     // A deleted ref has no hash, and an annotated tag has two.
-    const value = readBytes(kind === SYMBOLIC ? readNumber() : kind * hashBytes);
+    const value = cursor.readBytes(kind === SYMBOLIC ? cursor.readOffset() : kind * hashBytes);
     if (name === 'HEAD') {
       return kind === ONE_HASH ? value.toString('hex') : `ref: ${value.toString()}`;
     }

@@ -1,15 +1,17 @@
 import { constants, open, realpath, stat } from 'node:fs/promises';
 import { parse, resolve } from 'node:path';
 
-/** Returns the beginning of a regular file. It's empty for anything else, such as a named pipe. */
-export async function readStart(path: string, maxBytes = 4096): Promise<Buffer> {
+/** Returns a part of a regular file. It's empty for anything else, such as a named pipe. */
+export async function readPart(path: string, maxBytes = 4096, start = 0): Promise<Buffer> {
   try {
+    const stats = await stat(path);
     // Merely opening a device can have effects.
-    if (!(await stat(path)).isFile()) return Buffer.alloc(0);
+    if (!stats.isFile()) return Buffer.alloc(0);
+    const count = Math.min(maxBytes, stats.size - start);
     // The path may be a pipe by now. On Windows the flag is undefined, which counts as 0.
     const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(maxBytes), 0, maxBytes, 0);
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(count), 0, count, start);
       return buffer.subarray(0, bytesRead);
     } finally {
       await file.close();
@@ -19,9 +21,9 @@ export async function readStart(path: string, maxBytes = 4096): Promise<Buffer> 
   }
 }
 
-/** Returns {@link readStart} as text, without the line break at its end. */
+/** Returns {@link readPart} as text, without the line break at its end. */
 export async function readText(path: string, maxBytes?: number): Promise<string> {
-  return (await readStart(path, maxBytes)).toString().trimEnd();
+  return (await readPart(path, maxBytes)).toString().trimEnd();
 }
 
 /** Returns a path without links. Undefined if it leads nowhere. */

@@ -1,6 +1,7 @@
 // Reads Git repositories from their files. Agents can write to those, so every file is hostile, and
 // `git` never runs: it would start the programs that the repository configures.
-export { readBranch } from './branch.js';
+export { readBranch, readCommit } from './branch.js';
+export { matchesPathspecs } from './patterns.js';
 export {
   findProject,
   findWorktreeSync,
@@ -8,3 +9,4 @@ export {
   listWorktrees,
   readRemotes,
 } from './project.js';
+export { type FileStatus, Worktree } from './status.js';

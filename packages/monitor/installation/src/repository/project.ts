@@ -67,7 +67,7 @@ export async function readRemotes(project: string): Promise<string[]> {
 }
 
 /** Follows the links in the part of a path that exists. */
-async function followExisting(path: string): Promise<string> {
+export async function followExisting(path: string): Promise<string> {
   const real = await followLinks(path);
   if (real !== undefined || path === dirname(path)) return real ?? path;
   return join(await followExisting(dirname(path)), basename(path));
@@ -87,7 +87,8 @@ export function findWorktreeSync(folder: string): string {
     : top;
 }
 
-async function findTop(folder: string): Promise<string | undefined> {
+/** Returns the top of the checkout around a folder without links. */
+export async function findTop(folder: string): Promise<string | undefined> {
   for (const path of listAncestors(folder)) {
     const marker = await lstat(join(path, '.git')).catch(() => undefined);
     if (marker !== undefined) return (await isShared(path)) ? undefined : path;
