@@ -2,16 +2,19 @@
 import { GUARDRAIL_OPTIONS, type GuardrailReason, GUESS_NOTE } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
-import type { Question } from '../data/live.js';
+import { agentName, type Question, sessions } from '../data/live.js';
 import { isPaired } from '../data/source.js';
+import { sessionHref } from '../shell/route.js';
 import { Button } from '../ui/button.js';
 import { formatCost, visible } from '../ui/format.js';
 import { Actions, useCard } from './actions.js';
 import { useRecentWork } from './context.js';
 import { readItems } from './fields.js';
+import { usePreview } from './use-preview.js';
 
 export function describeGuardrail(reason: GuardrailReason): string {
   if (reason.rule === 'failures') return `Paused after ${reason.times} identical failures`;
+  if (reason.rule === 'shared-folder') return 'Paused to protect another session’s work';
   const period = reason.rule === 'turn-cost' ? 'in this turn' : 'today';
   return `Paused after spending ${formatCost(reason)} ${period}`;
 }
@@ -25,14 +28,14 @@ interface GuardrailProps {
 export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
   const { decide } = useCard();
   const offered = isPaired() ? readItems(question.question?.options).map(({ id }) => id) : [];
-  const upTo = reason.rule === 'failures' ? '' : `, up to $${reason.next}`;
+  const upTo = 'usd' in reason ? `, up to $${reason.next}` : '';
   return (
     <>
       <div class="request-input">
         {!hasTitle && <b>{describeGuardrail(reason)}</b>}
-        {reason.rule === 'failures' ? (
-          <Failure question={question} reason={reason} />
-        ) : (
+        {reason.rule === 'failures' && <Failure question={question} reason={reason} />}
+        {reason.rule === 'shared-folder' && <SharedFolder question={question} reason={reason} />}
+        {'usd' in reason && (
           <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
         )}
       </div>
@@ -66,6 +69,35 @@ function Failure({ question, reason }: FailureProps) {
         If you continue, aepkit asks again after{' '}
         {formatCount(reason.next - reason.times, 'more failure')}.
       </p>
+    </>
+  );
+}
+
+interface SharedFolderProps {
+  readonly question: Question;
+  readonly reason: GuardrailReason & { rule: 'shared-folder' };
+}
+
+function SharedFolder({ question, reason: { effect, files, sessionId } }: SharedFolderProps) {
+  const [command, ...lists] = usePreview(question, isPaired())?.blocks ?? [];
+  const other = sessions.value.get(sessionId);
+  const title = other ? `“${visible(other.name)}”` : `session ${sessionId}`;
+  return (
+    <>
+      {command && <pre class="well command">{visible(command.text)}</pre>}
+      <p>
+        {command ? 'This' : 'A Git command'} would {effect} {formatCount(files, 'file')} that{' '}
+        {other ? agentName(other.agent) : 'another agent'} changed in{' '}
+        <a class="address" href={sessionHref(sessionId, { tab: 'changes' })}>
+          {title}
+        </a>{' '}
+        and hasn’t committed.
+      </p>
+      {lists.map(({ name, text }) => (
+        <pre key={name} class="bad">
+          {visible(lists.length > 1 ? `${name}:\n${text}` : text)}
+        </pre>
+      ))}
     </>
   );
 }

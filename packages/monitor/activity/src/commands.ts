@@ -10,7 +10,7 @@ import { judgeGit, planGit, readGitOutput } from './git-commands.js';
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
 import type { Call, TestResult } from './rows.js';
-import { parseShell } from './shell.js';
+import { parseShell, type ShellCommand } from './shell.js';
 import { type Exit, judgeTests, planTests, readTestOutput } from './test-runs.js';
 import { findToolAction } from './tools.js';
 import { addVerdict } from './work.js';
@@ -20,7 +20,7 @@ const MAX_OPEN_COMMANDS = 10;
 const CUT_SHORT = new Set([124, 126, 127, 129, 130, 137, 141, 143]);
 
 /** Returns the command line in the input of a call that runs one. */
-function findCommandLine(input: JsonValue | undefined): string | undefined {
+export function findCommandLine(input: JsonValue | undefined): string | undefined {
   const line = typeof input === 'string' ? input : findString(input, 'command', 'cmd');
   if (line !== undefined) return line;
   const strings = (name: string): string[] =>
@@ -30,16 +30,22 @@ function findCommandLine(input: JsonValue | undefined): string | undefined {
   return lines.join(' && ') || strings('command').map(quoteWord).join(' ') || undefined;
 }
 
+/** Returns the commands in the input of a call, and the folder in which they start. */
+export function readCommandCall(
+  input: JsonValue | undefined,
+  current: string | null,
+): { commands: ShellCommand[]; start: string | null } {
+  const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
+  const start = folder === null ? current : resolvePath(folder, current);
+  return { commands: parseShell(findCommandLine(input) ?? ''), start };
+}
+
 export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
   if (findToolAction(call.tool) !== 'command') return;
-  const commands = parseShell(findCommandLine(input) ?? '');
+  const { commands, start } = readCommandCall(input, activity.folder);
   call.command = nameCommand(commands);
-  const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
   const tests = planTests(commands);
-  const git = planGit(
-    commands,
-    folder === null ? activity.folder : resolvePath(folder, activity.folder),
-  );
+  const git = planGit(commands, start);
   if (tests === undefined && git.length === 0) return;
 
   const command = {

@@ -96,12 +96,11 @@ function reset({ paths, has }: Arguments): Effect {
 /** Returns what a command line is about to do, if it starts in a folder. */
 export function planGit(commands: readonly ShellCommand[], start: string | null): GitPlan[] {
   const plans: GitPlan[] = [];
-  let folder = start;
+  const folders = followFolders(commands, start);
   let canHaveFailed = false;
   for (const [index, command] of commands.entries()) {
     const { words, isConditional, setsStatus } = command;
-    if (words[0] === 'cd' || words[0] === 'pushd') folder = moveTo(words[1], folder);
-    const action = readAction(words, folder);
+    const action = readAction(words, folders[index] ?? null);
     if (action !== undefined) {
       const isQuiet =
         words.some((word) => /^-[a-ln-z]*q|^--quiet$/.test(word)) ||
@@ -121,6 +120,39 @@ export function planGit(commands: readonly ShellCommand[], start: string | null)
   return plans.slice(0, MAX_ACTIONS);
 }
 
+/** Returns the folder in which each command of a line runs. */
+export function followFolders(
+  commands: readonly ShellCommand[],
+  start: string | null,
+): (string | null)[] {
+  const moves: { readonly subshell: string; readonly folder: string | null }[] = [];
+  return commands.map(({ words: [program, ...args], subshell = '' }) => {
+    const earlier = moves.filter((move) => subshell.startsWith(move.subshell));
+    const [folder = start, previous = start] = earlier.map((move) => move.folder).reverse();
+    if (program === 'popd' || (program === 'cd' && args[0] === '-')) {
+      moves.push({ subshell, folder: previous });
+    } else if (program === 'cd' || program === 'pushd') {
+      moves.push({ subshell, folder: moveTo(skipFlags(args)[0], folder) });
+    }
+    return folder;
+  });
+}
+
+/** Returns the subcommand of a Git command, its arguments, and its folder after any `-C`. */
+export function splitGit(
+  [program, ...rest]: readonly string[],
+  current: string | null,
+): { name: string; args: readonly string[]; folder: string | null } | undefined {
+  const [name, ...args] = skipFlags(rest, GIT_FLAGS);
+  if (program !== 'git' || name === undefined) return undefined;
+  let folder = current;
+  for (const [index, word] of rest.slice(0, -args.length - 1).entries()) {
+    if (word === '-C' || word === '--work-tree') folder = moveTo(rest[index + 1], folder);
+    if (word.startsWith('--work-tree=')) folder = moveTo(word.slice(word.indexOf('=') + 1), folder);
+  }
+  return { name, args, folder };
+}
+
 /** A folder such as `$(git rev-parse --show-toplevel)` is most likely near the current one. */
 function moveTo(path: string | undefined, folder: string | null): string | null {
   if (path === undefined || UNRESOLVED.test(path) || path.length > MAX_PATH_CHARS) return folder;
@@ -129,9 +161,10 @@ function moveTo(path: string | undefined, folder: string | null): string | null 
 
 function readAction(words: readonly string[], current: string | null): GitAction | undefined {
   const [program, ...rest] = words;
-  if (program !== 'git' && program !== 'rm') return undefined;
-  const [name = '', ...args] = program === 'git' ? skipFlags(rest, GIT_FLAGS) : words;
-  const folder = rest[0] === '-C' ? moveTo(rest[1], current) : current;
+  const command =
+    program === 'rm' ? { name: program, args: rest, folder: current } : splitGit(words, current);
+  if (command === undefined) return undefined;
+  const { name, args, folder } = command;
 
   const own = args.filter(
     (_word, index) => program === 'rm' || !VALUE_FLAGS.test(args[index - 1] ?? ''),

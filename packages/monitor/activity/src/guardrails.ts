@@ -1,6 +1,7 @@
 // The question that a guardrail asks. Its payload has names and numbers only, so every capture
 // level keeps it. The page and notifications make their words from it.
 import type { JsonValue } from '@aepkit/envelope';
+import { formatCount } from '@aepkit/utils';
 
 import { numberAt, stringAt } from './activity.js';
 import { formatCost } from './format.js';
@@ -18,11 +19,18 @@ export const GUARDRAIL_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['deny-call', 'Deny this call'],
 ]);
 
-/** Why a guardrail has paused an agent. After "Continue", it asks again at `next`. */
+/**
+ * Why a guardrail has paused an agent. After "Continue", it asks again at `next`. With
+ * `shared-folder`, a Git command would take the uncommitted `files` of the session `sessionId`.
+ */
 export type GuardrailReason = Readonly<
   | { rule: 'failures'; tool: string; times: number; next: number }
   | { rule: 'turn-cost' | 'day-cost'; usd: number; guessedUsd?: number; next: number }
+  | { rule: 'shared-folder'; effect: SharedFolderEffect; files: number; sessionId: number }
 >;
+
+const EFFECTS = ['discard', 'stash', 'stage', 'commit'] as const;
+type SharedFolderEffect = (typeof EFFECTS)[number];
 
 /** Returns the reason in the payload of a request. Undefined if it isn't a guardrail's. */
 export function readGuardrailReason(payload: unknown): GuardrailReason | undefined {
@@ -33,6 +41,10 @@ export function readGuardrailReason(payload: unknown): GuardrailReason | undefin
   if (rule === 'turn-cost' || rule === 'day-cost') {
     const guessedUsd = count('guessedUsd');
     return { rule, usd: count('usd'), ...(guessedUsd > 0 && { guessedUsd }), next };
+  }
+  if (rule === 'shared-folder') {
+    const effect = EFFECTS.find((each) => each === stringAt(data, GUARDRAIL_SUBJECT, 'effect'));
+    return effect && { rule, effect, files: count('files'), sessionId: count('sessionId') };
   }
   if (rule !== 'failures') return undefined;
   // Any program can send such a request, and a notification shows this name.
@@ -45,6 +57,10 @@ export function readGuardrailReason(payload: unknown): GuardrailReason | undefin
 export function describeGuardrailReason(reason: GuardrailReason): string {
   if (reason.rule === 'failures') {
     return `The same ${reason.tool} call failed ${reason.times} times.`;
+  }
+  if (reason.rule === 'shared-folder') {
+    const { effect, files, sessionId } = reason;
+    return `A Git command would ${effect} ${formatCount(files, 'file')} that session ${sessionId} changed and hasn't committed.`;
   }
   const subject = reason.rule === 'turn-cost' ? 'This turn has' : 'Today, your agents have';
   return `${subject} cost ${formatCost(reason)}.`;

@@ -63,6 +63,8 @@ export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
 export { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';
+export { findCommandLine } from './commands.js';
+export { findGitRisks, type GitRisk } from './git-risks.js';
 export { groupByFile } from './file-histories.js';
 export { combineDiffs } from './net-diff.js';
 export { countLines, formatHunks, sumLines } from './patches.js';

@@ -15,6 +15,8 @@ export interface ShellCommand {
   readonly isConditional: boolean;
   /** Whether the line can only succeed if this command has. A pipe, `;`, `||` or `&` hides that. */
   readonly setsStatus: boolean;
+  /** The `( )` and `bash -c` around it, such as `4/9/`. A `cd` inside one ends with it. */
+  readonly subshell?: string;
 }
 
 const MAX_CHARS = 200_000;
@@ -114,9 +116,11 @@ class Parser {
   }
 
   #readCommand(): ShellCommand[] {
-    const group = this.#take(OPENING) === null ? undefined : this.#readGroup();
+    const place = this.#at;
+    const opening = this.#take(OPENING)?.[0];
+    const group = opening === undefined ? undefined : this.#readGroup();
     const all = this.#readWords();
-    if (group !== undefined) return group;
+    if (group !== undefined) return opening === '(' ? inSubshell(group, place) : group;
 
     const start = all.findIndex((word) => !KEYWORDS.has(word));
     const words = unwrap(all.slice(Math.max(0, start)));
@@ -128,7 +132,7 @@ class Parser {
     const commands =
       flag < 0 || this.#depth >= MAX_DEPTH
         ? [{ words, isPiped: false, isConditional: false, setsStatus: true }]
-        : new Parser(words[flag + 1] ?? '', this.#depth + 1).readList();
+        : inSubshell(new Parser(words[flag + 1] ?? '', this.#depth + 1).readList(), place);
     return start === 0
       ? commands
       : commands.map((each) => ({ ...hide(each), isConditional: true }));
@@ -190,6 +194,13 @@ class Parser {
   }
 }
 
+function inSubshell(commands: readonly ShellCommand[], place: number): ShellCommand[] {
+  return commands.map((command) => ({
+    ...command,
+    subshell: `${place}/${command.subshell ?? ''}`,
+  }));
+}
+
 /** Returns the commands after an operator. With `||`, a success doesn't show that they ran. */
 function join(
   commands: readonly ShellCommand[],
@@ -197,7 +208,7 @@ function join(
   isPiped: boolean,
 ): ShellCommand[] {
   return commands.map((command) => ({
-    words: command.words,
+    ...command,
     isPiped: command.isPiped || isPiped,
     isConditional: command.isConditional || operator === '&&' || operator === '||',
     setsStatus: command.setsStatus && operator !== '||',

@@ -361,7 +361,8 @@ export interface PluginHost {
   onMessage(listener: (message: PluginMessage) => unknown): () => void;
   /**
    * Call it before a tool call runs. It resolves immediately, unless the session is paused or
-   * stopped. After `stop`, the call must not run. It needs a listener of {@link onMessage}.
+   * stopped, or has reported a Git command that a guardrail may hold. After `stop`, the call must
+   * not run. It needs a listener of {@link onMessage}.
    */
   passPausePoint(session: string): Promise<PauseVerdict>;
   /**

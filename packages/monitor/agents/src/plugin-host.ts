@@ -33,6 +33,8 @@ const MAX_FLUSH_MS = 1000;
  * them if the agent exits before.
  */
 const BUN_BUFFER_BYTES = 16_384;
+/** Commands that a guardrail may hold. A message from the collector would come too late. */
+const RISKY_GIT = /\b(?:add|stage|commit|reset|restore|checkout|switch|stash|clean|rm)\b/;
 
 /**
  * Creates the host of a plugin. The host writes calls to a hook command, a separate process that
@@ -46,8 +48,8 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const outputListeners = new Set<(output: never) => Promise<void>>();
   const messageListeners = new Set<(message: PluginMessage) => Promise<void>>();
   const listening = new BoundedMap<true>(MAX_LISTENING);
-  /** By session: the latest message that has armed its pause point. */
-  const armed = new BoundedMap<PluginMessage>(MAX_LISTENING);
+  /** By session. Each time its pause point is armed, it gets a new object. */
+  const armed = new BoundedMap<{ readonly ticket: string }>(MAX_LISTENING);
   /** By ticket: the verdict for which tool calls wait. */
   const verdicts = new Map<string, PromiseWithResolvers<PauseVerdict>>();
   let input: Writable | undefined;
@@ -63,7 +65,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     } else if (message === undefined) {
       for (const listener of outputListeners) void listener(value as never);
     } else if (message.type === 'gate') {
-      armed.set(message.session, message);
+      armed.set(message.session, { ticket: ownString(message, 'ticket') ?? '' });
     } else {
       for (const listener of messageListeners) void listener(message);
     }
@@ -89,6 +91,9 @@ export function createPluginHost(agent: string, url: string): PluginHost {
 
   const send = guard((session: string, payload: Readonly<Record<string, unknown>>) => {
     write(payload);
+    // As `formatTicket` of `@aepkit/hook-client` makes it for a plugin.
+    if (isRiskyCall(payload))
+      {armed.set(session, { ticket: `${agent}//${encodeURIComponent(session)}` });}
     const listens = messageListeners.size > 0 && payload.hook_event_name !== 'SessionEnd';
     if (listens === (listening.touch(session) ?? false)) return;
     if (listens) listening.set(session, true);
@@ -108,10 +113,11 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const passPausePoint = async (session: string): Promise<PauseVerdict> => {
     const arming = armed.get(session);
     if (arming === undefined) return 'go';
-    const verdict = await waitForVerdict(ownString(arming, 'ticket') ?? '');
-    // The pause point may have been armed again in the meantime.
-    if (verdict === 'go' && armed.get(session) === arming) armed.delete(session);
-    return verdict;
+    // A verdict that was requested earlier may not be about this call.
+    const isShared = verdicts.has(arming.ticket);
+    if ((await waitForVerdict(arming.ticket)) === 'stop') return 'stop';
+    if (!isShared && armed.get(session) === arming) armed.delete(session);
+    return passPausePoint(session);
   };
 
   // Fill the buffer of Bun, so that it writes the last calls.
@@ -130,6 +136,14 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     passPausePoint: (session) => passPausePoint(session).catch(() => 'go'),
     flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),
   };
+}
+
+function isRiskyCall({
+  hook_event_name: hook,
+  tool_input: input,
+}: Readonly<Record<string, unknown>>): boolean {
+  const command = hook === 'PreToolUse' ? (ownString(input, 'command') ?? '') : '';
+  return /\bgit\b/.test(command) && RISKY_GIT.test(command);
 }
 
 function toLine(value: unknown): string {

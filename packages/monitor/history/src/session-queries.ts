@@ -137,7 +137,9 @@ export function toSummary(
       pinned: Boolean(pinned),
       seenAt,
       callsPending: Boolean(callsPending),
-      ...(reviewedEdit !== null && { review: { lastEdit: decode(reviewedEdit), time: reviewedAt } }),
+      ...(reviewedEdit !== null && {
+        review: { lastEdit: decode(reviewedEdit), time: reviewedAt },
+      }),
     },
   };
 }

@@ -19,6 +19,7 @@ import {
 } from './environment.js';
 import type { CaptureSettings } from './protocol/capture-options.js';
 import { type CommandSettings, readCommandSettings } from './protocol/command-settings.js';
+import { GUARDED_FILE } from './protocol/pause-point.js';
 import { folderHookKeyFile, hookKeyFile } from './protocol/proof.js';
 
 /**
@@ -30,6 +31,8 @@ const DEFAULT_URL = 'http://127.0.0.1:8787';
 const DEFAULT_HOOK_TIMEOUT_MS = 250;
 /** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on another machine. */
 const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
+/** The same while a guardrail has to see each call. Agents end most hooks after 5 seconds. */
+const GUARDED_HOOK_TIMEOUT_MS = 3000;
 /** Default for `AEP_SPOOL_BYTES`, the maximum size of a spool: 256 MiB. */
 const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
 
@@ -72,6 +75,8 @@ export interface HookTarget {
   readonly collectorCapture: CaptureSettings | undefined;
   /** Whether the hook command has to apply `capture` itself, even for this user's collector. */
   readonly mustReduce: boolean;
+  /** See {@link GUARDED_FILE}. */
+  readonly isGuarded?: boolean;
 }
 
 /** One hook call and its destination. */
@@ -129,11 +134,13 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   const saved: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(ownFolder) : { env: {} };
   const spool = findSpool(base, folder, env);
+  const isGuarded = hasGuard(folder);
 
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: findTimeoutMs(env, isLocal),
+    timeoutMs: findTimeoutMs(env, isLocal, isGuarded),
+    isGuarded,
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
@@ -153,8 +160,13 @@ function hasBacklog(folder: string | undefined, spool: string | undefined): bool
   return folder === undefined && spool !== undefined && hasLines(spool);
 }
 
-function findTimeoutMs(env: Environment, isLocal: boolean): number {
-  const defaultMs = isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
+function hasGuard(folder: string | undefined): boolean {
+  return folder !== undefined && existsSync(join(folder, GUARDED_FILE));
+}
+
+function findTimeoutMs(env: Environment, isLocal: boolean, isGuarded: boolean): number {
+  const localMs = isGuarded ? GUARDED_HOOK_TIMEOUT_MS : DEFAULT_HOOK_TIMEOUT_MS;
+  const defaultMs = isLocal ? localMs : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
   return parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? defaultMs;
 }
 

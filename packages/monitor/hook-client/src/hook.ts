@@ -136,7 +136,10 @@ async function takeCall(
       printOutput: async (response) => (await loadSlowPart()).printOutput(call, response),
     };
     watchdog = startWatchdog(call);
-    await pass(call, body, { wasSent: sentIdempotencyKey !== undefined });
+    // The launcher gives up after a second, which may be too soon for a guardrail's verdict.
+    await pass(call, body, {
+      wasSent: sentIdempotencyKey !== undefined && target.isGuarded !== true,
+    });
   } catch (error) {
     report(error);
   } finally {

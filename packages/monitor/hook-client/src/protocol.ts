@@ -12,6 +12,7 @@ export {
 export {
   ARMED_FILE,
   formatTicket,
+  GUARDED_FILE,
   TICKET_HEADER,
   TICKET_TYPE,
   type PauseResponse,

@@ -13,7 +13,7 @@ import { Devices } from './devices.js';
 import { Appearance, General } from './general.js';
 import { BrowserNotifications, Notifications } from './notifications.js';
 import { Privacy } from './privacy.js';
-import { Card, SettingField } from './rows.js';
+import { Card, SettingField, SettingSwitch } from './rows.js';
 import { SETTINGS_TABS } from './tabs.js';
 import { loadSettings } from './values.js';
 
@@ -91,6 +91,9 @@ function Guardrails() {
       <SettingField setting="guardrail-day-usd" label="Spending per day" placeholder="Off">
         When all agents together cost this much in one day.
       </SettingField>
+      <SettingSwitch setting="guardrail-shared-folder" label="Shared folders">
+        When a Git command would discard or commit another session’s uncommitted work.
+      </SettingSwitch>
     </Card>
   );
 }

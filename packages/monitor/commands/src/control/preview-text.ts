@@ -1,6 +1,7 @@
 // Shows the whole input of a call in a terminal. Nothing is cut.
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { readGuardrailReason } from '@aepkit/activity';
 import { type Endpoint, escapeText, paint } from '@aepkit/commands';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import {
@@ -26,7 +27,8 @@ export async function loadPreview(
   endpoint: Endpoint,
   { id, session = '', time, data }: AepEvent,
 ): Promise<Preview | undefined> {
-  if (shownIn(data) === undefined && data?.kind !== 'form') return undefined;
+  const mayHaveOne = data?.kind === 'form' || readGuardrailReason(data) !== undefined;
+  if (shownIn(data) === undefined && !mayHaveOne) return undefined;
   try {
     const client = connect(context, endpoint);
     const giveUpAt = Math.min(timeMs(time), Date.now()) + ARRIVAL_MS;

@@ -1,5 +1,5 @@
 // Shows the questions of agents to people.
-import { formatDuration } from '@aepkit/activity';
+import { formatDuration, readGuardrailReason } from '@aepkit/activity';
 import { clip, escapeText, paint, stringWidth } from '@aepkit/commands';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
 import {
@@ -28,6 +28,7 @@ export function requestLines(event: AepEvent, now: number, preview?: Preview): s
     ...headingLines(event, now),
     ...(isPermission ? permissionLines(prompt, preview) : promptLines(prompt)),
   ];
+  if (preview && readGuardrailReason(data)) lines.push(...previewLines(preview));
   if (leavesSandbox(data)) lines.push(paint.red(`  ${SANDBOX_WARNING}`));
 
   if (data.context !== undefined) {

@@ -15,6 +15,12 @@ export const TICKET_HEADER = 'aep-gate';
  */
 export const ARMED_FILE = 'closed-gates';
 
+/**
+ * File in the hook folder that exists while a guardrail decides by the content of calls. A spool
+ * wouldn't have that content, so a hook command then gives a busy collector more time.
+ */
+export const GUARDED_FILE = 'guarded';
+
 /** Returns the ticket with which a hook command waits at a pause point. It is one word. */
 export function formatTicket(
   place: Readonly<Record<'agent' | 'hook' | 'session', string>>,

@@ -13,7 +13,7 @@ import { coalesced } from '@aepkit/utils';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
-import type { Pauses } from '../steering/index.js';
+import type { PauseQuestion, Pauses } from '../steering/index.js';
 import type { BlindSpots } from './blind-spots.js';
 import { checkCost, findLoop, type OpenTurn, type Spending, sumSince, sumTurn } from './rules.js';
 import { type GuardrailValues, isOn } from './settings.js';
@@ -111,19 +111,9 @@ export class Guardrails implements SessionPart {
       findCommandDigest: (id: string) => running.findCommandDigest(id),
     };
     const violation = await this.#findViolation(open, turn.run);
-    if (violation === undefined) return;
-
-    const { reason, onContinue } = violation;
-    const prompt = `${describeGuardrailReason(reason)} Continue or stop?`;
-    const data = { [GUARDRAIL_SUBJECT]: reason };
-    pauses.ask(name, turn.run, {
-      subject: GUARDRAIL_SUBJECT,
-      prompt,
-      reason: describeGuardrailReason(reason),
-      data,
-      waitMs: ANSWER_MS,
-      onContinue,
-    });
+    // Another pause may have begun meanwhile. The rules are checked again when that ends.
+    if (violation === undefined || !pauses.canAsk(name)) return;
+    pauses.ask(name, turn.run, toQuestion(violation.reason, violation.onContinue));
   }
 
   async #findViolation(open: OpenTurn, run: string): Promise<Violation | undefined> {
@@ -193,6 +183,17 @@ export class Guardrails implements SessionPart {
   #reportUnpriced({ unpricedModels }: Spending): void {
     for (const model of unpricedModels) this.#context.blindSpots.addModel(model);
   }
+}
+
+export function toQuestion(reason: GuardrailReason, onContinue: () => void): PauseQuestion {
+  return {
+    subject: GUARDRAIL_SUBJECT,
+    prompt: `${describeGuardrailReason(reason)} Continue or stop?`,
+    reason: describeGuardrailReason(reason),
+    data: { [GUARDRAIL_SUBJECT]: reason },
+    waitMs: ANSWER_MS,
+    onContinue,
+  };
 }
 
 function hasCostLimit(values: GuardrailValues): boolean {

@@ -1,31 +1,58 @@
+import { GUARDED_FILE } from '@aepkit/hook-client/protocol';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { createPrices, PRICES } from '@aepkit/plugin-core';
-import { HISTORY } from '@aepkit/storage';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
+import { hookFolders } from '../hooks/socket.js';
+import type { PartDefinition } from '../session/live-session.js';
 import { SESSIONS } from '../session/sessions.js';
 import { checkSharedStore } from '../shared-store.js';
 import { PAUSES } from '../steering/index.js';
+import { markFolders } from '../steering/pause-points.js';
 import { BlindSpots } from './blind-spots.js';
 import { Guardrails } from './guardrails.js';
 import { guardrailSettings } from './settings.js';
+import { SharedFolderGuard } from './shared-folder.js';
 
 /**
- * Pauses an agent and asks whether to continue if the same call keeps failing, or if a turn or the
- * day passes a cost. It does nothing until one of its settings is set.
+ * Pauses an agent and asks whether to continue if the same call keeps failing, if a turn or the day
+ * passes a cost, or if a Git command would take another session's work. It does nothing until one
+ * of its settings is set.
  */
 export const guardrailsPlugin = definePlugin({
   name: 'guardrails',
   settings: guardrailSettings,
-  needs: { history: HISTORY, sessions: SESSIONS, pauses: PAUSES, prices: optional(PRICES) },
+  needs: {
+    history: HISTORY,
+    sessions: SESSIONS,
+    pauses: PAUSES,
+    prices: optional(PRICES),
+    data: optional(DATA_FOLDER),
+  },
   check: (values) => checkSharedStore(guardrailSettings, values),
-  setup({ log, notices }, values, { history, sessions, pauses, prices = createPrices() }) {
+  setup({ log, notices }, values, { history, sessions, pauses, prices = createPrices(), data }) {
     const blindSpots = new BlindSpots(notices);
     const shared = { values, day: { since: 0, usd: 0 }, history, pauses, prices, blindSpots, log };
     sessions.addPart({ create: (session) => new Guardrails(session, shared) });
+    const guards: PartDefinition<SharedFolderGuard> = sessions.addPart({
+      create: (session) =>
+        new SharedFolderGuard(session, shared, () =>
+          sessions.all().map((each) => each.part(guards)),
+        ),
+    });
+    let folders: readonly string[] = [];
+    const markGuarded = (isOn = shared.values['guardrail-shared-folder']): void =>
+      markFolders(folders, GUARDED_FILE, isOn);
     return {
+      start(url) {
+        if (data !== undefined) folders = hookFolders(data, url);
+        markGuarded();
+      },
+      stop: () => markGuarded(false),
       reload(changed) {
         shared.values = changed;
         blindSpots.clear();
+        markGuarded();
       },
     };
   },

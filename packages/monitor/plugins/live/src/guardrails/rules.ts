@@ -116,7 +116,7 @@ export function checkCost(
   rule: 'turn-cost' | 'day-cost',
   { usd, guessedUsd }: Spending,
   { limit, allowed }: { readonly limit: number; readonly allowed: number },
-): GuardrailReason | undefined {
+): Extract<GuardrailReason, { usd: number }> | undefined {
   if (usd < Math.max(limit, allowed)) return undefined;
   const next = (Math.floor(usd / limit) + 1) * limit;
   return { rule, usd: Math.round(100 * usd) / 100, ...(guessedUsd > 0 && { guessedUsd }), next };

@@ -1,4 +1,4 @@
-import { integer } from '@aepkit/config';
+import { boolean, integer } from '@aepkit/config';
 import type { PluginValues } from '@aepkit/plugin';
 
 const RULE = { default: 0, max: 1_000_000, live: true, editable: true } as const;
@@ -20,12 +20,18 @@ export const guardrailSettings = {
     unit: 'US dollars',
     help: 'Pauses every working agent for your decision when all your agents together have cost this much since midnight, at API prices. 0 turns this off.',
   }),
+  'guardrail-shared-folder': boolean({
+    default: false,
+    live: true,
+    editable: true,
+    help: "Pauses an agent and asks you before a Git command that would discard or commit another live session's uncommitted work.",
+  }),
 };
 
 /** Values of {@link guardrailSettings}. */
 export type GuardrailValues = PluginValues<typeof guardrailSettings>;
 
-/** Returns whether any rule is set. */
+/** Returns whether a limit for failures or cost is set. */
 export function isOn(values: GuardrailValues): boolean {
   return (
     values['guardrail-failures'] + values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0

@@ -17,6 +17,7 @@ import { hookFolder } from '@aepkit/config/folders';
 import { redactorOptions } from '@aepkit/config/redaction';
 import type { History } from '@aepkit/history';
 import {
+  ARMED_FILE,
   type CommandSettings,
   pickStartVariables,
   PROOF_HEADER,
@@ -35,7 +36,7 @@ import { Reconciler } from '../session/reconciler.js';
 import { Sessions } from '../session/sessions.js';
 import { lowerCommand } from '../session/stored-commands.js';
 import { TraceWriter } from '../session/trace-steps.js';
-import { markArmed } from '../steering/pause-points.js';
+import { markFolders } from '../steering/pause-points.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import { Imports } from '../transcripts/import-job.js';
 import type { ReadTasks } from '../transcripts/read-tasks.js';
@@ -161,7 +162,7 @@ export class HookServer {
       hookIngest,
       history,
       instance: id,
-      markArmed: (isAnyArmed) => markArmed(this.#folders, isAnyArmed),
+      markArmed: (isAnyArmed) => markFolders(this.#folders, ARMED_FILE, isAnyArmed),
       log,
     });
     this.sessions = sessions;
@@ -249,6 +250,7 @@ export class HookServer {
       limits,
       settings: () => this.values,
       adapters,
+      definitions: new Map(agents.map(({ adapter }) => [adapter.agent, adapter])),
       expectingJson: new Set(expectingJson.map(({ adapter }) => adapter.agent)),
       hookIngest,
       spools: this.#spools,
@@ -316,7 +318,7 @@ export class HookServer {
     const { log } = this.#deps.host;
 
     this.#folders = hookFolders(this.#deps.data, url);
-    markArmed(this.#folders, false);
+    markFolders(this.#folders, ARMED_FILE, false);
     // Hook commands cannot know the setting `spool`. So it does not apply to the hook folders.
     const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
     const otherSpools = values.spool === 'off' ? [] : spoolFolders(url, values);

@@ -100,7 +100,7 @@ export const hooksPlugin = definePlugin({
     onOpened?.((session) => void server.imports.prioritize(session));
     agentsRoute(api, server);
     const programs = takeProgramPreviews(host, history);
-    previewRoute(api, [server.approvals, programs]);
+    previewRoute(api, [server.approvals, server.sessions, programs]);
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);
     host.provide(TRACE_STEPS, server.traces);

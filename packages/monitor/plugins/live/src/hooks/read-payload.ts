@@ -1,5 +1,7 @@
 import { type HookAdapter, type HookRecord, own, type ReadOptions } from '@aepkit/adapter-kit';
 
+import type { FileWork } from './file-work.js';
+
 /** A hook call at its capture level, and the paths that it names. These are not checked yet. */
 export interface ReadCall {
   readonly record: HookRecord;
@@ -7,6 +9,8 @@ export interface ReadCall {
   readonly transcript?: unknown;
   /** The working folder. */
   readonly folder?: string | undefined;
+  /** Only set by the thread, since the payload of a large call stays there. */
+  readonly work?: FileWork | undefined;
 }
 
 /** Reads a hook call. Throws `AdapterError` `invalid-payload`, `invalid-key`. */

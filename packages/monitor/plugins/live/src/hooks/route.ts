@@ -1,7 +1,13 @@
 import { addAbortListener } from 'node:events';
 
 import { FairQueue, type Principal } from '@aepkit/access';
-import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
+import {
+  type AdapterDefinition,
+  AdapterError,
+  type HookAdapter,
+  type HookRecord,
+  parsePayload,
+} from '@aepkit/adapter-kit';
 import { findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { bodyReader } from '@aepkit/binding-http';
@@ -15,7 +21,14 @@ import {
   TICKET_TYPE,
 } from '@aepkit/hook-client/protocol';
 import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/plugin';
-import { countJsonValues, defined, ignoreErrors, MAX_JSON_VALUES, ownString } from '@aepkit/utils';
+import {
+  BoundedMap,
+  countJsonValues,
+  defined,
+  ignoreErrors,
+  MAX_JSON_VALUES,
+  ownString,
+} from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { Approvals, StoredCall } from '../approvals/approvals.js';
@@ -25,9 +38,10 @@ import type { PartDefinition } from '../session/live-session.js';
 import type { Reconciler } from '../session/reconciler.js';
 import type { Sessions } from '../session/sessions.js';
 import type { PausePointId } from '../steering/pause-points.js';
+import { findFileWork } from './file-work.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls, strangerOf } from './large-calls.js';
-import { readPayload } from './read-payload.js';
+import { type ReadCall, readPayload } from './read-payload.js';
 import { type HookSpools, parseLine } from './spools.js';
 import { respondAfterWait, WAIT_HEADER, writeProcessing } from './waits.js';
 
@@ -40,6 +54,7 @@ const RECORDS_TYPE = 'application/x-ndjson';
 const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
 /** Header with the parent process of the hook, if that runs on this machine. */
 const PARENT_HEADER = 'aep-parent';
+const MAX_REPORTS = 256;
 
 /** Dependencies of {@link hookRoute}. */
 export interface HookRouteDeps {
@@ -47,6 +62,7 @@ export interface HookRouteDeps {
   /** Returns the settings in force. */
   readonly settings: () => CaptureSettings;
   readonly adapters: ReadonlyMap<string, HookAdapter>;
+  readonly definitions: ReadonlyMap<string, Pick<AdapterDefinition, 'describe'>>;
   /** Names of the agents that expect `{}` from a hook that has nothing to say. */
   readonly expectingJson: ReadonlySet<string>;
   readonly hookIngest: HookIngest;
@@ -74,6 +90,7 @@ export function hookRoute({
   limits,
   settings,
   adapters,
+  definitions,
   expectingJson,
   hookIngest,
   spools,
@@ -87,6 +104,8 @@ export function hookRoute({
   const { maxBodyBytes, maxLines: maxRecords } = limits;
   const bodies = bodyReader({ maxBodyBytes });
   const turns = new FairQueue();
+  /** By idempotency key. A hook that sends its call again waits for the first check. */
+  const reports = new BoundedMap<Promise<void>>(MAX_REPORTS);
 
   /** Any user of this machine can send without a key, and must not get what a person types. */
   const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
@@ -116,6 +135,17 @@ export function hookRoute({
   /** Only the owner's hooks have a server and a transcript on this machine. */
   const takeOver = async (record: HookRecord, hint: Hint, { isHook }: Principal) =>
     isHook === true && (await sessions.get(record)?.part(serverPrompts).takeOver(hint)) === true;
+
+  /** Comes before the response, so that a guardrail can still hold this very call. */
+  const reportWork = async (record: HookRecord, read: ReadCall, payload: unknown) => {
+    const definition = payload === undefined ? undefined : definitions.get(record.agent);
+    const work = definition ? findFileWork(definition.describe(payload).events) : read.work;
+    if (work === undefined) return;
+    const { key } = record;
+    const report = reports.get(key ?? '') ?? sessions.get(record)?.onFileWork(work, read.folder);
+    if (key !== undefined && report !== undefined) reports.set(key, report);
+    await report;
+  };
 
   const takePayload: TakeBody = async (request, bytes) => {
     const { c, principal } = request;
@@ -159,7 +189,10 @@ export function hookRoute({
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await approvals.take(record, deadline, principal);
     // The paths are read with the rights of the owner, so no other sender may choose them.
-    if (principal.isHook === true) reconciler.setPaths(record, read);
+    if (principal.isHook === true) {
+      reconciler.setPaths(record, read);
+      await reportWork(record, read, payload);
+    }
     if (taken.pending !== undefined) return taken;
     return accept({ accepted: taken.events.length }, record, principal);
   };

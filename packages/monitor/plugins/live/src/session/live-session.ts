@@ -3,6 +3,7 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 
+import type { FileWork } from '../hooks/file-work.js';
 import type { CreateEvents, HookIngest } from '../hooks/ingest.js';
 import type { PausePoints } from '../steering/pause-points.js';
 import { AgentPlugin } from './agent-plugin.js';
@@ -110,6 +111,12 @@ export class LiveSession {
   onEvents(events: readonly WireEvent[]): void {
     for (const definition of this.#context.parts) {
       for (const { event } of events) this.part(definition).onEvent?.(event);
+    }
+  }
+
+  async onFileWork(work: FileWork, folder = this.tracker?.saved.folder): Promise<void> {
+    for (const definition of this.#context.parts) {
+      await this.part(definition).onFileWork?.(work, folder);
     }
   }
 

@@ -4,6 +4,8 @@ import type { HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
+import type { FileWork } from '../hooks/file-work.js';
+
 /** `stopping`: the next collector takes over. `dropped`: the session was evicted or deleted. */
 export type CloseReason = 'stopping' | 'dropped';
 
@@ -15,6 +17,13 @@ export interface SessionPart {
   recover?(): Promise<void> | void;
   /** Called for each stored Event, before the session's next hook call or command. Never throws. */
   onEvent?(event: AepEvent): void;
+  /**
+   * Called for a hook call of the owner's agent, at any capture level. The hook gets its response
+   * afterwards, so be quick. Never rejects.
+   *
+   * @param folder the working folder, if the call names one
+   */
+  onFileWork?(work: FileWork, folder: string | undefined): Promise<void>;
   /** Ends all waits and timers. Never rejects. */
   close?(reason: CloseReason): Promise<void> | void;
 }

@@ -10,6 +10,8 @@ export interface LiveSessionInfo {
   readonly process: string | undefined;
   /** Whether its capture level allows numbers. */
   readonly allowsNumbers: boolean;
+  /** Whether its capture level allows the text of a request. */
+  readonly allowsPreviews: boolean;
   /** Returns the `command` digest of a recent call that has ended: see `RecordedEvent.tool`. */
   readonly findCommandDigest: (callId: string) => string | undefined;
   /** Looks at the agent now. Never throws. */

@@ -1,8 +1,10 @@
+import { OWNER } from '@aepkit/access';
 import type { Gauges } from '@aepkit/adapter-kit';
 import type { History } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
 import { defineService, type Log } from '@aepkit/plugin';
 
+import type { HeldPreview } from '../approvals/previews.js';
 import type { HookIngest } from '../hooks/ingest.js';
 import { claimOpenTurn } from './claim.js';
 import { ControlTargets } from './control-targets.js';
@@ -123,6 +125,14 @@ export class Sessions implements LiveSessions {
 
   list(): readonly SessionName[] {
     return this.all().flatMap(({ name, running }) => (running === undefined ? [] : [name]));
+  }
+
+  /** Returns the preview of the question about a pause. Only the owner's agents can be paused. */
+  findPreview(session: string, request: string): HeldPreview | undefined {
+    const [preview] = this.all().flatMap(({ name, pausePoints }) =>
+      name.session === session ? (pausePoints?.findPreview(request) ?? []) : [],
+    );
+    return preview && { preview, sender: OWNER };
   }
 
   onGauges(listener: GaugeListener): void {

@@ -9,6 +9,7 @@ import {
 } from '@aepkit/adapter-kit';
 import type { Observer } from '@aepkit/agents/observe';
 import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
+import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/producer';
 import { BoundedMap, ownString } from '@aepkit/utils';
 
 import { LiveCheckout } from './live-checkout.js';
@@ -85,6 +86,11 @@ export class Tracker implements LiveSessionInfo {
 
   get allowsNumbers(): boolean {
     return this.saved.levels.ceiling !== 'none';
+  }
+
+  get allowsPreviews(): boolean {
+    const level = ceilingOf(resolveCeilings(this.saved.levels), 'attention.requested');
+    return level === 'redacted' || level === 'full';
   }
 
   /** Whether the session has ended. It is followed a little longer, for its last lines. */

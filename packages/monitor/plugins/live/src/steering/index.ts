@@ -21,7 +21,8 @@ export interface Pauses {
   canAsk(name: SessionName): boolean;
   /**
    * Pauses the agent before its next call of this run, and then asks whether to continue. Does
-   * nothing unless `canAsk` is true. If the run ends first, nobody is asked.
+   * nothing if the session can't wait. During another pause, the question comes after that. If the
+   * run ends first, nobody is asked.
    */
   ask(name: SessionName, run: string, question: PauseQuestion): void;
   /** Returns why a session is paused, for its terminal. Undefined if it isn't. */
@@ -65,7 +66,8 @@ export const steeringPlugin = definePlugin({
         return turn?.phase === 'paused' ? describePause(turn) : undefined;
       },
       ask(name, run, question) {
-        if (canAsk(name)) find(name)?.pause(run, undefined, question);
+        const steerer = find(name);
+        if (steerer?.channels.canPause() === true) steerer.ask(run, question);
       },
     });
   },

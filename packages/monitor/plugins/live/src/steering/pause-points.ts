@@ -2,7 +2,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ARMED_FILE, type PauseResponse } from '@aepkit/hook-client/protocol';
+import type { PauseResponse } from '@aepkit/hook-client/protocol';
+import type { Preview } from '@aepkit/preview';
 import { ignoreErrors } from '@aepkit/utils';
 
 import type { SessionName } from '../session/session-name.js';
@@ -26,13 +27,15 @@ export interface PausePoints {
   isArmed(hook: string): boolean;
   /** Returns the verdict, within `waitMs`. Never rejects. */
   arrive(arrival: PausePointArrival): Promise<PauseResponse>;
+  /** Returns the preview of an open request about the pause. */
+  findPreview(request: string): Preview | undefined;
 }
 
-/** Creates or removes the file that says that a pause point is armed. Never throws. */
-export function markArmed(folders: readonly string[], isAnyArmed: boolean): void {
-  for (const file of folders.map((folder) => join(folder, ARMED_FILE))) {
+/** Creates or removes `ARMED_FILE` or `GUARDED_FILE` in the hook folders. Never throws. */
+export function markFolders(folders: readonly string[], name: string, isSet: boolean): void {
+  for (const file of folders.map((folder) => join(folder, name))) {
     // Without the file, only a busy collector misses a call.
-    ignoreErrors(() => (isAnyArmed ? writeFileSync(file, '') : rmSync(file, { force: true })));
+    ignoreErrors(() => (isSet ? writeFileSync(file, '') : rmSync(file, { force: true })));
   }
 }
 

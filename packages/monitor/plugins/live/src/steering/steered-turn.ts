@@ -2,6 +2,7 @@
 import { GUARDRAIL_OPTIONS, type PhaseName } from '@aepkit/activity';
 import { type HookAdapter, type PauseVerdict, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import type { Preview } from '@aepkit/preview';
 import { defined } from '@aepkit/utils';
 
 import type { SessionName } from '../session/session-name.js';
@@ -16,6 +17,8 @@ export interface PauseQuestion {
   readonly reason?: string;
   /** Further members of the payload, also without content. */
   readonly data: JsonObject;
+  /** The content that explains it. This stays in memory, for those who may answer. */
+  readonly preview?: Preview | undefined;
   /** Time for an answer in milliseconds. After it, the turn is stopped. */
   readonly waitMs: number;
   /** Called if a person lets the agent continue. */
@@ -52,6 +55,8 @@ export interface SteeredTurn {
   /** When the agent was last interrupted, in milliseconds since 1970. */
   interruptedAt: number;
   readonly question: PauseQuestion | undefined;
+  /** Questions that came during this pause. The agent also waits for their answers. */
+  readonly later: PauseQuestion[];
   /** Id of the request for `question`, once that is asked. */
   request: string | undefined;
   /** The option that was chosen, or `timeout`. Undefined if the question has just gone away. */
@@ -71,6 +76,7 @@ export function createTurn(name: SessionName, run: string, question?: PauseQuest
     cancelTimer: () => undefined,
     interruptedAt: 0,
     question,
+    later: [],
     request: undefined,
     answer: undefined,
   };

@@ -13,6 +13,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
+import type { Preview } from '@aepkit/preview';
 import { after, backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CreateEvents } from '../hooks/ingest.js';
@@ -85,6 +86,12 @@ export class Steerer implements SessionPart, PausePoints {
     void this.#report(turn);
   }
 
+  /** Pauses with a question. During another pause, it's asked once that has ended. */
+  ask(run: string, question: PauseQuestion): void {
+    if (this.#turn?.run !== run) this.pause(run, undefined, question);
+    else if (this.#turn.later.length < MAX_WAITERS) this.#turn.later.push(question);
+  }
+
   /** Ends a pause. A turn that stops stays so. */
   resume(run: string, cause: Cause): void {
     const turn = this.#steer(run);
@@ -93,6 +100,7 @@ export class Steerer implements SessionPart, PausePoints {
     turn.answer = 'go-on';
     turn.question?.onContinue();
     void this.#finish(turn, 'go');
+    for (const question of turn.later) this.ask(run, question);
   }
 
   /** Ends a turn. Without a channel, it denies the calls that wait, and the agent continues. */
@@ -131,14 +139,22 @@ export class Steerer implements SessionPart, PausePoints {
     return this.#turn?.phase === 'cancelling' || pausePoint.pauses === true;
   }
 
+  findPreview(request: string): Preview | undefined {
+    return this.#turn?.request === request ? this.#turn.question?.preview : undefined;
+  }
+
   async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
     const turn = this.#turn;
     const pausePoint = this.channels.findPausePoint(arrival.hook);
     if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival.hook)) {
       return { verdict: 'go' };
     }
+    const endsAt = Date.now() + arrival.waitMs;
     const verdict =
       turn.phase === 'cancelling' ? 'stop' : await this.#hold(turn, pausePoint, arrival);
+    if (verdict === 'go' && turn.later.length > 0 && !arrival.signal.aborted) {
+      return this.arrive({ ...arrival, waitMs: endsAt - Date.now() });
+    }
     if (verdict === 'go') return { verdict };
     if (pausePoint.stop !== undefined) this.#assumeEnd(turn);
     return { verdict, output: pausePoint.stop ?? pausePoint.deny };

@@ -53,7 +53,9 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
     const { rows, textState } = session;
     const all = listEdits(rows);
     const start = countUpTo(all, after) ?? 0;
-    const edits = all.slice(start, countUpTo(all, until)).filter((edit) => (turn ?? edit.turn) === edit.turn);
+    const edits = all
+      .slice(start, countUpTo(all, until))
+      .filter((edit) => (turn ?? edit.turn) === edit.turn);
     const isWanted = ({ file }: NetFile) =>
       path === undefined || [file.path, file.name].includes(path);
 
@@ -163,7 +165,11 @@ function countUpTo(edits: readonly EditRow[], last: string | undefined): number 
   if (last === undefined) return undefined;
   const index = edits.findLastIndex(({ event }) => event === last);
   if (index >= 0) return index + 1;
-  throw new RouteError(404, 'unknown-edit', 'this session has no such edit. Load its changes again');
+  throw new RouteError(
+    404,
+    'unknown-edit',
+    'this session has no such edit. Load its changes again',
+  );
 }
 
 /** A file's net change, without its diffs. */
