@@ -59,7 +59,9 @@ export function useReply({ sessionId, state, turns }: Session, onArrival?: () =>
   const pace = useRef(RELOAD_MS);
   const input = isPaired() ? { sessionId } : undefined;
   const revision = `${state} ${turns} ${state === 'ended' || Math.floor(now.value / pace.current)}`;
-  const { data, reload } = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
+  const { data, error, reload } = useLoad('GET /api/sessions/{sessionId}/replies', input, {
+    revision,
+  });
   const latest = data?.latest ?? undefined;
   pace.current = findPace(data);
 
@@ -100,5 +102,5 @@ export function useReply({ sessionId, state, turns }: Session, onArrival?: () =>
   };
 
   const write = (text: string): void => setDraft(sessionId, text);
-  return { data, isOwn, text: draft?.text ?? '', write, send, takeBack };
+  return { data, error, isOwn, text: draft?.text ?? '', write, send, takeBack, reload };
 }

@@ -23,6 +23,8 @@ const KEYS: Readonly<Record<string, readonly (readonly [does: string, ...keys: s
     ['Stop', `${MOD} .`],
     ['Next tab', 'V'],
     ['Next failure', 'E'],
+    ['Comment on a line', 'C'],
+    ['Select more lines', 'Shift ↑', 'Shift ↓'],
     ['Previous or next turn or file', '[', ']'],
   ],
 };

@@ -3,7 +3,7 @@ import './diff.css';
 
 import { markText } from '@aepkit/preview';
 import type { Line } from '@aepkit/preview/lines';
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, Fragment } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 
 import type { Token } from '../markdown/highlight.js';
@@ -30,8 +30,16 @@ export function FilePath({ path }: { path: string }) {
   );
 }
 
-/** Lines with their numbers and signs, which copying leaves out. `path` chooses the colours. */
-export function Diff({ lines, path }: { lines: readonly Line[]; path: string }) {
+interface DiffProps {
+  readonly lines: readonly Line[];
+  /** Chooses the colours. */
+  readonly path: string;
+  /** Returns more attributes for the line with an index, and what goes below it. */
+  readonly annotate?: (index: number) => { attributes: object | false; below: ComponentChildren };
+}
+
+/** Lines with their numbers and signs, which copying leaves out. */
+export function Diff({ lines, path, annotate }: DiffProps) {
   const language = /[^./\\]*$/.exec(path)?.[0].toLowerCase();
   const tokenize = useTokenizer(language);
   const tokens = useMemo(() => tokenize && colour(lines, tokenize), [lines, tokenize]);
@@ -41,21 +49,40 @@ export function Diff({ lines, path }: { lines: readonly Line[]; path: string }) 
   );
   const width = highest === 0 ? '0px' : `${Math.max(3, String(highest).length) + 1.5}ch`;
   const hasOld = lines.some((line) => 'oldNumber' in line);
+  // Typing a comment renders the rows again, and Preact skips their content if it's the same.
+  const cells = useMemo(
+    () => lines.map((line, index) => <Cells key={index} line={line} tokens={tokens?.get(line)} />),
+    [lines, tokens],
+  );
   return (
     <div class="diff" style={{ '--new': width, '--old': hasOld ? width : '0px' }}>
-      {lines.map((line, index) => (
-        <div key={index} data-line={line.type}>
-          <i aria-hidden="true">{line.oldNumber}</i>
-          <i aria-hidden="true">{line.number}</i>
-          <i {...(line.type in SIGNS && { role: 'img', 'aria-label': line.type })}>
-            {SIGNS[line.type]}
-          </i>
-          <code>
-            <LineText line={line} tokens={tokens?.get(line)} />
-          </code>
-        </div>
-      ))}
+      {lines.map(({ type }, index) => {
+        const { attributes, below } = annotate?.(index) ?? {};
+        return (
+          <Fragment key={index}>
+            <div data-line={type} {...attributes}>
+              {cells[index]}
+            </div>
+            {below}
+          </Fragment>
+        );
+      })}
     </div>
+  );
+}
+
+function Cells({ line, tokens }: { line: Line; tokens: readonly Token[] | undefined }) {
+  return (
+    <>
+      <i aria-hidden="true">{line.oldNumber}</i>
+      <i aria-hidden="true">{line.number}</i>
+      <i {...(line.type in SIGNS && { role: 'img', 'aria-label': line.type })}>
+        {SIGNS[line.type]}
+      </i>
+      <code>
+        <LineText line={line} tokens={tokens} />
+      </code>
+    </>
   );
 }
 

@@ -4,8 +4,9 @@ import { useState } from 'preact/hooks';
 
 import { agents, findOfflineReason, now } from '../../data/live.js';
 import { api, isPaired } from '../../data/source.js';
+import { sessionHref } from '../../shell/route.js';
 import { useAction } from '../../ui/action.js';
-import { Button } from '../../ui/button.js';
+import { Button, LinkButton } from '../../ui/button.js';
 import { classes, visible } from '../../ui/format.js';
 import * as icons from '../../ui/icons.js';
 import { lazy } from '../../ui/lazy.js';
@@ -24,6 +25,10 @@ function findAction({ agent, state, inferred, sender, phase }: Session): Action 
   return isIdle && known?.takesReplies ? 'Reply' : undefined;
 }
 
+function needsReview({ turn, review }: Session): boolean {
+  return !!turn?.changedFiles && (turn.endedAt ?? 0) > (review?.time ?? 0);
+}
+
 export function RowActions({ session }: { session: Session }) {
   // An open dialog stays if the session changes its state.
   const [open, setOpen] = useState<Action>();
@@ -39,6 +44,14 @@ export function RowActions({ session }: { session: Session }) {
     <>
       {alert}
       <div class={classes('row-actions not-phone', action === 'Resume' && 'always')}>
+        {needsReview(session) && (
+          <LinkButton
+            label={`Review changes: ${visible(name)}`}
+            href={sessionHref(sessionId, { tab: 'changes' })}
+          >
+            Review
+          </LinkButton>
+        )}
         {action && (
           <Button
             label={`${action}: ${visible(name)}`}

@@ -7,6 +7,7 @@ import { limits } from '../../data/limits.js';
 import { agentName, minute, now } from '../../data/live.js';
 import { team } from '../../data/senders.js';
 import { sessionHref } from '../../shell/route.js';
+import { LinkButton } from '../../ui/button.js';
 import {
   formatAge,
   formatCalls,
@@ -15,6 +16,8 @@ import {
   nameTool,
   visible,
 } from '../../ui/format.js';
+import { Icon } from '../../ui/icon.js';
+import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';
 import { findState, findTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
 import { toPlainLine } from '../../ui/text.js';
@@ -88,6 +91,26 @@ export function Row(props: RowProps) {
         <time>{time}</time>
         {!!session?.cost?.usd && <span class="cost number">{formatCost(session.cost)}</span>}
       </div>
+      {session?.conflict && <Conflict session={session} {...session.conflict} />}
+    </div>
+  );
+}
+
+function Conflict({ session, ...other }: { session: Session } & NonNullable<Session['conflict']>) {
+  const file = other.path === null ? undefined : shortenPaths(other.path, session.folder);
+  return (
+    <div class="conflict" role="note">
+      <Icon svg={icons.warning} class="bad" />
+      <p>
+        <b>Possible conflict</b> · “{visible(other.name ?? `Session ${other.sessionId}`)}” also
+        changed {file === undefined ? 'one of its files' : <code>{visible(file)}</code>}
+      </p>
+      <LinkButton
+        variant="ghost"
+        href={sessionHref(session.sessionId, { tab: 'changes', all: 1, file })}
+      >
+        View changes
+      </LinkButton>
     </div>
   );
 }

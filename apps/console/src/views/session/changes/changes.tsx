@@ -1,68 +1,133 @@
-// The net diff of every file, in one scroll.
+// The net diff of every file, in one scroll, and the review of it.
 import type { ChangedFile, ChangedFiles, Session } from '@aepkit/api';
-import { countMissingLines, SHELL_EDITS_NOTE } from '@aepkit/api/client';
+import { SHELL_EDITS_NOTE } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { useLoad } from '../../../data/load.js';
-import { address, readNumber, readQuery, sessionHref, setQuery } from '../../../shell/route.js';
-import { Button, CopyButton } from '../../../ui/button.js';
-import { splitPath, visible } from '../../../ui/format.js';
-import { isNarrow } from '../../../ui/hooks.js';
+import { findOfflineReason, minute } from '../../../data/live.js';
+import { address, readQuery, sessionHref, setQuery } from '../../../shell/route.js';
+import { useAction } from '../../../ui/action.js';
+import { Button, Segmented } from '../../../ui/button.js';
+import { formatTime, splitPath, visible } from '../../../ui/format.js';
+import { isNarrow, isPhone } from '../../../ui/hooks.js';
+import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
 import { useKeys } from '../../../ui/keys.js';
-import { Await, Empty, Failure } from '../../../ui/states.js';
+import { Await, Empty } from '../../../ui/states.js';
 import { LineCounts, Tests } from '../../../ui/work.js';
 import { Footer, NoText, RequestLink, type TabProps } from '../shared.js';
-import { Commits, FileDiffs, FileTitle } from './parts.js';
+import { CommentBox, commentOnCurrentLine } from './commenting.js';
+import { type OpenDraft, openDraft } from './draft.js';
+import { File, LINE_PX } from './file.js';
+import { Commits } from './parts.js';
+import { SendBar } from './send-bar.js';
+import { useChanges, type View } from './use-changes.js';
 
-const FILES = 'GET /api/sessions/{sessionId}/files';
-/** A longer diff starts folded, and so does a lockfile. */
-const FOLD_LINES = 400;
-const LOCKFILE = /(?:\.lock|[.-]lock\.(?:json|ya?ml)|\.lockb|go\.sum|shrinkwrap\.json)$/;
-/** Lines that one click adds, and the most that the route returns. */
-const PAGE_LINES = 2000;
-const MAX_LINES = 100_000;
-const LINE_PX = 20;
+const SCOPES = [
+  [true, 'Since last review'],
+  [false, 'All changes'],
+] as const;
 
-export function Changes({ session, files }: TabProps) {
-  const { sessionId } = session;
-  const turn = readNumber('turn');
-  const input = turn === undefined ? undefined : { sessionId, turn, count: 5000 };
-  const ofTurn = useLoad(FILES, input, { revision: files.data });
+export function Changes({ session, turns, files }: TabProps) {
+  const loaded = useChanges(session, files);
   return (
-    <>
-      <Await what="changes" loaded={turn === undefined ? files : ofTurn}>
-        {(changes) =>
-          changes.textState === 'shown' ? (
-            <Review {...{ session, changes, turn }} />
-          ) : (
-            <NoText state={changes.textState} />
-          )
-        }
-      </Await>
-      <Footer>
-        <RequestLink sessionId={sessionId} />
-      </Footer>
-    </>
+    <Await what="changes" loaded={loaded}>
+      {(view) =>
+        view.changes.textState === 'shown' ? (
+          <Review {...{ session, turns, view }} />
+        ) : (
+          <>
+            <NoText state={view.changes.textState} />
+            <Footer>
+              <RequestLink sessionId={session.sessionId} />
+            </Footer>
+          </>
+        )
+      }
+    </Await>
   );
 }
 
-interface ReviewProps {
+interface ViewProps {
   readonly session: Session;
-  readonly changes: ChangedFiles;
-  /** Undefined for the whole session. */
-  readonly turn: number | undefined;
+  readonly view: View;
 }
 
-function Review({ session, changes, turn }: ReviewProps) {
-  const { files, total, mayMissShellEdits } = changes;
-  const { sessionId } = session;
+function Review({ session, turns, view }: ViewProps & Pick<TabProps, 'turns'>) {
+  const { changes, scope } = view;
+  const { files, total } = changes;
+  const review = openDraft(session);
+  const { scroller, list, current, onScroll } = useCurrentFile(files);
+  useKeys({ c: () => scroller.current && commentOnCurrentLine(scroller.current) });
+
+  const { comments, sent } = review.draft;
+  const elsewhere = comments.filter(
+    ({ file, text }) => text !== '' && !files.some(({ name }) => name === file),
+  );
+  const until = changes.lastEdit ?? undefined;
+  return (
+    <div class="split">
+      {!isNarrow.value && <FileList {...{ view, review, current }} />}
+      <div class="pane" data-keys>
+        <Toolbar {...{ session, view }} />
+        <div
+          ref={scroller}
+          class="scroll"
+          role="region"
+          aria-label="Diffs"
+          tabIndex={0}
+          onScroll={() => {
+            onScroll();
+            view.hold();
+          }}
+          onFocusIn={view.hold}
+        >
+          {total === 0 && <NoChanges {...{ session, view }} />}
+          <div ref={list} class="files">
+            {files.map((file) => (
+              <File
+                key={`${scope.turn} ${scope.after} ${file.path}`}
+                {...{ scope, until, file, review }}
+              />
+            ))}
+          </div>
+          <div class="files">
+            {total > files.length && <p class="dim">Showing the first {files.length} files.</p>}
+            {elsewhere.map((comment) => (
+              <div key={comment.id} class="file">
+                <CommentBox {...{ review, comment }} />
+              </div>
+            ))}
+            {isPhone.value && <MarkAsReviewed view={view} />}
+            {isNarrow.value && <Commits {...changes} />}
+          </div>
+        </div>
+        <Footer>
+          {view.isBehind && (
+            <Button icon={icons.refresh} onClick={view.release}>
+              Show new changes
+            </Button>
+          )}
+          <RequestLink sessionId={session.sessionId} />
+        </Footer>
+        {(comments.length > 0 || sent) && (
+          <SendBar {...{ session, turns, review }} onSent={view.markReviewed} />
+        )}
+      </div>
+    </div>
+  );
+}
+
+/** Follows the file that's in view, and scrolls to the one that the URL or a key asks for. */
+function useCurrentFile(files: readonly ChangedFile[]) {
   const scroller = useRef<HTMLDivElement>(null);
   const list = useRef<HTMLDivElement>(null);
   const [current, setCurrent] = useState(0);
 
-  const wanted = files.findIndex(({ name }) => name === readQuery('file'));
+  const wanted = files.findIndex(({ name, path }) =>
+    [name, path].includes(readQuery('file') ?? ''),
+  );
   const { searchParams } = address.value;
   useLayoutEffect(() => {
     list.current?.children[wanted]?.scrollIntoView();
@@ -81,145 +146,154 @@ function Review({ session, changes, turn }: ReviewProps) {
     if (file !== undefined) setQuery({ file: file.name });
   };
   useKeys({ '[': step(-1), ']': step(1) });
+  return { scroller, list, current, onScroll };
+}
 
-  const allChanges = turn !== undefined && (
-    <Button onClick={() => setQuery({ turn: null })}>All changes</Button>
-  );
-  if (total + changes.commits.length + changes.pullRequests.length === 0) {
-    const title = turn === undefined ? 'No changes yet' : `No changes in turn ${turn}`;
-    return (
-      <Empty
-        title={session.callsPending ? 'Changes are still being imported' : title}
-        action={allChanges}
-      >
-        {mayMissShellEdits && SHELL_EDITS_NOTE}
-      </Empty>
-    );
-  }
+function showAll(): void {
+  setQuery({ turn: null, all: 1, file: null });
+}
+
+function Toolbar({ session, view }: ViewProps) {
+  const { changes, scope, reviewedAt } = view;
+  const { turn, after } = scope;
   return (
-    <div class="split">
-      {!isNarrow.value && <FileList {...{ sessionId, changes, turn, current }} />}
-      <div class="pane">
-        <div class="changes-bar">
+    <div class="changes-bar">
+      {reviewedAt !== undefined && turn === undefined ? (
+        <>
+          <Segmented
+            label="Changes to show"
+            choices={SCOPES}
+            value={after !== undefined}
+            onChoose={(isSince) => setQuery({ all: isSince ? null : 1, file: null })}
+          />
+          <span class="dim not-phone">Last reviewed {formatTime(reviewedAt, minute.value)}</span>
+        </>
+      ) : (
+        changes.total > 0 && (
           <b>
-            {formatCount(total, 'file')} changed{turn !== undefined && ` in turn ${turn}`}
+            {formatCount(changes.total, 'file')} changed{turn !== undefined && ` in turn ${turn}`}
           </b>
-          {allChanges}
-          <span class="end">{turn === undefined && <Tests {...session} />}</span>
-          {mayMissShellEdits && <p class="dim">{SHELL_EDITS_NOTE}</p>}
-        </div>
-        <div
-          ref={scroller}
-          class="scroll"
-          role="region"
-          aria-label="Diffs"
-          tabIndex={0}
-          onScroll={onScroll}
-        >
-          <div ref={list} class="files">
-            {files.map((file) => (
-              <File key={`${turn} ${file.path}`} {...{ sessionId, turn, file }} />
-            ))}
-          </div>
-          <div class="files">
-            {total > files.length && <p class="dim">Showing the first {files.length} files.</p>}
-            {isNarrow.value && <Commits {...changes} />}
-          </div>
-        </div>
-      </div>
+        )
+      )}
+      {turn !== undefined && changes.total > 0 && <Button onClick={showAll}>All changes</Button>}
+      {turn === undefined && !isPhone.value && (
+        <>
+          <span class="end">
+            <Tests {...session} />
+          </span>
+          <MarkAsReviewed view={view} />
+        </>
+      )}
+      {changes.mayMissShellEdits && <p class="small dim">{SHELL_EDITS_NOTE}</p>}
     </div>
   );
 }
 
-interface FileListProps extends Omit<ReviewProps, 'session'> {
-  readonly sessionId: number;
+function MarkAsReviewed({ view }: { view: View }) {
+  const { run, alert } = useAction();
+  if (!view.canMark) return null;
+  return (
+    <>
+      <Button
+        icon={icons.checkAll}
+        disabledReason={findOfflineReason()}
+        onClick={() => run(view.markReviewed)}
+      >
+        Mark as reviewed
+      </Button>
+      {alert}
+    </>
+  );
+}
+
+function NoChanges({ session, view: { scope } }: ViewProps) {
+  if (session.callsPending) return <Empty title="Changes are still being imported" />;
+  if (scope.turn === undefined && scope.after === undefined) {
+    return <Empty title="No changes yet" />;
+  }
+  return (
+    <Empty
+      title={scope.turn === undefined ? 'You’re up to date' : `No changes in turn ${scope.turn}`}
+      action={<Button onClick={showAll}>All changes</Button>}
+    />
+  );
+}
+
+interface FileListProps {
+  readonly view: View;
+  readonly review: OpenDraft;
   readonly current: number;
 }
 
-function FileList({ sessionId, changes, turn, current }: FileListProps) {
+function FileList({ view: { changes, scope, reviewedFiles }, review, current }: FileListProps) {
+  const { sessionId, turn, after } = scope;
+  if (isEmpty(changes) && reviewedFiles.length === 0) return null;
+  const link = (file: ChangedFile, all: number | string | undefined, isCurrent = false) => (
+    <FileLink
+      key={file.path}
+      {...{ file, isCurrent }}
+      href={sessionHref(sessionId, { tab: 'changes', turn, all, file: file.name })}
+      comments={review.draft.comments.filter((each) => each.file === file.name && each.text).length}
+    />
+  );
   return (
     <nav class="rail file-list" aria-label="Files">
-      <h2 class="caption">Files</h2>
-      <ul data-list>
-        {changes.files.map((file, index) => {
-          const { folder, base } = splitPath(file.name ?? '');
-          return (
-            <li key={file.path}>
-              <a
-                href={sessionHref(sessionId, { tab: 'changes', turn, file: file.name })}
-                aria-current={index === current || undefined}
-                data-row
-                data-replace
-              >
-                <span class="cut">
-                  {visible(base)} <span class="small dim">{visible(folder.slice(0, -1))}</span>
-                </span>
-                <LineCounts {...file} />
-              </a>
-            </li>
-          );
-        })}
-      </ul>
+      <Group
+        title={
+          after === undefined
+            ? 'Files'
+            : `${formatCount(changes.total, 'file')} since your last review`
+        }
+      >
+        {changes.files.map((file, index) => link(file, readQuery('all'), index === current))}
+      </Group>
+      <Group title="Already reviewed">{reviewedFiles.map((file) => link(file, 1))}</Group>
       <Commits {...changes} />
     </nav>
   );
 }
 
-interface FileProps {
-  readonly sessionId: number;
-  readonly turn: number | undefined;
-  /** The file, without its hunks. */
-  readonly file: ChangedFile;
+function isEmpty({ total, commits, pullRequests }: ChangedFiles): boolean {
+  return total + commits.length + pullRequests.length === 0;
 }
 
-/** Loads its diff when it comes near the viewport. */
-function File({ sessionId, turn, file }: FileProps) {
-  const { path, name, edits } = file;
-  const size = file.linesAdded + file.linesRemoved;
-  const [lines, setLines] = useState(
-    size > FOLD_LINES || LOCKFILE.test(name ?? '') ? 0 : PAGE_LINES,
-  );
-  const { box, isNear } = useIsNear();
-  const input = isNear && lines > 0 ? { sessionId, turn, path: path ?? '', lines } : undefined;
-  const loaded = useLoad(FILES, input, { revision: edits });
-
-  const shown = loaded.data?.files.find((each) => each.path === path);
-  const missing = shown?.diffs.reduce((sum, diff) => sum + countMissingLines(diff), 0) ?? 0;
-  const showMore = (): void => setLines(Math.min(MAX_LINES, lines + PAGE_LINES));
+function Group({ title, children }: { title: string; children: readonly ComponentChildren[] }) {
+  if (children.length === 0) return null;
   return (
-    <section ref={box} class="file" aria-label={visible(name ?? '')}>
-      <header>
-        <FileTitle file={file} />
-        <CopyButton text={name ?? ''} icon={icons.copy} class="not-phone">
-          Copy path
-        </CopyButton>
-      </header>
-      {shown && <FileDiffs file={shown} />}
-      {!shown && lines > 0 && loaded.error === undefined && (
-        <div aria-busy="true" style={{ height: `${Math.min(size, lines) * LINE_PX}px` }} />
-      )}
-      <Failure what="this diff" {...loaded} />
-      {(lines === 0 || (missing > 0 && lines < MAX_LINES)) && (
-        <Button variant="ghost" onClick={showMore}>
-          Show {lines === 0 ? formatCount(size, 'line') : formatCount(missing, 'more line')}
-        </Button>
-      )}
+    <section>
+      <h2 class="caption">{title}</h2>
+      <ul data-list>{children}</ul>
     </section>
   );
 }
 
-function useIsNear() {
-  const box = useRef<HTMLElement>(null);
-  const [isNear, setNear] = useState(false);
-  useEffect(() => {
-    const root = box.current?.closest('[role=region]');
-    if (!root || box.current === null || isNear) return undefined;
-    const observer = new IntersectionObserver(
-      (entries) => setNear(entries.some((entry) => entry.isIntersecting)),
-      { root, rootMargin: '100% 0px' },
-    );
-    observer.observe(box.current);
-    return () => observer.disconnect();
-  }, [isNear]);
-  return { box, isNear };
+interface FileLinkProps {
+  readonly file: ChangedFile;
+  readonly href: string;
+  readonly isCurrent: boolean;
+  readonly comments: number;
+}
+
+function FileLink({ file, href, isCurrent, comments }: FileLinkProps) {
+  const { folder, base } = splitPath(file.name ?? '');
+  return (
+    <li>
+      <a href={href} aria-current={isCurrent || undefined} data-row data-replace>
+        <span class="cut">
+          {visible(base)} <span class="small dim">{visible(folder.slice(0, -1))}</span>
+        </span>
+        {comments > 0 && (
+          <span
+            class="with-icon small dim"
+            role="img"
+            aria-label={formatCount(comments, 'comment')}
+          >
+            <Icon svg={icons.comment} />
+            {comments}
+          </span>
+        )}
+        <LineCounts {...file} />
+      </a>
+    </li>
+  );
 }

@@ -3,7 +3,8 @@ import './changes.css';
 
 import type { ChangedFile, ChangedFiles, Diff as StoredDiff } from '@aepkit/api';
 import { describeDiff, describeSequence } from '@aepkit/api/client';
-import { hunksToLines } from '@aepkit/preview/lines';
+import { hunksToLines, type Line } from '@aepkit/preview/lines';
+import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 
 import { Diff, FilePath } from '../../../ui/diff.js';
@@ -32,8 +33,14 @@ export function FileTitle({ file }: { file: ChangedFile }) {
   );
 }
 
+interface FileDiffsProps {
+  readonly file: ChangedFile;
+  /** Renders the lines of the diff with this index. Default: a plain diff. */
+  readonly renderDiff?: (index: number) => ComponentChildren;
+}
+
 /** The net diff of a file, or its edits in order if they can't be combined. */
-export function FileDiffs({ file }: { file: ChangedFile }) {
+export function FileDiffs({ file, renderDiff }: FileDiffsProps) {
   const { name, diffs } = file;
   const sequence = describeSequence(file);
   return (
@@ -46,26 +53,37 @@ export function FileDiffs({ file }: { file: ChangedFile }) {
               Edit {index + 1} of {diffs.length}
             </h3>
           )}
-          <FileDiff diff={diff} path={name ?? ''} />
+          <FileDiff diff={diff} path={name ?? ''}>
+            {renderDiff?.(index)}
+          </FileDiff>
         </>
       ))}
     </>
   );
 }
 
-export function FileDiff({ diff, path }: { diff: StoredDiff; path: string }) {
-  const { hunks } = diff;
-  const lines = useMemo(
-    () =>
-      hunksToLines(hunks.map((hunk) => ({ ...hunk, lines: hunk.lines.map((line) => line ?? '') }))),
-    [hunks],
-  );
+interface FileDiffProps {
+  readonly diff: StoredDiff;
+  readonly path: string;
+  /** Replaces the plain lines. */
+  readonly children?: ComponentChildren;
+}
+
+export function FileDiff({ diff, path, children }: FileDiffProps) {
+  const isPlain = children === undefined;
+  const lines = useMemo(() => (isPlain ? toLines(diff) : []), [diff, isPlain]);
   const note = describeDiff(diff);
   return (
     <>
       {note && <p>{note}</p>}
-      <Diff lines={lines} path={path} />
+      {children ?? <Diff lines={lines} path={path} />}
     </>
+  );
+}
+
+export function toLines({ hunks }: StoredDiff): Line[] {
+  return hunksToLines(
+    hunks.map((hunk) => ({ ...hunk, lines: hunk.lines.map((line) => line ?? '') })),
   );
 }
 

@@ -1,0 +1,230 @@
+// Choosing lines by mouse, touch or keyboard, and the comments between them.
+import './review.css';
+
+import type { Line } from '@aepkit/preview/lines';
+import type { TargetedKeyboardEvent, TargetedMouseEvent, TargetedPointerEvent } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+import { Button } from '../../../ui/button.js';
+import { Diff } from '../../../ui/diff.js';
+import { visible } from '../../../ui/format.js';
+import { isTouch } from '../../../ui/hooks.js';
+import { Icon } from '../../../ui/icon.js';
+import * as icons from '../../../ui/icons.js';
+import { type Comment, describeLines, formatQuote, type Place, quoteLines } from './comment.js';
+import { editing, type OpenDraft } from './draft.js';
+
+/** The lines from the one that was chosen first to the one that was chosen last. */
+type Range = readonly [from: number, to: number];
+
+const ARROWS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
+
+interface CommentedDiffProps {
+  readonly review: OpenDraft;
+  readonly file: string;
+  readonly part: number;
+  readonly lines: readonly Line[];
+  readonly comments: readonly { readonly comment: Comment; readonly place: Place }[];
+}
+
+/** A diff whose lines take comments. It's one tab stop, and the arrow keys move through it. */
+export function CommentedDiff({ review, file, part, lines, comments }: CommentedDiffProps) {
+  const box = useRef<HTMLDivElement>(null);
+  const [range, setRange] = useState<Range>();
+  const isDragging = useRef(false);
+  const isFinger = useRef(false);
+  const open = comments.find(({ comment }) => comment.id === editing.value);
+
+  const findLine = (element: EventTarget | null): number | undefined => {
+    const row = (element as Element | null)?.closest<HTMLElement>('[data-index]');
+    return row && box.current?.contains(row) ? Number(row.dataset.index) : undefined;
+  };
+  const focusLine = (index: number): void =>
+    box.current?.querySelector<HTMLElement>(`[data-index="${index}"]`)?.focus();
+  const comment = (chosen: readonly number[]): void => {
+    setRange(undefined);
+    const place = { part, start: Math.min(...chosen), end: Math.max(...chosen) };
+    review.add(quoteLines(file, lines, place));
+  };
+  /** Until a comment has text, a second line makes it a range. */
+  const extend = (index: number): void =>
+    comment(open?.comment.text === '' ? [open.place.start, open.place.end, index] : [index]);
+
+  const onPointerDown = (event: TargetedPointerEvent<HTMLElement>): void => {
+    const index = findLine(event.target);
+    isFinger.current = event.pointerType !== 'mouse';
+    // The code itself is for selecting text, and for scrolling.
+    const isOnNumbers = (event.target as Element).closest('code') === null;
+    isDragging.current = index !== undefined && isOnNumbers && event.button === 0;
+    setRange(isDragging.current && index !== undefined ? [index, index] : undefined);
+    if (isDragging.current) event.currentTarget.setPointerCapture(event.pointerId);
+  };
+  const onPointerMove = ({ clientX, clientY }: PointerEvent): void => {
+    if (!isDragging.current) return;
+    const index = findLine(document.elementFromPoint(clientX, clientY));
+    if (range && index !== undefined && index !== range[1]) setRange([range[0], index]);
+  };
+  const onPointerUp = (): void => {
+    // A press without a drag is a click, after which the editor can keep the focus.
+    if (!isDragging.current || range === undefined || range[0] === range[1]) return;
+    isDragging.current = false;
+    comment(range);
+  };
+  const onClick = ({ target, shiftKey, detail }: TargetedMouseEvent<HTMLElement>): void => {
+    // Screen readers click without a pointer.
+    const isTap = isFinger.current || detail === 0;
+    const index = isDragging.current ? range?.[0] : findLine(isTap ? target : null);
+    isDragging.current = false;
+    if (index === undefined) return;
+    if (shiftKey || isFinger.current) extend(index);
+    else comment([index]);
+  };
+  const onKeyDown = (event: TargetedKeyboardEvent<HTMLElement>): void => {
+    const index = findLine(event.target);
+    if (index === undefined) return;
+    const step = ARROWS[event.key];
+    if (event.key === 'Enter' && !event.ctrlKey && !event.metaKey) {
+      comment(range ?? [index]);
+    } else if (event.shiftKey && step !== undefined) {
+      const next = lines[index + step]?.type === 'hunk' ? index + 2 * step : index + step;
+      if (next in lines) setRange([range?.[0] ?? index, next]);
+      focusLine(next);
+    } else {
+      if (event.key !== 'Shift') setRange(undefined);
+      return;
+    }
+    event.preventDefault();
+  };
+
+  const marked = range ?? (open && [open.place.start, open.place.end]) ?? [];
+  const firstChange = Math.max(
+    0,
+    lines.findIndex(({ type }) => type === 'added' || type === 'removed'),
+  );
+  const annotate = (index: number) => ({
+    attributes: lines[index]?.type !== 'hunk' && {
+      'data-index': index,
+      'data-row': true,
+      'data-chosen': (index >= Math.min(...marked) && index <= Math.max(...marked)) || undefined,
+      tabIndex: index === firstChange ? 0 : -1,
+    },
+    below: comments
+      .filter(({ place }) => place.end === index)
+      .map(({ comment: each }) => (
+        <CommentBox key={each.id} review={review} comment={each} onDone={() => focusLine(index)} />
+      )),
+  });
+  return (
+    <div
+      ref={box}
+      class="commented"
+      {...{ onPointerDown, onPointerMove, onPointerUp, onClick, onKeyDown }}
+      onPointerCancel={() => setRange(undefined)}
+    >
+      <Diff lines={lines} path={file} annotate={annotate} />
+    </div>
+  );
+}
+
+/** Starts a comment on the line that has the focus or the pointer, or else on the first in view. */
+export function commentOnCurrentLine(scroller: HTMLElement): void {
+  const { top } = scroller.getBoundingClientRect();
+  const changed = scroller.querySelectorAll('[data-index]:not([data-line="same"])');
+  const row =
+    scroller.querySelector('[data-index]:focus') ??
+    scroller.querySelector('[data-index]:hover') ??
+    [...changed].find((each) => each.getBoundingClientRect().top > top);
+  row?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }));
+}
+
+interface CommentBoxProps {
+  readonly review: OpenDraft;
+  readonly comment: Comment;
+  /** Takes the focus when the editor closes. Without it, the comment has no line to stand under. */
+  readonly onDone?: () => void;
+}
+
+export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
+  const { id, text, file } = comment;
+  const where = describeLines(comment) ?? 'these lines';
+  const isEditing = editing.value === id;
+  if (!isEditing && text === '') return null;
+  const andLeave = (action: () => void) => (): void => {
+    action();
+    onDone?.();
+  };
+  const remove = andLeave(() => review.remove(id));
+  return (
+    <aside class="comment" aria-label={`Comment on ${where}`} role="group">
+      {onDone === undefined && (
+        <>
+          <p class="small dim">
+            {visible(file)}, {where}, as it was when you commented
+          </p>
+          <pre>{formatQuote(comment)}</pre>
+        </>
+      )}
+      {isEditing ? (
+        <Editor
+          {...{ text, where }}
+          onInput={(value) => review.write(id, value)}
+          onClose={andLeave(() => review.closeEditor())}
+          onDelete={remove}
+        />
+      ) : (
+        <div class="written">
+          <Icon svg={icons.comment} />
+          <p>{text}</p>
+          <Button
+            variant="ghost"
+            icon={icons.pencil}
+            label="Edit comment"
+            onClick={() => review.openEditor(id)}
+          />
+          <Button variant="ghost" icon={icons.x} label="Delete comment" onClick={remove} />
+        </div>
+      )}
+    </aside>
+  );
+}
+
+interface EditorProps {
+  readonly text: string;
+  readonly where: string;
+  readonly onInput: (text: string) => void;
+  readonly onClose: () => void;
+  readonly onDelete: () => void;
+}
+
+/** Every key is saved at once, so closing it never loses text. */
+function Editor({ text, where, onInput, onClose, onDelete }: EditorProps) {
+  const field = useRef<HTMLTextAreaElement>(null);
+  useLayoutEffect(() => field.current?.focus(), []);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const { key, shiftKey, ctrlKey, metaKey, isComposing } = event;
+    const isEnter = key === 'Enter' && !shiftKey && (!isTouch.value || ctrlKey || metaKey);
+    if (isComposing || (!isEnter && key !== 'Escape')) return;
+    event.preventDefault();
+    event.stopPropagation();
+    onClose();
+  };
+  return (
+    <div class="editor">
+      <div class="field">
+        <textarea
+          ref={field}
+          rows={Math.min(8, Math.max(2, text.split('\n').length))}
+          aria-label={`Comment on ${where}`}
+          placeholder={`Comment on ${where}…`}
+          value={text}
+          onInput={({ currentTarget }) => onInput(currentTarget.value)}
+          onKeyDown={onKeyDown}
+        />
+      </div>
+      <Button variant="ghost" onClick={onDelete}>
+        {text === '' ? 'Cancel' : 'Delete'}
+      </Button>
+      <Button onClick={onClose}>Save comment</Button>
+    </div>
+  );
+}

@@ -1,0 +1,216 @@
+// Sends all comments as one reply, and says what became of it.
+import type { Reply, ReplyState, Session, Turn } from '@aepkit/api';
+import { MAX_REPLY_CHARS } from '@aepkit/api/client';
+import { formatCount } from '@aepkit/utils';
+import { useEffect, useState } from 'preact/hooks';
+
+import { agentName, findOfflineReason } from '../../../data/live.js';
+import type { Loaded } from '../../../data/load.js';
+import { api } from '../../../data/source.js';
+import { useReply } from '../../../reply/use-reply.js';
+import { useAction } from '../../../ui/action.js';
+import { announce } from '../../../ui/announce.js';
+import { Button, CopyButton, Key } from '../../../ui/button.js';
+import { Dialog } from '../../../ui/dialog.js';
+import { MOD } from '../../../ui/keys.js';
+import { formatReview, REVIEW_HEADING } from './comment.js';
+import type { Draft, OpenDraft } from './draft.js';
+
+/** These pass by themselves, or with a key in the terminal. After any other, Send becomes Copy. */
+const PASSING: readonly string[] = ['asks-you', 'sending', 'draft', 'no-input'];
+const UNCONFIRMED =
+  'Your comments may not have arrived. Check the terminal before you resend them.';
+
+interface SendBarProps {
+  readonly session: Session;
+  readonly turns: readonly Turn[];
+  readonly review: OpenDraft;
+  readonly onSent: () => Promise<unknown>;
+}
+
+export function SendBar({ session, turns, review, onSent }: SendBarProps) {
+  const { sessionId } = session;
+  const { data, error, reload, takeBack } = useReply(session);
+  const { run, isBusy, alert } = useAction();
+  const [showsPreview, setPreview] = useState(false);
+  const [problem, setProblem] = useDelivery(review, { data, reload }, turns);
+  const { id, message, sent, comments: all } = review.draft;
+
+  const comments = all.filter(({ text }) => text.trim() !== '');
+  const text = formatReview(message, comments);
+  const send = async (): Promise<void> => {
+    if (!data?.channel) return;
+    const { channel, turn, latest } = data;
+    setPreview(false);
+    setProblem(undefined);
+    try {
+      const body = { id, text, kind: channel.kind, turn, after: latest?.id ?? null };
+      await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
+      review.markSent({ message, comments }, { id, turn });
+      await onSent();
+    } finally {
+      await reload();
+    }
+  };
+
+  const count = formatCount(comments.length, 'comment');
+  const copyReason = findCopyReason(data, error, text);
+  const action =
+    copyReason === undefined ? (
+      <Button
+        variant="primary"
+        disabled={!data?.channel || isBusy}
+        disabledReason={findOfflineReason()}
+        onClick={() => run(send)}
+      >
+        Send {count} <Key>{MOD} ↵</Key>
+      </Button>
+    ) : (
+      <CopyButton variant="primary" text={text}>
+        Copy {count}
+      </CopyButton>
+    );
+  if (comments.length === 0 && !sent) return null;
+  return (
+    <section class="send-bar" aria-label="Your review" aria-busy={isBusy}>
+      {sent && (
+        <Pending
+          count={sent.comments.length}
+          reply={data?.latest?.id === sent.id ? data.latest : undefined}
+          onTakeBack={(reply) => run(() => takeBack(reply, false))}
+        />
+      )}
+      {alert}
+      {comments.length > 0 && (
+        <>
+          <p class="small dim" role="status">
+            {problem && <span class="bad">{problem} </span>}
+            {findOfflineReason() ?? copyReason ?? describeChannel(data, agentName(session.agent))}
+          </p>
+          <input
+            class="field not-phone"
+            aria-label="Message"
+            placeholder="Add a message (optional)"
+            value={message}
+            onInput={({ currentTarget }) => review.writeMessage(currentTarget.value)}
+          />
+          <Button variant="ghost" onClick={() => setPreview(true)}>
+            Preview
+          </Button>
+          {action}
+        </>
+      )}
+      {showsPreview && (
+        <Dialog
+          title="Preview"
+          class="review-preview"
+          onClose={() => setPreview(false)}
+          actions={action}
+        >
+          <pre class="well" role="region" aria-label="Text of the reply" tabIndex={0}>
+            {text}
+          </pre>
+          <Button
+            variant="ghost"
+            onClick={() => {
+              setPreview(false);
+              review.clear();
+            }}
+          >
+            Delete {count}
+          </Button>
+        </Dialog>
+      )}
+    </section>
+  );
+}
+
+/** Follows a review that was sent, and returns why it's a draft again. */
+function useDelivery(
+  review: OpenDraft,
+  { data, reload }: Pick<Loaded<ReplyState>, 'data' | 'reload'>,
+  turns: readonly Turn[],
+) {
+  const { sent } = review.draft;
+  const sentId = sent?.id;
+  const [problem, setProblem] = useState<string>();
+  // What this tab loaded before the review was sent, maybe by another tab, says nothing about it.
+  const [loadedFor, setLoadedFor] = useState<string>();
+  useEffect(() => {
+    if (sentId !== undefined) void reload().then(() => setLoadedFor(sentId));
+  }, [sentId, reload]);
+
+  const end = sent && data && loadedFor === sentId ? findEnd(sent, data, turns) : undefined;
+  useEffect(() => {
+    if (end === undefined) return;
+    review.settle(end === 'arrived');
+    if (end === 'arrived') announce('Comments sent');
+    setProblem(describeEnd(end, data?.latest));
+  }, [end, review, data]);
+  return [problem, setProblem] as const;
+}
+
+type End = Exclude<Reply['state'], 'queued' | 'sending'>;
+
+/** Returns what became of a reply. Undefined while it's on its way. */
+function findEnd(
+  sent: NonNullable<Draft['sent']>,
+  { latest }: ReplyState,
+  turns: readonly Turn[],
+): End | undefined {
+  const state = latest?.state;
+  // A later reply takes over the text of one that's still queued.
+  if (latest?.id === sent.id || latest?.text?.includes(REVIEW_HEADING)) {
+    return state === 'queued' || state === 'sending' ? undefined : state;
+  }
+  const hasTurn = turns.some(
+    ({ number, prompt }) => number > sent.turn && prompt?.includes(REVIEW_HEADING),
+  );
+  return hasTurn ? 'arrived' : 'unconfirmed';
+}
+
+function describeEnd(end: End, latest: Reply | null | undefined): string | undefined {
+  if (end === 'not-sent') return `Not sent. ${latest?.obstacle?.message ?? ''}`;
+  return end === 'unconfirmed' ? UNCONFIRMED : undefined;
+}
+
+function findCopyReason(state: ReplyState | undefined, error: unknown, text: string) {
+  if (state === undefined && error !== undefined) return 'Replies aren’t available here.';
+  if (text.length > MAX_REPLY_CHARS) {
+    return 'This review is too long for one reply. Copy it, and paste it into the terminal.';
+  }
+  const obstacle = state?.obstacle;
+  return obstacle && !PASSING.includes(obstacle.code) ? obstacle.message : undefined;
+}
+
+function describeChannel(state: ReplyState | undefined, agent: string): string | undefined {
+  if (state?.channel?.kind === 'note') {
+    return `This arrives as a note, which ${agent} doesn’t take as your approval.`;
+  }
+  return state?.channel?.when === 'after-turn'
+    ? 'Sent when this turn ends.'
+    : state?.obstacle?.message;
+}
+
+interface PendingProps {
+  readonly count: number;
+  readonly reply: Reply | undefined;
+  readonly onTakeBack: (reply: Reply) => void;
+}
+
+function Pending({ count, reply, onTakeBack }: PendingProps) {
+  const isQueued = reply?.state === 'queued';
+  return (
+    <div class="inline">
+      <p role="status">
+        {isQueued ? 'Queued' : 'Sending'} {formatCount(count, 'comment')}
+        {!isQueued && '…'}
+      </p>
+      {isQueued && (
+        <Button class="end" disabledReason={findOfflineReason()} onClick={() => onTakeBack(reply)}>
+          Remove from queue
+        </Button>
+      )}
+    </div>
+  );
+}
