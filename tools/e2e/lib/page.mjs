@@ -11,13 +11,16 @@ const SCREENS = {
 
 let browser;
 
+/** Options of `t.openPage` for a window with the size and the touch screen of a phone. */
+export const PHONE = { viewport: SCREENS.phone, isMobile: true, hasTouch: true };
+
 /** Returns a Playwright page in a window of its own. Skips the case if there is no Chromium. */
-export async function openWindow() {
+export async function openWindow(options = { viewport: SCREENS.wide }) {
   // Playwright is slow to load, and most cases do not need it.
   const { hasChromium, launchBrowser } = await import('@aepkit/testkit/browser');
   if (!hasChromium) throw new SkippedScenario('it needs Chromium');
   browser ??= launchBrowser();
-  const page = await (await browser).newPage({ viewport: SCREENS.wide });
+  const page = await (await browser).newPage(options);
   page.setDefaultTimeout(AGENT_PATIENCE_MS);
   return page;
 }

@@ -226,11 +226,11 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     // The page and the notifications.
 
     /** Opens the page at the address that `aep access pair` prints. Returns a Playwright page. */
-    async openPage() {
+    async openPage(options) {
       // Without a session, the page could go to the first run and stay there.
       const hasSession = async () => (await aep.sessions()).length > 0;
       if (!(await poll(hasSession, patienceMs))) throw new Error('expected a session, saw none');
-      t.page = await openWindow();
+      t.page = await openWindow(options);
       const { code, stdout, stderr } = await aep.run('access', 'pair');
       if (code !== 0) throw new Error(`aep access pair: ${stderr}`);
       await t.page.goto(stdout.trim());
