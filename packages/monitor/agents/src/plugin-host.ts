@@ -92,8 +92,9 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const send = guard((session: string, payload: Readonly<Record<string, unknown>>) => {
     write(payload);
     // As `formatTicket` of `@aepkit/hook-client` makes it for a plugin.
-    if (isRiskyCall(payload))
-      {armed.set(session, { ticket: `${agent}//${encodeURIComponent(session)}` });}
+    if (isRiskyCall(payload)) {
+      armed.set(session, { ticket: `${agent}//${encodeURIComponent(session)}` });
+    }
     const listens = messageListeners.size > 0 && payload.hook_event_name !== 'SessionEnd';
     if (listens === (listening.touch(session) ?? false)) return;
     if (listens) listening.set(session, true);

@@ -49,8 +49,9 @@ export function useChanges(session: Session, all: Loaded<ChangedFiles>): Loaded<
     isBehind: until !== undefined && until !== all.data.lastEdit,
     canMark,
     hold() {
-      if (until === undefined && lastEdit !== null && !loaded.isStale)
-        {setHeld({ key, until: lastEdit });}
+      if (until === undefined && lastEdit !== null && !loaded.isStale) {
+        setHeld({ key, until: lastEdit });
+      }
     },
     release: () => setHeld(undefined),
     markReviewed: () => (canMark ? mark(lastEdit) : Promise.resolve()),

@@ -198,8 +198,9 @@ export class SharedFolderGuard implements SessionPart {
     if (activity === undefined) return;
     for (const { path, time } of activity.ledger.files) {
       const file = expandPath(path);
-      if (!this.#edits.has(file) && isUncommitted(activity, path))
-        {this.#edits.set(file, { path: file, time });}
+      if (!this.#edits.has(file) && isUncommitted(activity, path)) {
+        this.#edits.set(file, { path: file, time });
+      }
     }
   }
 
