@@ -155,7 +155,7 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
   };
   const remove = andLeave(() => review.remove(id));
   return (
-    <aside class="comment" aria-label={`Comment on ${where}`} role="group">
+    <fieldset class="comment" aria-label={`Comment on ${where}`}>
       {onDone === undefined && (
         <>
           <p class="small dim">
@@ -184,7 +184,7 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
           <Button variant="ghost" icon={icons.x} label="Delete comment" onClick={remove} />
         </div>
       )}
-    </aside>
+    </fieldset>
   );
 }
 

@@ -384,7 +384,7 @@ it('the limit on length and the check for commands apply to the whole prompt', a
   const { add } = createStage();
   expect(await add('a\r\n\tb', { id: 'first' })).toMatchObject({ text: 'a\n\tb' });
   await add('!not a command', { id: 'second', after: 'first' });
-  for (const text of ['x'.repeat(9990), ' ']) {
+  for (const text of ['x'.repeat(19_990), ' ']) {
     await expect(add(text, { after: 'second' })).rejects.toMatchObject({ code: 'invalid-reply' });
   }
 });
