@@ -6,7 +6,7 @@ import { createListener } from './hook-listen.js';
 import { waitForNote } from './hook-note.js';
 import { waitAtPausePoint } from './hook-pause.js';
 import { APPROVAL_SLACK_MS, describeNotRunning } from './hook-post.js';
-import { findHookTarget, type HookCall } from './hook-target.js';
+import { findHookTarget, type HookCall, type HookTarget } from './hook-target.js';
 import { createIdempotencyKey, readSentIdempotencyKey } from './idempotency-key.js';
 import { readInput } from './read-input.js';
 import { report } from './report.js';
@@ -23,6 +23,10 @@ const PLUGIN_OPTIONS = ['--hold', '3600'];
  * terminal asks only after the hook, the person is kept waiting as well.
  */
 const PATIENCE_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
+/** How long a Git command waits for a guardrail's check on a busy machine, in milliseconds. */
+const GIT_CHECK_MS = 20_000;
+/** Agents give only the hook before a call that much time. */
+const BEFORE_CALL = /"(?:PreToolUse|BeforeTool)"/;
 
 type ApprovalWait = Pick<HookCall, 'approvalWaitMs' | 'patienceMs'>;
 const NO_WAIT: ApprovalWait = { approvalWaitMs: 0, patienceMs: 0 };
@@ -117,7 +121,7 @@ async function takeCall(
     const body = pluginCall?.line ?? (await readInput(process.stdin));
     const payload = parseOnDemand(body);
     const wait = options.length === 0 ? NO_WAIT : await findApprovalWait(agent, payload, options);
-    const target = await findHookTarget(agent, process.env);
+    const target = allowForGuard(await findHookTarget(agent, process.env), body);
     const sentIdempotencyKey = readSentIdempotencyKey(process.env);
 
     const call: HookCall = {
@@ -146,6 +150,12 @@ async function takeCall(
     clearTimeout(watchdog);
   }
   return result;
+}
+
+function allowForGuard(target: HookTarget, body: Buffer): HookTarget {
+  const mayBeChecked =
+    target.isGuarded === true && body.includes('git') && BEFORE_CALL.test(body.toString());
+  return mayBeChecked ? { ...target, timeoutMs: GIT_CHECK_MS } : target;
 }
 
 /** Returns a function that parses the body at its first call. */

@@ -26,8 +26,9 @@ import { type GuardrailsContext, toQuestion } from './guardrails.js';
 const MAX_FILES = 1000;
 const MAX_LISTED_FILES = 12;
 const PARALLEL_READS = 16;
-/** A disk that hangs must not hang the agent. Hooks wait a little longer: see `GUARDED_FILE`. */
-const CHECK_MS = 2800;
+/** A disk that hangs must not hang the agent. Hooks wait a little longer than each of these. */
+const CHECK_MS = 15_000;
+const EDIT_MS = 2000;
 /** A hook call and a file's modification time come from clocks that can differ this much. */
 const CLOCK_SLACK_MS = 20;
 
@@ -81,7 +82,7 @@ export class SharedFolderGuard implements SessionPart {
       const { agent } = this.#session.name;
       this.#context.log.warn({ err, agent }, 'cannot check a shared folder');
     });
-    await within(backgroundTimers, CHECK_MS, done);
+    await within(backgroundTimers, work.type === 'will-run-git' ? CHECK_MS : EDIT_MS, done);
   }
 
   async #take(work: FileWork, folder: string): Promise<void> {

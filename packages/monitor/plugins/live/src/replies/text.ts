@@ -31,7 +31,9 @@ export function checkText(
   const added = given.replaceAll('\r\n', '\n').trim();
   const text = typeof queued === 'string' ? `${queued}\n\n${added}` : added;
   if (added === '') reject(`a ${noun} must not be empty`);
-  if (text.length > MAX_REPLY_CHARS) reject(`a ${noun} can have at most ${MAX_REPLY_CHARS} characters`);
+  if (text.length > MAX_REPLY_CHARS) {
+    reject(`a ${noun} can have at most ${MAX_REPLY_CHARS} characters`);
+  }
   if (CONTROL.test(text)) reject(`a ${noun} must not contain control characters`);
   if (text.replace(PART_OF_WORD, '').search(INVISIBLE) !== -1) {
     reject(`a ${noun} must not contain invisible characters. Type it instead of pasting it`);

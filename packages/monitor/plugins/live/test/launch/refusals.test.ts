@@ -51,7 +51,7 @@ it('a caller can name neither a path, a flag, a program nor a command', SLOW, as
   const machine = await createMachine();
   await machine.report();
   const commands = ['!id', '/login', '@~/.ssh/id_rsa', '$skill', '& go', '\n !id', 'exit'];
-  const hidden = ['\u200b!id', 'Hi\x1b[201~\r!id', 'Hi\r!id', '', 'x'.repeat(10_001)];
+  const hidden = ['\u200b!id', 'Hi\x1b[201~\r!id', 'Hi\r!id', '', 'x'.repeat(20_001)];
   const cases = [
     [{ worktree: machine.shop }, 'unknown-project'],
     [{ worktree: '~/shop' }, 'unknown-project'],
