@@ -82,7 +82,9 @@ export default {
       ],
     }),
     // Browsers load it by its address.
-    'apps/console': workspace({ entry: ['src/public/service-worker.js!'] }),
+    'apps/console': workspace({
+      entry: ['src/public/service-worker.js!', 'src/demo/{main.tsx,node.ts}!'],
+    }),
     'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // The packaging tests write this file from the README.
     'packages/monitor/hook-client': workspace({ ignoreUnresolved: ['./readme-1.js'] }),

@@ -1,8 +1,11 @@
-// Builds the page into dist/page. With `--ssr`, builds the export of a session for Node.
+// Builds the page into dist/page. With `--mode demo`, builds the demo into dist/page/demo. With
+// `--ssr`, builds the export of a session for Node.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 
 const BROWSERS = ['chrome125', 'firefox128', 'safari18'];
+const NODE = join(import.meta.dirname, '../src/demo/node.ts');
 
 const EXPORT = {
   root: 'src',
@@ -47,29 +50,62 @@ const PAGE = {
   },
 };
 
-export default ({ isSsrBuild }) => (isSsrBuild ? EXPORT : PAGE);
+/** The page with another entry, which runs the collector's history routes in the browser. */
+const DEMO = {
+  ...PAGE,
+  plugins: [
+    { name: 'icons', writeBundle: writeIcons },
+    { name: 'fonts', writeBundle: writeFontLicenses },
+    { name: 'entry', transformIndexHtml: { order: 'pre', handler: toDemoPage } },
+  ],
+  resolve: { alias: [{ find: /^node:.*/, replacement: NODE }] },
+  define: { 'process.platform': '"linux"' },
+  build: {
+    ...PAGE.build,
+    outDir: '../dist/page/demo',
+    reportCompressedSize: false,
+    chunkSizeWarningLimit: 1000,
+    rolldownOptions: {
+      // A static host may let browsers cache any file, so all of them have a hash.
+      output: { ...PAGE.build.rolldownOptions.output, entryFileNames: 'assets/main-[hash].mjs' },
+      // Code that the demo never runs imports more from Node than the stand-in has.
+      shimMissingExports: true,
+      onLog: (level, log, print) => log.code === 'SHIMMED_EXPORT' || print(level, log),
+      transform: { inject: { Buffer: [NODE, 'Buffer'] } },
+    },
+  },
+};
+
+export default ({ isSsrBuild, mode }) => {
+  if (isSsrBuild) return EXPORT;
+  return mode === 'demo' ? DEMO : PAGE;
+};
+
+function toDemoPage(html) {
+  return html.replace('./main.tsx', './demo/main.tsx').replace(/<link rel="manifest".*/, '');
+}
 
 /**
  * Writes icons for the tab that show the number of waiting questions. The highest number must equal
  * `MAX_ICON` in src/shell/notify.ts.
  */
-function writeIcons() {
+function writeIcons({ dir }) {
   const icon = readFileSync('src/public/assets/icon.svg', 'utf8');
   for (let count = 1; count <= 9; count += 1) {
     const digit = `<text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#291a00">${count}</text>`;
     writeFileSync(
-      `dist/page/assets/icon-${count}.svg`,
+      `${dir}/assets/icon-${count}.svg`,
       icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#fbb829"/>${digit}</svg>`),
     );
   }
 }
 
 /** Vite collects the licences of scripts only. */
-function writeFontLicenses() {
+function writeFontLicenses({ dir }) {
   const texts = ['geist', 'geist-mono'].map((font) =>
     readFileSync(`node_modules/@fontsource-variable/${font}/LICENSE`, 'utf8'),
   );
-  writeFileSync('dist/page/assets/OFL.txt', texts.join('\n'));
+  writeFileSync(`${dir}/assets/OFL.txt`, texts.join('\n'));
 }
 
 /** Writes the page for addresses that are one folder below its root, such as `s/1`. */

@@ -149,8 +149,11 @@ export const config = defineConfig(
       'packages/{plugins,monitor/plugins}/*/src/**',
       'packages/{commands,monitor/commands}/src/**',
     ],
-    // These name models, and some agents are called after a model.
-    ignores: ['packages/monitor/plugins/core/src/history/{model-*,prices}.ts'],
+    ignores: [
+      // These name models, and some agents are called after a model.
+      'packages/monitor/plugins/core/src/history/{model-*,prices}.ts',
+      'apps/console/src/demo/samples/**',
+    ],
     rules: { 'aepkit/no-agent-names': 'error' },
   },
   {

@@ -11,7 +11,7 @@ import { lazy } from '../ui/lazy.js';
 import { Now } from '../views/now/now.js';
 import { Banners } from './banners.js';
 import { overlay, showOverlay } from './overlays.js';
-import { address } from './route.js';
+import { address, IS_DEMO } from './route.js';
 import { type Section, SECTIONS } from './sections.js';
 import { Sidebar } from './sidebar.js';
 
@@ -21,7 +21,11 @@ const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
   '/sessions': lazy(async () => (await import('../views/sessions/sessions.js')).Sessions),
   '/insights': lazy(async () => (await import('../views/insights/insights.js')).Insights),
   '/inspect': lazy(async () => (await import('../views/events/events.js')).Events),
-  '/settings': lazy(async () => (await import('../views/settings/settings.js')).Settings),
+  '/settings': lazy(async () =>
+    IS_DEMO
+      ? (await import('../demo/settings.js')).Settings
+      : (await import('../views/settings/settings.js')).Settings,
+  ),
 };
 const SessionPage = lazy(async () => (await import('../views/session/session.js')).SessionPage);
 const Welcome = lazy(async () => (await import('../views/welcome/welcome.js')).Welcome);
@@ -40,7 +44,7 @@ export function App() {
   const main = useFocusAfterNavigation(pathname);
 
   if (needsPairing.value || isCodeWaiting) return <Pairing />;
-  if (pathname === '/welcome') return <Welcome />;
+  if (pathname === '/welcome' && !IS_DEMO) return <Welcome />;
   const View = VIEWS[section.current.path];
   const Overlay = overlay.value && OVERLAYS[overlay.value];
   return (

@@ -9,11 +9,23 @@ import { type QueryChanges, withQuery } from '../ui/format.js';
  */
 export const ROOT = document.baseURI;
 
+/**
+ * Whether this is the demo's build of the page. A static host can serve it, which knows nothing of
+ * our paths, so it keeps them in the fragment: `#/s/1`.
+ */
+export const IS_DEMO = import.meta.env.MODE === 'demo';
+
 /** The current path and query, without the path of {@link ROOT}. */
 export const address = signal(readAddress());
 
 function readAddress(): URL {
+  if (IS_DEMO) return new URL(`${location.origin}/${location.hash.slice('#/'.length)}`);
   return new URL(location.origin + location.href.slice(ROOT.length - 1));
+}
+
+/** Returns the address at which the browser finds a link, such as `s/1`. */
+export function toLocation(href: string): string {
+  return IS_DEMO && !href.startsWith('#/') ? `#/${href.replace(/^\.\//, '')}` : href;
 }
 
 /** Returns a query parameter. */
@@ -42,8 +54,8 @@ const HAS_BACK = 'has-back';
 
 /** Navigates without loading the page again. */
 export function go(href: string, { replace = false } = {}): void {
-  if (replace) history.replaceState(history.state, '', href);
-  else history.pushState(HAS_BACK, '', href);
+  if (replace) history.replaceState(history.state, '', toLocation(href));
+  else history.pushState(HAS_BACK, '', toLocation(href));
   address.value = readAddress();
 }
 
@@ -55,7 +67,8 @@ export function goBack(): void {
 
 /** Changes query parameters of the current view, without adding a history entry. */
 export function setQuery(changes: QueryChanges): void {
-  go(withQuery(location.pathname + location.search, changes), { replace: true });
+  const { pathname, search } = address.peek();
+  go(withQuery(`.${pathname}${search}`, changes), { replace: true });
 }
 
 /** Lets links and the browser's buttons navigate. A link with `data-replace` adds no entry. */
@@ -69,8 +82,8 @@ export function followLinks(): void {
     const hasModifier = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
     if (link === null || event.defaultPrevented || event.button !== 0 || hasModifier) return;
     // A link in an SVG has no `href` string.
-    const { href } = new URL(link.getAttribute('href') ?? '', ROOT);
-    if (!href.startsWith(ROOT) || link.matches('[download], [target]')) return;
+    const href = link.getAttribute('href') ?? '';
+    if (!new URL(href, ROOT).href.startsWith(ROOT) || link.matches('[download], [target]')) return;
 
     event.preventDefault();
     go(href, { replace: link.dataset.replace !== undefined });

@@ -47,9 +47,13 @@ export function Button(props: ButtonProps) {
   );
 }
 
-/** A link that looks like a button. */
-export function LinkButton({ href, ...look }: Look & { readonly href: string }) {
-  return <a href={href} {...toAttributes(look)} />;
+/** A link that looks like a button. With a `target`, it loads another page. */
+export function LinkButton({
+  href,
+  target,
+  ...look
+}: Look & { readonly href: string; readonly target?: '_self' }) {
+  return <a href={href} target={target} {...toAttributes(look)} />;
 }
 
 /** Copies a string, and says so for two seconds. */

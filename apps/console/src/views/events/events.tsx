@@ -8,7 +8,7 @@ import { aep } from '../../data/aep-command.js';
 import { minute } from '../../data/live.js';
 import { CodeBlock } from '../../markdown/code-block.js';
 import { PageHeader } from '../../shell/page.js';
-import { readQuery, ROOT, setQuery } from '../../shell/route.js';
+import { IS_DEMO, readQuery, ROOT, setQuery } from '../../shell/route.js';
 import { Button, CopyButton } from '../../ui/button.js';
 import {
   classes,
@@ -82,8 +82,9 @@ export function Events() {
           <Await what="Events" loaded={feed}>
             {(latest) => {
               const { key, entries, hasOlder } = shown ?? latest;
-              if (entries.length === 0)
-                {return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;}
+              if (entries.length === 0) {
+                return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;
+              }
               // A filter leaves holes on purpose.
               const rows = filter === undefined && !feed.isStale ? withGaps(entries) : entries;
               return (
@@ -93,7 +94,7 @@ export function Events() {
                       <Row key={entry.key} entry={entry} />
                     ))}
                   </ol>
-                  {hasOlder && (
+                  {hasOlder && !IS_DEMO && (
                     <p class="older dim">
                       For older Events, run <code>{aep.value} history export</code>.
                     </p>
@@ -146,12 +147,16 @@ function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | u
           onInput={({ currentTarget }) => onInput(currentTarget.value)}
         />
       </label>
-      <CopyButton icon={icons.copy} text={tail}>
-        Copy aep tail
-      </CopyButton>
-      <CopyButton icon={icons.copy} text={curl}>
-        Copy curl
-      </CopyButton>
+      {!IS_DEMO && (
+        <>
+          <CopyButton icon={icons.copy} text={tail}>
+            Copy aep tail
+          </CopyButton>
+          <CopyButton icon={icons.copy} text={curl}>
+            Copy curl
+          </CopyButton>
+        </>
+      )}
       <p id={id} class="small bad">
         {problem}
       </p>

@@ -15,7 +15,7 @@ import { usePageTitle } from '../../shell/page.js';
 import { go } from '../../shell/route.js';
 import { useAction, withValues } from '../../ui/action.js';
 import { announce } from '../../ui/announce.js';
-import { Button } from '../../ui/button.js';
+import { Button, LinkButton } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { FilePath } from '../../ui/diff.js';
 import { visible } from '../../ui/format.js';
@@ -78,6 +78,14 @@ function leave(): void {
   go('./', { replace: true });
 }
 
+function TryDemo({ variant }: { variant?: 'primary' }) {
+  return (
+    <LinkButton variant={variant} href="demo/" target="_self">
+      Try the demo
+    </LinkButton>
+  );
+}
+
 function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
   return (
     <>
@@ -86,9 +94,8 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
         <p class="dim">aepkit works with {new Intl.ListFormat('en').format(plan.supported)}.</p>
       </div>
       <div class="wrap big">
-        <Button variant="primary" onClick={() => void onRetry()}>
-          Look again
-        </Button>
+        <TryDemo variant="primary" />
+        <Button onClick={() => void onRetry()}>Look again</Button>
         <Button variant="ghost" onClick={leave}>
           Skip for now
         </Button>
@@ -194,6 +201,7 @@ function Form({ plan }: { plan: Plan }) {
         >
           {isBusy ? 'Connecting…' : action}
         </Button>
+        <TryDemo />
         <Button variant="ghost" onClick={leave}>
           {hasFailed ? 'Continue anyway' : 'Skip for now'}
         </Button>

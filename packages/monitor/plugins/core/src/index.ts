@@ -12,7 +12,7 @@ export { createPrices } from './history/prices.js';
 export { findCost } from './history/usage-table.js';
 export { ignoredPlugin } from './ignored/index.js';
 export { noticesPlugin } from './notices/index.js';
-export { COMMAND_NAME, createPagePlugin } from './page/index.js';
+export { COMMAND_NAME, createPagePlugin, DEMO_PATHS, serveDemo } from './page/index.js';
 export { RETENTION, retentionPlugin } from './retention/index.js';
 export { settingsPlugin } from './settings/index.js';
 

@@ -8,8 +8,8 @@ import { openData } from '@aepkit/storage/maintenance';
 
 import { afterCatchingUp } from './catch-up.js';
 import { addLimitedRoutes } from './limited-history.js';
-import { readingRoutes } from './plugin.js';
 import { createPrices } from './prices.js';
+import { readingRoutes } from './reading-routes.js';
 import { sendersRoute } from './sender-routes.js';
 import { type CatalogReader, SessionCatalog } from './sessions/catalog.js';
 

@@ -1,35 +1,25 @@
-import type { AddRoute } from '@aepkit/api/server';
 import { definePlugin, defineService, toBatchLimits } from '@aepkit/plugin';
 import { HISTORY, mapHistoryError } from '@aepkit/storage';
 
 import { API } from '../api/index.js';
 import { afterCatchingUp } from './catch-up.js';
 import { changeRoutes } from './change-routes.js';
-import { conversationRoutes } from './conversation/conversation-routes.js';
 import { decideRequest, type GivenDecision } from './decisions.js';
 import { deletionRoutes } from './deletion-routes.js';
 import { checkClock } from './doctor.js';
 import { exportRoute } from './export-route.js';
-import { findRoutes } from './find-routes.js';
 import { importRoutes } from './import-routes.js';
-import { insightsRoute } from './insights/index.js';
 import { addLimitedRoutes, type People } from './limited-history.js';
-import { markRoute, markSeenRoute, seenRoute } from './marks-routes.js';
-import { withOutlines } from './outlines.js';
+import { markRoute, markSeenRoute } from './marks-routes.js';
 import { PRICE_SETTINGS } from './own-prices.js';
 import { createPrices, type Prices } from './prices.js';
-import { requestRoutes } from './request-routes.js';
-import { rowRoutes } from './row-routes.js';
+import { readingRoutes } from './reading-routes.js';
+import { decisionRoute, requestsRoute } from './request-routes.js';
 import { moveRoute, sendersRoute } from './sender-routes.js';
-import { sessionRoutes } from './session-routes.js';
-import { type CatalogReader, SessionCatalog } from './sessions/catalog.js';
-import { facetRoute } from './sessions/facet-route.js';
+import { SessionCatalog } from './sessions/catalog.js';
 import { keepWarm } from './sessions/keep-warm.js';
-import { listRoute } from './sessions/list-route.js';
 import { openColors } from './sessions/project-colors.js';
 import { projectRoute } from './sessions/project-route.js';
-import { searchRoute } from './sessions/search-route.js';
-import { trendRoutes } from './trend-routes.js';
 
 /** Longest wait of a request for turns, calls and the search, in milliseconds. */
 const CATCH_UP_MS = 5000;
@@ -77,7 +67,8 @@ export const historyApiPlugin = definePlugin({
     const findColors = await openColors(host.state, history.catalog);
     addLimitedRoutes(caughtUp, { history, readPeople }, (add, limited) => {
       readingRoutes(add, limited, { prices, readPeople, onOpened });
-      requestRoutes(add, limited, hub);
+      requestsRoute(add, limited);
+      decisionRoute(add, limited, hub);
       projectRoute(add, limited, findColors);
     });
     addLimitedRoutes(api, { history, readPeople }, (add, limited) => {
@@ -100,29 +91,3 @@ export const historyApiPlugin = definePlugin({
     };
   },
 });
-
-interface ReadingOptions {
-  readonly prices: Prices;
-  readonly readPeople: () => People;
-  /** See {@link OPENED_OUTLINES}. */
-  readonly onOpened?: (session: string) => void;
-}
-
-/** Adds the routes that also work on a data folder without a collector. */
-export function readingRoutes(
-  add: AddRoute,
-  history: CatalogReader,
-  { prices, readPeople, onOpened }: ReadingOptions,
-): void {
-  const api = withOutlines(add, history, onOpened);
-  listRoute(api, history, prices);
-  facetRoute(api, history, { prices, readPeople });
-  searchRoute(api, history);
-  sessionRoutes(api, history);
-  rowRoutes(api, history);
-  conversationRoutes(api, history);
-  findRoutes(api, history);
-  trendRoutes(api, history, prices);
-  insightsRoute(api, history, prices);
-  seenRoute(api, history);
-}

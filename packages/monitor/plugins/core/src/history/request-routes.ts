@@ -17,8 +17,8 @@ import { SETTLED, viewEvent, viewRequest, viewSessions } from './views.js';
 /** Decisions with an idempotency key that are remembered. */
 const MAX_REMEMBERED = 1000;
 
-/** Adds the routes that list the questions of agents, and take a person's decision. */
-export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
+/** Adds the route that lists the requests of agents. */
+export function requestsRoute(api: AddRoute, history: History): void {
   api(ROUTES['GET /api/requests'], async (query, caller) => {
     const { rows, next } = await readRequestPage(history, query);
     const now = Date.now();
@@ -29,7 +29,10 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
     const requests = await Promise.all(listed.map((row) => viewQuestion(history, row, caller)));
     return { now, next, requests: requests.sort((a, b) => b.askedAt - a.askedAt) };
   });
+}
 
+/** Adds the route that takes a person's decision. */
+export function decisionRoute(api: AddRoute, history: History, hub: Hub): void {
   const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
   const deciding = ROUTES['POST /api/sessions/{sessionId}/requests/{event}/decision'];
   api(deciding, async ({ sessionId, event, body }, principal, c) => {

@@ -35,8 +35,10 @@ const POLICY = [
   "require-trusted-types-for 'script'",
 ].join('; ');
 
+/** The demo runs SQLite as WebAssembly. It shows only its own sample text. */
+const DEMO_POLICY = POLICY.replace("script-src 'self'", "$& 'wasm-unsafe-eval'");
+
 const HEADERS = {
-  'content-security-policy': POLICY,
   // A site that opens the page in a window must not keep control of that window.
   'cross-origin-opener-policy': 'same-origin',
   'cache-control': 'no-cache',
@@ -60,7 +62,9 @@ const VIEWS = {
   '/s/:key': 'nested.html',
 };
 /** A name has no second dot and no other folder, so no request can leave the folder of the page. */
-const FILE_NAME = /^(?:assets\/)?[\w-]+\.\w+$/;
+const FILE_NAME = /^(?:demo\/)?(?:assets\/)?[\w-]+\.\w+$/;
+/** The routes for {@link serveDemo}. */
+export const DEMO_PATHS: readonly string[] = ['/demo/', '/demo/assets/:name'];
 const WORKER = 'service-worker.js';
 const METHODS = ['GET', 'HEAD'];
 
@@ -90,6 +94,7 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
       host.route('/assets/:name', METHODS, 'open', (c) =>
         serveFile(c, folder, `assets/${c.req.param('name') ?? ''}`),
       );
+      for (const path of DEMO_PATHS) host.route(path, METHODS, 'open', (c) => serveDemo(c, folder));
       // A worker counts for the folder of its script, so this one cannot be in `assets`.
       host.route(`/${WORKER}`, METHODS, 'open', (c) => serveFile(c, folder, WORKER));
       workers.allow(`/${WORKER}`);
@@ -100,6 +105,12 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
       };
     },
   });
+}
+
+/** Returns a file of the demo, which is in the page's folder. Throws RouteError `not-found`. */
+export function serveDemo(c: Context, folder: string): Promise<Response> {
+  const asset = c.req.param('name');
+  return serveFile(c, folder, asset === undefined ? 'demo/index.html' : `demo/assets/${asset}`);
 }
 
 /**
@@ -141,6 +152,7 @@ async function serveFile(
 
   const etag = `"${hash('sha256', bytes, 'base64url')}"`;
   const headers: Record<string, string> = { ...HEADERS, 'content-type': type, etag };
+  headers['content-security-policy'] = name.startsWith('demo/') ? DEMO_POLICY : POLICY;
   if (encoding !== undefined) headers['content-encoding'] = encoding;
   if (c.req.header('if-none-match') === etag) return new Response(null, { status: 304, headers });
   return new Response(bytes, { headers });

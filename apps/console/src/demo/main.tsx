@@ -1,0 +1,49 @@
+// The entry of the demo: the real page, on a source that lives in this tab.
+import './no-storage.js';
+
+import { options } from 'preact';
+
+import type { Source } from '../data/source.js';
+import { extraBanner } from '../shell/banners.js';
+import { toLocation } from '../shell/route.js';
+import { startPage } from '../shell/start.js';
+import { LinkButton } from '../ui/button.js';
+import * as icons from '../ui/icons.js';
+import { Banner } from '../ui/states.js';
+
+// A link must also work when the browser follows it, as into a new tab.
+const next = options.vnode?.bind(options);
+options.vnode = (vnode) => {
+  const props = vnode.props as { href?: string; target?: string };
+  if (vnode.type === 'a' && props.href !== undefined && props.target === undefined) {
+    props.href = toLocation(props.href);
+  }
+  next?.(vnode);
+};
+
+extraBanner.value = (
+  <Banner
+    icon={icons.play}
+    isActive
+    action={
+      <LinkButton variant="ghost" href="../" target="_self">
+        Exit demo
+      </LinkButton>
+    }
+  >
+    <b>This is a demo.</b> The sessions are made up, and nothing is saved.
+  </Banner>
+);
+
+// The frame appears while the database loads.
+const loading = import('./server.js').then(({ startServer }) => startServer());
+// Each tab has its own sessions, so tabs must not share a stream.
+const name = `aepkit demo ${Math.random()}`;
+const source: Source = {
+  call: async (route, ...rest) => (await (await source.send(route, ...rest)).json()) as never,
+  send: async (route, ...[input, given]) => (await loading)(route, input, given?.signal),
+  isPaired: () => true,
+  name: () => name,
+  isOutdated: () => Promise.resolve(false),
+};
+void startPage(source, loading);

@@ -1,0 +1,83 @@
+// What the history and its routes need from Node. The demo's build resolves every `node:` import
+// to this file.
+import loadSqlite, { type BindingSpec, type SqlValue } from '@sqlite.org/sqlite-wasm';
+
+const { oo1, capi } = await loadSqlite();
+
+/** The part of `node:sqlite` that `Database` of `@aepkit/history` uses. Rows are arrays. */
+export class DatabaseSync {
+  readonly isOpen = true;
+  readonly #db = new oo1.DB(':memory:');
+
+  get isTransaction(): boolean {
+    return capi.sqlite3_get_autocommit(this.#db) === 0;
+  }
+
+  exec(sql: string): void {
+    this.#db.exec(sql);
+  }
+
+  prepare(sql: string) {
+    const statement = this.#db.prepare(sql);
+    function* iterate(...values: readonly unknown[]): Generator<SqlValue[], undefined> {
+      try {
+        if (statement.parameterCount > 0) statement.clearBindings().bind(toBindings(values));
+        while (statement.step()) yield statement.get([]);
+      } finally {
+        statement.reset();
+      }
+    }
+    const all = (...values: readonly unknown[]): SqlValue[][] => [...iterate(...values)];
+    return {
+      iterate,
+      all,
+      get: (...values: readonly unknown[]) => all(...values)[0],
+      run: (...values: readonly unknown[]) => {
+        all(...values);
+        return { changes: this.#db.changes() };
+      },
+      setReturnArrays: () => undefined,
+      columns: () =>
+        Array.from({ length: statement.columnCount }, (_, index) => ({
+          name: statement.getColumnName(index),
+        })),
+    };
+  }
+}
+
+/** Node takes named values without their colon. */
+function toBindings(values: readonly unknown[]): BindingSpec {
+  const [first] = values;
+  if (first?.constructor !== Object) return values as BindingSpec;
+  const named = Object.entries(first as Record<string, SqlValue>);
+  return Object.fromEntries(named.map(([name, value]) => [`:${name}`, value]));
+}
+
+/** A message, unlike a timer, isn't slowed down when it's nested or the tab is hidden. */
+export function setImmediate(): Promise<unknown> {
+  const { port1, port2 } = new MessageChannel();
+  port2.postMessage(undefined);
+  return new Promise((resolve) => (port1.onmessage = resolve)).finally(() => port1.close());
+}
+
+/** FNV-1a. The routes only derive ids from a hash, and Web Crypto is asynchronous. */
+export function hash(_algorithm: string, data: string | Uint8Array, encoding = 'hex') {
+  const encoder = new TextEncoder();
+  let state = 0xcbf29ce484222325n;
+  for (const byte of typeof data === 'string' ? encoder.encode(data) : data) {
+    state = BigInt.asUintN(64, (state ^ BigInt(byte)) * 0x100000001b3n);
+  }
+  const digits = state.toString(16).padStart(16, '0').repeat(4);
+  return encoding === 'buffer' ? encoder.encode(digits) : digits;
+}
+
+export function createHash(algorithm: string) {
+  return { update: (data: string) => ({ digest: () => hash(algorithm, data) }) };
+}
+
+export function homedir(): string {
+  return '/home/demo';
+}
+
+/** The routes encode their cursors for URLs, but here a cursor never enters one. */
+export const Buffer = { from: (text: string) => ({ toString: () => text }) };

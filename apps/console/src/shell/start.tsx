@@ -1,0 +1,45 @@
+import { render } from 'preact';
+
+import { followLimits } from '../data/limits.js';
+import { followNotices } from '../data/notices.js';
+import { applyPreferences, preferences } from '../data/preferences.js';
+import { followProjects } from '../data/projects.js';
+import { loadTeam } from '../data/senders.js';
+import { setSource, type Source } from '../data/source.js';
+import { followChanges } from '../data/stream.js';
+import { reviewOldest } from '../requests/queue-state.js';
+import { listenForKeys } from '../ui/keys.js';
+import { App } from './app.js';
+import { announceRequests } from './notify.js';
+import { showOverlay } from './overlays.js';
+import { address, followLinks, go, goBack } from './route.js';
+import { SECTIONS } from './sections.js';
+
+/** Renders the page at once, and follows the source as soon as it's ready. */
+export async function startPage(source: Source, ready: Promise<unknown>): Promise<void> {
+  setSource(source);
+
+  applyPreferences();
+  followLinks();
+  listenForKeys({
+    ...Object.fromEntries(SECTIONS.map(({ key, path }) => [key, () => go(`.${path}`)])),
+    'Mod+k': () => showOverlay('palette'),
+    '?': () => showOverlay('keys'),
+    '/': () => go('sessions#search'),
+    a: reviewOldest,
+    Escape: () => {
+      if (address.peek().pathname !== '/') goBack();
+    },
+  });
+  announceRequests();
+  // index.html holds an empty frame, so that there is something to paint before this script runs.
+  document.body.replaceChildren();
+  render(<App />, document.body);
+
+  await ready;
+  followChanges();
+  followNotices();
+  followLimits();
+  followProjects();
+  if (preferences.value.person !== '') loadTeam();
+}

@@ -1,0 +1,20 @@
+import { StreamValidator } from '@aepkit/taxonomy';
+import { expect, it } from 'vitest';
+
+import { createPastSessions } from '../src/demo/samples/past.js';
+import { createTodaysSessions } from '../src/demo/samples/today.js';
+import type { Script } from '../src/demo/script.js';
+
+it.for<[string, (script: Script) => void]>([
+  ['allows', (script) => script.decide({ option: 'allow' })],
+  ['denies', (script) => script.decide({ option: 'deny', text: 'Not now' })],
+  ['stops', (script) => script.stop()],
+])('the demo’s Events follow the protocol when the visitor %s', ([, act]) => {
+  const validator = new StreamValidator();
+  const issues = [...createPastSessions(), ...createTodaysSessions()].flatMap((script) => {
+    const before = script.takeDue(Date.now());
+    if (['asking', 'working'].includes(script.state)) act(script);
+    return [...before, ...script.takeDue(Infinity)].flatMap((event) => validator.push(event));
+  });
+  expect(issues).toEqual([]);
+});

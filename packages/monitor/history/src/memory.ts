@@ -1,0 +1,64 @@
+// Entry `@aepkit/history/memory`: the schema, writer and queries of a history, without its file and
+// its thread. The demo runs this in a browser, on SQLite's WebAssembly build.
+import { addListener } from '@aepkit/utils';
+
+import { Database } from './database.js';
+import { finishDeletion, startDeletion } from './deletion.js';
+import { deriveSome } from './derive.js';
+import { GroupCommit } from './group-commit.js';
+import type { History, HistoryReader } from './history.js';
+import { setMarks } from './marks.js';
+import { migrate } from './migrations.js';
+import { REPLAY_LIMITS } from './options.js';
+import { createQueries } from './read-history.js';
+import { Reader } from './reader.js';
+import { Writer } from './writer.js';
+
+const PATH = ':memory:';
+
+/** The part of a {@link History} that needs no file. */
+export type MemoryHistory = HistoryReader &
+  Pick<History, 'append' | 'onChange' | 'mark' | 'delete' | 'setCheckpoint'>;
+
+/**
+ * Opens an empty history in memory. Each change blocks until rows and search have it too, so this
+ * suits only a few thousand Events.
+ */
+export function openMemoryHistory(): MemoryHistory {
+  const db = new Database(PATH);
+  migrate(db, 0);
+  const writer = new Writer(db, {
+    ...REPLAY_LIMITS,
+    path: PATH,
+    synchronous: 'NORMAL',
+    maxBytes: Infinity,
+  });
+  const reader = new Reader(PATH, db);
+  const listeners = new Set<() => void>();
+
+  async function change<T>(work: () => T): Promise<T> {
+    const result = await Promise.resolve().then(work);
+    deriveSome(db, { part: 'search', upTo: writer.offset }, Infinity);
+    for (const listener of [...listeners]) listener();
+    return result;
+  }
+
+  const commits = new GroupCommit(0, (group) => change(() => writer.commit(group)));
+  return {
+    ...createQueries(reader),
+    caughtUp: () => commits.drained(),
+    append: (batch, sender) => commits.append(batch, sender),
+    onChange: (listener) => addListener(listeners, listener),
+    mark: (sessionId, marks) => change(() => setMarks(db, sessionId, marks)),
+    setCheckpoint: (name, value) =>
+      change(() => void db.run('INSERT OR REPLACE INTO checkpoints VALUES (?, ?)', name, value)),
+    delete: (sessionIds) =>
+      change(() => {
+        // No file holds the text, so there's none to rewrite.
+        const deleted = db.transaction('write', () => startDeletion(db, sessionIds, 'retention'));
+        Array.from(finishDeletion(db, PATH));
+        writer.forgetSessions();
+        return deleted;
+      }),
+  };
+}

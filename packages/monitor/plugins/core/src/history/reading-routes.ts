@@ -1,0 +1,42 @@
+import type { AddRoute } from '@aepkit/api/server';
+
+import { conversationRoutes } from './conversation/conversation-routes.js';
+import { findRoutes } from './find-routes.js';
+import { insightsRoute } from './insights/index.js';
+import type { People } from './limited-history.js';
+import { seenRoute } from './marks-routes.js';
+import { withOutlines } from './outlines.js';
+import type { Prices } from './prices.js';
+import { rowRoutes } from './row-routes.js';
+import { sessionRoutes } from './session-routes.js';
+import type { CatalogReader } from './sessions/catalog.js';
+import { facetRoute } from './sessions/facet-route.js';
+import { listRoute } from './sessions/list-route.js';
+import { searchRoute } from './sessions/search-route.js';
+import { trendRoutes } from './trend-routes.js';
+
+interface ReadingOptions {
+  readonly prices: Prices;
+  readonly readPeople: () => People;
+  /** Called with the name of each session with `callsPending` that someone opens. */
+  readonly onOpened?: (session: string) => void;
+}
+
+/** Adds the routes that also work on a data folder without a collector. */
+export function readingRoutes(
+  add: AddRoute,
+  history: CatalogReader,
+  { prices, readPeople, onOpened }: ReadingOptions,
+): void {
+  const api = withOutlines(add, history, onOpened);
+  listRoute(api, history, prices);
+  facetRoute(api, history, { prices, readPeople });
+  searchRoute(api, history);
+  sessionRoutes(api, history);
+  rowRoutes(api, history);
+  conversationRoutes(api, history);
+  findRoutes(api, history);
+  trendRoutes(api, history, prices);
+  insightsRoute(api, history, prices);
+  seenRoute(api, history);
+}

@@ -1,0 +1,39 @@
+// Entry `@aepkit/plugin-core/standalone`: the history's routes without a collector around them. The
+// demo runs them in a browser, where `apps/console/src/demo/node.ts` stands in for Node's modules.
+import type { AddRoute } from '@aepkit/api/server';
+import type { History } from '@aepkit/history';
+import type { MemoryHistory } from '@aepkit/history/memory';
+import type { StateStore } from '@aepkit/plugin';
+
+import { changeRoutes } from './change-routes.js';
+import { deletionRoutes } from './deletion-routes.js';
+import { exportRoute } from './export-route.js';
+import type { People } from './limited-history.js';
+import { markRoute, markSeenRoute } from './marks-routes.js';
+import { createPrices } from './prices.js';
+import { readingRoutes } from './reading-routes.js';
+import { requestsRoute } from './request-routes.js';
+import { SessionCatalog } from './sessions/catalog.js';
+import { openColors } from './sessions/project-colors.js';
+import { projectRoute } from './sessions/project-route.js';
+
+const NO_STATE = {
+  open: () => Promise.resolve({ value: undefined, save: () => Promise.resolve() }),
+  forgetSessions: () => Promise.resolve(),
+} as unknown as StateStore;
+
+/** Adds the routes that read, mark and delete sessions. They treat every caller as the owner. */
+export async function addHistoryRoutes(api: AddRoute, store: MemoryHistory): Promise<void> {
+  const prices = createPrices();
+  // These routes use no more of a history than the one in memory has.
+  const history = { ...(store as History), catalog: new SessionCatalog(store, prices) };
+  const readPeople = (): People => new Map();
+  readingRoutes(api, history, { prices, readPeople });
+  requestsRoute(api, history);
+  projectRoute(api, history, await openColors(NO_STATE, history.catalog));
+  exportRoute(api, history);
+  changeRoutes(api, history, readPeople);
+  markRoute(api, history);
+  markSeenRoute(api, history);
+  deletionRoutes(api, history, NO_STATE);
+}
