@@ -15,6 +15,7 @@ export const app: App = {
   loadServers: async (context) => (await import('./servers.js')).defineServers(context),
   renderSessionHtml: async (...args) =>
     (await import('@aepkit/console')).renderSessionHtml(...args),
+  findPageFolder: async () => (await import('@aepkit/console')).consoleFolder(),
   openBrowser: async (address) => (await import('@aepkit/collector')).openBrowser(address),
   // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
   errorCodes: () => load('../dist/codes.json') as ReturnType<App['errorCodes']>,

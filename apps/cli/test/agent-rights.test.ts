@@ -107,10 +107,7 @@ it.each<Case>([
   ['status: --seen', false],
 
   // Credentials.
-  ...['conformance', 'roster', 'demo', ...SERVERS].map((name): Case => [
-    `${name}: --token-file f`,
-    false,
-  ]),
+  ...['conformance', 'roster', ...SERVERS].map((name): Case => [`${name}: --token-file f`, false]),
   ...['tail', 'emit', 'weida request', 'weida push', 'weida sub', 'weida serve'].map(
     (name): Case => [`${name}: --key file`, false],
   ),

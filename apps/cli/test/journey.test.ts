@@ -1,8 +1,10 @@
+import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { buildSession, reservePort, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, describe, expect, it } from 'vitest';
 
+import { recordedSessions } from './recorded.js';
 import { aepIn, startCollector } from './support.js';
 
 const parsed = (text: string): { type: string; id: string; session: string }[] =>
@@ -10,7 +12,7 @@ const parsed = (text: string): { type: string; id: string; session: string }[] =
 
 describe('a person with an agent', () => {
   it(
-    'a person plays the demo, restarts the collector, and continues exactly where tail stopped',
+    'a person runs an agent, restarts the collector, and continues exactly where tail stopped',
     { timeout: 60_000 },
     async () => {
       needs('signals');
@@ -20,12 +22,18 @@ describe('a person with an agent', () => {
       let collector = await startCollector(aep, data);
       const at = (env = collector.url): Record<string, string> => ({ AEP_URL: env });
 
-      const demo = await aep.run(['demo', '--scenario', 'success', '--pace', '0'], { env: at() });
-      expect([demo.code, demo.stdout, demo.stderr]).toEqual([
-        0,
-        '',
-        expect.stringMatching(/^playing success: session /),
-      ]);
+      const play = async (session: number): Promise<void> => {
+        for (const payload of recordedSessions[session] ?? []) {
+          const init = {
+            method: 'POST',
+            headers: { 'content-type': 'application/json' },
+            body: JSON.stringify(payload),
+          };
+          expect((await fetchAsHook(`${collector.url}/hooks/claude-code`, init)).ok).toBe(true);
+        }
+      };
+
+      await play(0);
       const tail = [
         'tail',
         '--type',
@@ -43,7 +51,7 @@ describe('a person with an agent', () => {
 
       expect((await collector.process.stop('SIGTERM')).code).toBe(0);
       collector = await startCollector(aep, data);
-      await aep.run(['demo', '--scenario', 'failure', '--pace', '0'], { env: at() });
+      await play(1);
       const second = await aep.run(tail, { env: at() });
       expect(parsed(second.stdout).map(({ type }) => type)).toEqual([
         'tool.requested',

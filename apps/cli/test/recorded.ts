@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 
 type Payload = Readonly<Record<string, unknown>> & { readonly session_id: string };
 
 const all = readFileSync(
-  fileURLToPath(import.meta.resolve('@aepkit/adapters/recordings/claude-code/sessions.jsonl')),
+  new URL(
+    '../../../packages/monitor/adapters/recordings/claude-code/sessions.jsonl',
+    import.meta.url,
+  ),
   'utf8',
 )
   .trim()

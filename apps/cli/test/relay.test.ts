@@ -109,9 +109,6 @@ describe('aep relay', () => {
         code: 1,
         stderr: `aep: ${url}/ has no history: it is not a collector, is an older version, or has that plugin disabled. Check --url\n`,
       });
-      expect((await aep.call(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(
-        `aep: ${url}/ does not accept hook calls: it is not a collector`,
-      );
       const { stdout } = await aep.call(['agents', 'list'], { env: { AEP_URL: url } });
       expect(stdout).toContain(
         `collector  ${url}/: is a relay, which doesn't accept hook calls. Set AEP_URL to a collector\n`,

@@ -40,7 +40,6 @@ describe('usage', () => {
     [['collector', '--config', '/nowhere']],
     [['collector', '--token-file', '/nowhere']],
     [['collector', '--tls-cert', '/nowhere']],
-    [['demo', '--scenario', 'bogus']],
   ])(
     'wrong usage ends with exit code 2, a reason on standard error, and no output: %j',
     async (args) => {
@@ -146,7 +145,6 @@ describe('usage', () => {
     const aep = aepIn(home.path);
     for (const args of [
       ['sessions'],
-      ['demo'],
       ['history', 'export'],
       ['tail', '--no-follow'],
       ['emit', '--type', 'progress.status', '--session', 's'],

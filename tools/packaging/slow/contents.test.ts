@@ -52,7 +52,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(files).toContain('README.md');
     const foreign = files.filter(
       (path) =>
-        !/^(dist|src|bin|docs|recordings|corpus|wasm)\//.test(path) &&
+        !/^(dist|src|bin|docs|corpus|wasm)\//.test(path) &&
         !['README.md', 'CHANGELOG.md', 'LICENSE', 'package.json'].includes(path),
     );
     expect(foreign).toEqual([]);

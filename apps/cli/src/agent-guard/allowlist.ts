@@ -66,7 +66,7 @@ export const ALLOWLIST: ReadonlyMap<string, Rule> = new Map(
     'weida push': MESSAGE,
     'weida sub': { flags: 'queue count json', args: ['socket', 'text'] },
     'weida inspect': { flags: 'stream max-header-bytes json', args: ['file'] },
-    demo: { flags: 'scenario pace accepts url' },
+    demo: { flags: '' },
 
     doctor: { flags: 'json', settings: 'inspect' },
     'config check': { flags: '', args: ['text'], settings: 'inspect' },

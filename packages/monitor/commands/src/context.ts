@@ -40,6 +40,8 @@ export interface App {
     client: Pick<Client, 'call'>,
     query: { readonly sessionId: number; readonly turn: number | undefined },
   ): Promise<string>;
+  /** Returns the folder with the files of the page. */
+  findPageFolder(): Promise<string>;
   /** Opens an address in the user's browser, if there is one. Never rejects. */
   openBrowser(address: string): Promise<void>;
   /** Returns the explanations of error codes, for `aep help`. */

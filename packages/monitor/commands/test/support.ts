@@ -5,7 +5,7 @@ import { type CollectorSettings, defineProgram, startCollector as start } from '
 import { type Host, protocolCommands, runProgram } from '@aepkit/commands';
 import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
 import { dataFolder, settingsFile } from '@aepkit/config/folders';
-import { renderSessionHtml } from '@aepkit/console';
+import { consoleFolder, renderSessionHtml } from '@aepkit/console';
 import { RELAY } from '@aepkit/relay';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
@@ -33,6 +33,7 @@ const APP: App = {
         Promise.reject(new Error('it takes over the process: test it in apps/cli')),
     }),
   renderSessionHtml,
+  findPageFolder: () => Promise.resolve(consoleFolder()),
   openBrowser: () => Promise.resolve(),
   errorCodes: () => [],
   isOpenCommand: () => false,

@@ -40,7 +40,6 @@ it.each([
   'agents list',
   'history export -',
   'history prune',
-  'demo',
 ])("aep %s doesn't talk to whoever holds the collector's port", async (line) => {
   await aep.run(line.split(' '));
   await aep.run(line.split(' '), { env: { AEP_PORT: collector.port } });

@@ -1,11 +1,11 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect, type SocketClient } from '@aepkit/client';
-import type { RunningCommand } from '@aepkit/commands/testing';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { type Aep, aepIn, startCollector, type TestCollector } from '../support.js';
+import { startAskingAgent } from './asking-agent.js';
 
 let home: TempDir;
 let collector: TestCollector;
@@ -26,25 +26,16 @@ afterAll(async () => {
   await home[Symbol.asyncDispose]();
 });
 
-interface Demo {
-  readonly process: RunningCommand;
-  readonly session: string;
-  /** Returns the id of question number `n`. */
-  request(n: number): Promise<string>;
-}
-
-async function startDemo(): Promise<Demo> {
-  const process = aep.start(['demo', '--accepts']);
-  const session = (await process.output(/^session (\S+) accepts commands/m))[1] ?? '';
-  const request = async (n: number): Promise<string> => {
-    const name = ['Bash', 'name', 'release'][n] ?? '';
-    const id =
-      (await process.output(new RegExp(`^${name}: aep inbox answer (\\S+)`, 'm')))[1] ?? '';
-    // The demo prints the id before the collector has stored the question.
-    await expect.poll(async () => (await events(session)).map((event) => event.id)).toContain(id);
-    return id;
-  };
-  return { process, session, request };
+async function startDemo() {
+  const owner = await proveOwner(home.file('data/owner-token'));
+  const agent = await startAskingAgent(collector.url, owner?.token);
+  /** Returns the id of question number `n`, once the collector has stored it. */
+  const request = (n: number): Promise<string> =>
+    vi.waitUntil(
+      async () => (await events(agent.session)).find(({ id }) => id === agent.questionIds[n])?.id,
+      10_000,
+    );
+  return { ...agent, request };
 }
 
 /** Connects an agent that claims a session and never answers. */
@@ -103,7 +94,7 @@ describe('commands to an agent', () => {
       }
     };
     const listed = await aep.run(['inbox']);
-    expect(listed.stdout).toContain(`${request}  aep-demo  session ${demo.session}`);
+    expect(listed.stdout).toContain(`${request}  asker  session ${demo.session}`);
     expect(listed.stdout).toContain('rm -r build');
     expect(
       lines((await aep.run(['inbox', '--json', '--session', demo.session])).stdout).map(
@@ -172,7 +163,7 @@ describe('commands to an agent', () => {
       resolved?.cause,
     ]).toEqual([request, command?.id, request, command?.id, request, answered?.id]);
     expect(command).toMatchObject({ data: { answer: { option: 'allow' } } });
-    await demo.process.stop('SIGINT');
+    await demo.interrupt();
     const valid = await aep.run(['validate', '-'], {
       input: (await aep.run(['history', 'export', '--session', demo.session])).stdout,
     });
@@ -196,7 +187,7 @@ describe('commands to an agent', () => {
     expect((await events(demo.session)).some(({ type }) => type.startsWith('control.'))).toBe(
       false,
     );
-    await demo.process.stop('SIGINT');
+    await demo.interrupt();
   });
 
   it('commands to an agent are rejected if no agent or two agents have the session', async () => {
@@ -263,7 +254,7 @@ describe('commands to an agent', () => {
     );
     const exit = await aep.run(['stop', demo.session, '--reason', 'enough', '--wait', '20']);
     expect([exit.code, exit.stdout]).toEqual([0, expect.stringMatching(/session\.ended/)]);
-    expect((await demo.process.exit).code).toBe(0);
+    await demo.closed;
     const valid = await aep.run(['validate', '-'], {
       input: (await aep.run(['history', 'export', '--session', demo.session])).stdout,
     });
@@ -317,13 +308,12 @@ describe('aep inbox', () => {
     expect(asked.stdout).toContain('maybe is not an option');
     expect(asked.stdout).toContain('this value is not valid');
     expect(asked.stdout.match(/sent$/gm)).toHaveLength(3);
-    const { code, stderr } = await demo.process.exit;
-    expect([code, stderr]).toEqual([
-      0,
-      expect.stringContaining('answered: {"option":"allow","text":"go ahead"}'),
+    await demo.closed;
+    expect(demo.answers).toEqual([
+      { option: 'allow', text: 'go ahead' },
+      { text: 'Ada' },
+      { values: { target: 'beta', note: 'soon' } },
     ]);
-    expect(stderr).toContain('answered: {"text":"Ada"}');
-    expect(stderr).toContain('answered: {"values":{"target":"beta","note":"soon"}}');
   });
 
   it('inbox stops asking when another person has answered', async () => {
@@ -337,6 +327,6 @@ describe('aep inbox', () => {
     await asking.output(/answered elsewhere/);
     asking.stdin.end();
     await asking.exit;
-    await demo.process.stop('SIGINT');
+    await demo.interrupt();
   });
 });

@@ -1,26 +1,19 @@
-import type { SocketStatus } from '@aepkit/client';
-import { type EndpointFlags, findEndpoint } from '@aepkit/commands';
-import { checkOpen } from '@aepkit/commands/control';
+// An agent that asks three questions in one turn, and obeys commands.
 import { type CommandHandler, createEmitter, type Session } from '@aepkit/emitter';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
 import { createId } from '@aepkit/envelope';
 import type { PayloadOf } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
-import type { MonitorContext } from '../context.js';
-
-const AGENT = 'aep-demo';
+const AGENT = 'asker';
 const ACCEPTS = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'];
 
-/** Questions of the demo agent, in this order. */
 const QUESTIONS: readonly {
   readonly subject: string;
-  readonly hint: string;
   readonly data: PayloadOf<'attention.requested'>;
 }[] = [
   {
     subject: 'Bash',
-    hint: '--option allow',
     data: {
       kind: 'permission',
       prompt: 'Permission requested: Bash — rm -r build (clear old output)',
@@ -32,12 +25,10 @@ const QUESTIONS: readonly {
   },
   {
     subject: 'name',
-    hint: '--text Ada',
     data: { kind: 'input', prompt: 'Which name should the branch have?' },
   },
   {
     subject: 'release',
-    hint: `--values '{"target":"beta"}'`,
     data: {
       kind: 'form',
       prompt: 'Where should the release go?',
@@ -59,19 +50,10 @@ const QUESTIONS: readonly {
   },
 ];
 
-/** Maximum time to send the last Events, in milliseconds. */
-const CLOSE_TIMEOUT_MS = 3000;
-
-/**
- * Plays an agent that asks questions and obeys commands, to try `aep inbox`, `stop`,
- * `pause` and `resume`. It has one turn.
- */
-export async function playInteractiveAgent(
-  context: MonitorContext,
-  flags: EndpointFlags,
-): Promise<void> {
-  const endpoint = await findEndpoint(context, flags);
-  const status = Promise.withResolvers<SocketStatus>();
+export async function startAskingAgent(url: string, token: string | undefined) {
+  /** The ids of the questions so far, and their answers. */
+  const questionIds: string[] = [];
+  const answers: unknown[] = [];
   const run = createId();
   const ended = Promise.withResolvers<undefined>();
   const questions = QUESTIONS.values();
@@ -90,13 +72,13 @@ export async function playInteractiveAgent(
         severity: 'notice',
         data: { ...question.data, respond_via: ['control'] },
       });
-      context.say(`${question.subject}: aep inbox answer ${asked} ${question.hint}`);
+      questionIds.push(asked);
     }
   }
 
   function cancel(session: Session, by: 'control' | 'user'): void {
     if (asked === undefined) return;
-    // After a command, the emitter names that as the cause. After Ctrl-C there is no command.
+    // After a command, the emitter names that as the cause. A person sends none.
     const cause = by === 'user' ? asked : undefined;
     session.emit('attention.resolved', {
       subject: asked,
@@ -114,8 +96,7 @@ export async function playInteractiveAgent(
     ended.resolve(undefined);
   }
 
-  const onCommand: CommandHandler = ({ type, id }, session, respond) => {
-    context.say(`${type} ${id}`);
+  const onCommand: CommandHandler = ({ type }, session, respond) => {
     if (type === 'control.cancel') {
       return { type: 'accepted', execute: (result) => cancel(result, 'control') };
     }
@@ -136,18 +117,13 @@ export async function playInteractiveAgent(
       type: 'accepted',
       execute(result) {
         result.settle();
-        context.say(`answered: ${JSON.stringify(respond.answer)}`);
+        answers.push(respond.answer);
         askNext(session);
       },
     };
   };
 
-  const transport = webSocketTransport({
-    url: endpoint.url,
-    token: endpoint.token,
-    onStatus: status.resolve,
-  });
-  // The questions are invented, so they need no protection.
+  const transport = webSocketTransport({ url, token });
   const emitter = createEmitter({
     agent: AGENT,
     ceiling: 'full',
@@ -155,19 +131,15 @@ export async function playInteractiveAgent(
     accepts: ACCEPTS,
     onCommand,
   });
-  try {
-    checkOpen(context, endpoint, await status.promise);
-    const session = await emitter.session();
-    context.interruptSignal().addEventListener('abort', () => cancel(session, 'user'));
-    context.say(`session ${session.name} accepts commands. Press Ctrl-C to end it`);
-    if (endpoint.token === undefined) {
-      context.say('without a token, no command can reach it. See --token-file in: aep demo --help');
-    }
-    session.emit('session.started', { data: { client: { name: AGENT } } });
-    session.emit('run.started', { run });
-    askNext(session);
-    await ended.promise;
-  } finally {
-    await emitter.close({ timeoutMs: CLOSE_TIMEOUT_MS });
-  }
+  const session = await emitter.session();
+  session.emit('session.started', { data: { client: { name: AGENT } } });
+  session.emit('run.started', { run });
+  askNext(session);
+
+  const closed = ended.promise.then(() => emitter.close());
+  const interrupt = () => {
+    cancel(session, 'user');
+    return closed;
+  };
+  return { session: session.name, questionIds, answers, closed, interrupt };
 }
