@@ -83,7 +83,7 @@ export default {
     }),
     // Browsers load it by its address.
     'apps/console': workspace({
-      entry: ['src/public/service-worker.js!', 'src/demo/{main.tsx,node.ts}!'],
+      entry: ['src/public/service-worker.js!', 'src/demo/{main.tsx,node.ts,no-storage.ts}!'],
     }),
     'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // The packaging tests write this file from the README.

@@ -99,7 +99,6 @@ describe('help', () => {
     'emit',
     'validate',
     'sessions',
-    'demo',
     'inbox',
     'inbox allow',
     'inbox deny',

@@ -25,8 +25,7 @@ describe('a person with an agent', () => {
       const play = async (session: number): Promise<void> => {
         for (const payload of recordedSessions[session] ?? []) {
           const init = {
-            method: 'POST',
-            headers: { 'content-type': 'application/json' },
+            home: home.path,
             body: JSON.stringify(payload),
           };
           expect((await fetchAsHook(`${collector.url}/hooks/claude-code`, init)).ok).toBe(true);

@@ -6,6 +6,7 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 
 const BROWSERS = ['chrome125', 'firefox128', 'safari18'];
 const NODE = join(import.meta.dirname, '../src/demo/node.ts');
+const NO_STORAGE = join(import.meta.dirname, '../src/demo/no-storage.ts');
 
 const EXPORT = {
   root: 'src',
@@ -71,7 +72,13 @@ const DEMO = {
       // Code that the demo never runs imports more from Node than the stand-in has.
       shimMissingExports: true,
       onLog: (level, log, print) => log.code === 'SHIMMED_EXPORT' || print(level, log),
-      transform: { inject: { Buffer: [NODE, 'Buffer'] } },
+      transform: {
+        inject: {
+          Buffer: [NODE, 'Buffer'],
+          localStorage: [NO_STORAGE, 'localStorage'],
+          sessionStorage: [NO_STORAGE, 'sessionStorage'],
+        },
+      },
     },
   },
 };

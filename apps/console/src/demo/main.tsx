@@ -1,6 +1,4 @@
 // The entry of the demo: the real page, on a source that lives in this tab.
-import './no-storage.js';
-
 import { options } from 'preact';
 
 import type { Source } from '../data/source.js';

@@ -57,7 +57,9 @@ function toBindings(values: readonly unknown[]): BindingSpec {
 export function setImmediate(): Promise<unknown> {
   const { port1, port2 } = new MessageChannel();
   port2.postMessage(undefined);
-  return new Promise((resolve) => (port1.onmessage = resolve)).finally(() => port1.close());
+  const { promise, resolve } = Promise.withResolvers();
+  port1.onmessage = resolve;
+  return promise.finally(() => port1.close());
 }
 
 /** FNV-1a. The routes only derive ids from a hash, and Web Crypto is asynchronous. */

@@ -203,9 +203,9 @@ export class Script {
     const data = { tool: { name: tool }, duration_ms: Math.round(seconds * 1000) };
     const about = { subject: tool, cause };
     this.wait(seconds);
-    if (error === undefined)
+    if (error === undefined) {
       this.#add('tool.completed', { ...data, result_redacted: result }, about);
-    else this.#add('tool.failed', { ...data, error: { message: error } }, about);
+    } else this.#add('tool.failed', { ...data, error: { message: error } }, about);
   }
 
   /** One request to the model, which takes time and tokens. */

@@ -44,9 +44,11 @@ export function create(file: string, ...lines: readonly string[]): Call {
 export function edit(file: string, line: number, ...lines: readonly string[]): Call {
   const without = (sign: string): string[] =>
     lines.filter((each) => !each.startsWith(sign)).map((each) => each.slice(1));
-  const [before, after] = [without('+'), without('-')];
+  const before = without('+');
+  const after = without('-');
   const size = { oldLines: before.length, newLines: after.length };
-  const [old, text] = [before.join('\n'), after.join('\n')];
+  const old = before.join('\n');
+  const text = after.join('\n');
   return {
     tool: 'Edit',
     input: { file_path: file, old_string: old, new_string: text },
