@@ -2,7 +2,7 @@
 //
 //   node apps/console/scripts/screenshots.mjs FOLDER [VIEW…]
 //
-// Run it after a build. Without a folder, it renews the pictures in docs/images.
+// Run it after a build. For the pictures in docs/images, run `npm run pictures` instead.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,22 +18,13 @@ import { launchBrowser } from '@aepkit/testkit/browser';
 import { consoleFolder } from '../dist/files.js';
 import { createSampleWork, withoutText } from './sample-work.mjs';
 
-/** The names of the pictures in docs/images. */
-const IN_DOCS = {
-  'now-1400-light': 'now',
-  'now-1400-dark': 'now-dark',
-  'search-1400-light': 'search',
-  'insights-1400-light': 'insights',
-  'session-1400-light': 'session',
-  'session-390-light': 'phone',
-  'changes-1400-light': 'changes',
-};
 const SCREENS = [
   { width: 1400, height: 900 },
   { width: 900, height: 900 },
   { width: 390, height: 844 },
 ];
 const [folder, ...only] = process.argv.slice(2);
+if (folder === undefined) throw new Error('Name a folder for the pictures');
 
 const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
 // Settings must show made-up agents, not those of this machine.
@@ -116,11 +107,8 @@ async function take(view, path, text, prepare) {
     await page.waitForTimeout(1500);
     for (const colorScheme of ['dark', 'light']) {
       const name = `${view}-${screen.width}-${colorScheme}`;
-      const inDocs =
-        name in IN_DOCS && join(import.meta.dirname, `../../../docs/images/${IN_DOCS[name]}.png`);
-      const file = folder === undefined ? inDocs : join(folder, `${name}.png`);
       await page.emulateMedia({ colorScheme });
-      if (file) await page.screenshot({ path: file });
+      await page.screenshot({ path: join(folder, `${name}.png`) });
     }
   }
 }

@@ -49,6 +49,7 @@ export async function startModel() {
   const startedS = Math.floor(Date.now() / 1000);
   const resets = { fiveHours: startedS + 3 * 3600, week: startedS + 4 * 24 * 3600 };
   let limits = LIMITS;
+  let sessionTitle = TITLE;
   let count = 0;
   const newId = (prefix) => `${prefix}_mock${String(++count).padStart(4, '0')}`;
 
@@ -62,7 +63,7 @@ export async function startModel() {
     const body = JSON.parse(raw);
     const isSideRequest = api.tools(body).length === 0 || body.text?.format !== undefined;
     if (!isSideRequest) requests.push(raw);
-    const title = isSideRequest ? titleFor(raw) : undefined;
+    const title = isSideRequest ? titleFor(raw, sessionTitle) : undefined;
     const step = nextReview(scripts, body) ?? nextStep(scripts, api.conversation(body), title);
     if (step.hold) {
       step.hold.isReached = true;
@@ -96,6 +97,10 @@ export async function startModel() {
     resets,
     /** Sets the steps that answer a prompt. */
     script: (prompt, steps) => void scripts.set(prompt, steps),
+    /** Sets the title that the model gives to sessions. */
+    setTitle(title) {
+      sessionTitle = title;
+    },
     /** Whether the agent has sent this text, or a match of this pattern, to the model. */
     hasRead: (text) =>
       requests.some((raw) => (typeof text === 'string' ? raw.includes(text) : text.test(raw))),
@@ -119,10 +124,10 @@ function nextReview(scripts, { text }) {
 }
 
 /** Agents ask for the title of a session in a request without tools. */
-function titleFor(request) {
+function titleFor(request, title) {
   return /You are a title generator|Reply with a title for it/.test(request)
-    ? TITLE
-    : JSON.stringify({ title: TITLE });
+    ? title
+    : JSON.stringify({ title });
 }
 
 /** Finds the latest prompt that has a script, and counts the model's answers since. */

@@ -1,4 +1,4 @@
-// A small project, and three turns of Claude Code in it. The pictures of the README show them.
+// A small project, and three turns of Claude Code in it.
 import { execFileSync } from 'node:child_process';
 
 const USAGE = { input: 42_000, cached: 38_000, output: 400 };
