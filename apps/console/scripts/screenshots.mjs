@@ -122,8 +122,9 @@ try {
   await page.getByText('Found on this machine').waitFor();
   await take('welcome', '/welcome', 'Found on this machine');
   await api.call('PUT /api/settings', { body: { capture: 'redacted', replies: true } });
-  for (const agent of ['claude-code', 'codex'])
+  for (const agent of ['claude-code', 'codex']) {
     await api.call('POST /api/setup/agents/{agent}/connect', { agent });
+  }
   await take('empty', '/', 'All clear');
 
   const events = createSampleWork();

@@ -137,8 +137,9 @@ function toGif(frames) {
 /** Surfaces and text keep their exact colors. The rest is for the edges of letters. */
 function choosePalette(pixels) {
   const counts = new Map();
-  for (const color of new Int32Array(pixels.buffer))
+  for (const color of new Int32Array(pixels.buffer)) {
     counts.set(color, (counts.get(color) ?? 0) + 1);
+  }
   const common = [...counts].sort((a, b) => b[1] - a[1]).slice(0, EXACT_COLORS);
   return [
     ...common.map(([color]) => toRgb(color)),
