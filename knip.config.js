@@ -65,20 +65,16 @@ export default {
 
     // The programs choose the version of Hono, which is a peer of their packages.
     'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
-    // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({
       ignoreDependencies: [
         // A test runs the programs of docs/kit/own-agent.md, which import these three.
         '@aepkit/ai-sdk',
         '@aepkit/emitter',
         'ai',
+        // The bundle has a copy of the hook command, and resolves the other two as peers.
         '@aepkit/hook-client',
-        '@aepkit/weida',
-        '@aepkit/weida-codec',
-        '@pydantic/genai-prices',
         'hono',
-        'pg',
-        'web-push',
+        'koffi',
       ],
     }),
     // Browsers load it by its address.

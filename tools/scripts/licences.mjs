@@ -12,12 +12,22 @@ export function licences(root, inputs) {
   );
   return [...folders]
     .toSorted()
-    .map((folder) => {
-      const { name, version } = JSON.parse(
-        readFileSync(join(root, folder, 'package.json'), 'utf8'),
-      );
-      const file = readdirSync(join(root, folder)).find((path) => /^licen[cs]e/i.test(path));
-      return `${name} ${version}\n\n${readFileSync(join(root, folder, file), 'utf8').trim()}\n`;
-    })
+    .map((folder) => formatNotice(join(root, folder)))
     .join('\n----\n\n');
+}
+
+/** The MPL also requires saying where the source is. */
+function formatNotice(folder) {
+  const files = readdirSync(folder);
+  const read = (pattern) => {
+    const file = files.find((name) => pattern.test(name));
+    return file && readFileSync(join(folder, file), 'utf8').trim();
+  };
+  const { name, version, license, author } = JSON.parse(read(/^package\.json$/));
+  const source = license === 'MPL-2.0' ? `\nSource: npm pack ${name}@${version}` : '';
+  const text =
+    read(/^licen[cs]e/i) ??
+    /^#+ licen[cs]e\s+([^]+)/im.exec(read(/^readme/i) ?? '')?.[1] ??
+    `${license} licence, by ${author.name ?? author}`;
+  return `${name} ${version}${source}\n\n${text}\n`;
 }

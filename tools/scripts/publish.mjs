@@ -35,7 +35,8 @@ function checkCommit(tag) {
 
 /** Git does not have the QUIC module, and a package without it would be useless. */
 function checkQuic({ rootDir }, isDryRun) {
-  if (isCurrent(join(rootDir, 'packages/quic/wasm'))) return;
+  const copies = ['packages/quic/wasm', 'apps/cli/wasm'];
+  if (copies.every((folder) => isCurrent(join(rootDir, folder)))) return;
   const problem = 'the QUIC module is missing, or older than its sources. Run npm run build:quic';
   if (!isDryRun) throw new Error(problem);
   console.error(`warning: ${problem}`);

@@ -14,7 +14,7 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
   process.exit(isHook ? 0 : 2);
 }
 // Agents wait for a hook command before each tool call, so it does not load the full program.
-if (isHook) await import('../dist/program/hook.mjs');
+if (isHook) await import('../dist/hook.mjs');
 else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
   // Not in the default folder: other users can write there, and the cache would remain after an
@@ -22,5 +22,5 @@ else {
   enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
   const load = createRequire(import.meta.url);
   if (command === '--version') process.stdout.write(`${load('../package.json').version}\n`);
-  else load('../dist/program/main.js');
+  else load('../dist/main.js');
 }

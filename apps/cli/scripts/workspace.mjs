@@ -17,19 +17,16 @@ export function findDependency(folder, name) {
   return findPackage(realpathSync(join(folder, 'node_modules', name, 'package.json')));
 }
 
-/**
- * Returns the CLI and our packages that it depends on, directly or not, by name. The `route` of a
- * package lists the dependencies that lead to it, and ends with its own name. That of the CLI is
- * empty.
- */
+/** Returns the CLI and the workspace packages that it's built from, by name. */
 export function findOwnPackages() {
   const cli = findPackage(import.meta.filename);
-  const packages = new Map([[cli.manifest.name, { ...cli, route: [] }]]);
-  // The loop also visits what it adds, so each route is the shortest.
-  for (const { folder, manifest, route } of packages.values()) {
-    for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
-      if (!range.startsWith('workspace:') || packages.has(name)) continue;
-      packages.set(name, { ...findDependency(folder, name), route: [...route, name] });
+  const packages = new Map([[cli.manifest.name, cli]]);
+  // The loop also visits what it adds.
+  for (const { folder, manifest } of packages.values()) {
+    // All dependencies of the CLI are for development. Those of its tests use `workspace:*`.
+    const needs = manifest === cli.manifest ? manifest.devDependencies : manifest.dependencies;
+    for (const [name, range] of Object.entries(needs ?? {})) {
+      if (range === 'workspace:^') packages.set(name, findDependency(folder, name));
     }
   }
   return packages;

@@ -11,7 +11,7 @@ const load = createRequire(import.meta.url);
 export const app: App = {
   version: (load('../package.json') as { version: string }).version,
   main: fileURLToPath(new URL('../bin/aep.js', import.meta.url)),
-  hookProgram: load.resolve('@aepkit/hook-client/run-hook'),
+  hookProgram: fileURLToPath(new URL('../dist/hook.mjs', import.meta.url)),
   loadServers: async (context) => (await import('./servers.js')).defineServers(context),
   renderSessionHtml: async (...args) =>
     (await import('@aepkit/console')).renderSessionHtml(...args),

@@ -22,6 +22,8 @@ const lab = inject('lab');
 describe.each(inject('packages'))('$name as a tarball', (each) => {
   const folder = installedFolder(lab, each);
   const manifest = readManifest(folder);
+  // A package without entries is a command.
+  const isLibrary = each.entries.length > 0;
 
   it('tarball contains every file of its export map and its commands', () => {
     const targets = Object.values(manifest.exports ?? {}).flatMap((target) =>
@@ -60,12 +62,11 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
       files.filter((path) => /\.tsbuildinfo$|\.test\.|^dist\/(test|bench)\//.test(path)),
     ).toEqual([]);
     // Each module needs its declarations, and each source map its source.
-    const modules = files.filter((path) => path.startsWith('dist/') && path.endsWith('.js'));
+    const modules = files.filter((path) => isLibrary && /^dist\/.*\.js$/.test(path));
     expect(
       modules.filter(
         (path) =>
-          !files.includes(path.replace(/\.js$/, '.d.ts')) &&
-          !/\/(?:generated|page|program)\//.test(path),
+          !files.includes(path.replace(/\.js$/, '.d.ts')) && !/\/(?:generated|page)\//.test(path),
       ),
     ).toEqual([]);
     for (const path of files.filter((name) => name.endsWith('.js.map'))) {
@@ -107,6 +108,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   });
 
   it('every entry resolves to types and code in an ES module', async () => {
+    if (!isLibrary) return;
     const types = await checkPackage(
       createPackageFromTarballData(new Uint8Array(readFileSync(tarballPath(lab, each)))),
       { entrypoints: [...each.entries] },
@@ -125,7 +127,9 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
 
   // knip checks the imports of the sources. A bundle also has those of other packages.
   it('bundles require only declared dependencies', () => {
-    const declared = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies });
+    const declared = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+    // pg only loads this addon on request, which we never make.
+    declared.push('pg-native');
     const required = listFiles(folder)
       .filter((path) => path.endsWith('.js'))
       .flatMap((path) => readFileSync(join(folder, path), 'utf8').match(REQUIRED_PACKAGES) ?? []);
@@ -149,8 +153,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   it('README says how to install the package and starts with a program', () => {
     const readme = readReadme(each);
     expect(findInstalledNames(readme)).toContain(each.name);
-    // A package without entries is a command, so its program is a shell script.
-    if (each.entries.length > 0) expect(findPrograms(readme).length).toBeGreaterThan(0);
+    if (isLibrary) expect(findPrograms(readme).length).toBeGreaterThan(0);
     else expect(readme).toContain('```sh');
   });
 });

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { findInstalls, PAGE, renderPage } from '../installs.mjs';
 
-const PROGRAMS = ['@aepkit/cli', '@aepkit/collector', '@aepkit/relay'];
+const PROGRAMS = ['@aepkit/collector', '@aepkit/relay'];
 const SERVER_PARTS = ['@aepkit/hub', '@aepkit/access', '@aepkit/plugin', 'hono'];
 
 const installs = await findInstalls();
@@ -40,10 +40,8 @@ it('no package has an internal entry', () => {
   expect(toNames(manifests.filter(hasInternal))).toEqual([]);
 });
 
-it('the command installs nothing with an install script', () => {
-  const hasScript = ({ scripts = {} }) =>
-    ['preinstall', 'install', 'postinstall'].some((name) => name in scripts);
-  expect(toNames([...installs.get('@aepkit/cli').values()].filter(hasScript))).toEqual([]);
+it('the command installs nothing but itself', () => {
+  expect(installedWith('@aepkit/cli')).toEqual(['@aepkit/cli']);
 });
 
 it('docs/kit/packages.md describes every published package', () => {

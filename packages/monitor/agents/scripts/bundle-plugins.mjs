@@ -1,5 +1,6 @@
 // Bundles the plugin of each adapter that has one into dist/plugins. Agents load a copy of that
-// file, so it must not need other packages.
+// file, so it must not need other packages. The hooks' shell scripts go into dist/scripts.
+import { cpSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
@@ -9,6 +10,10 @@ import { AGENTS } from '../dist/list.js';
 
 const dist = join(import.meta.dirname, '../dist');
 const { exports } = createRequire(import.meta.url)('@aepkit/adapters/package.json');
+
+for (const name of ['launch.sh', 'status-line.sh']) {
+  cpSync(join(dist, '../src', name), join(dist, 'scripts', name));
+}
 
 for (const agent of AGENTS.keys()) {
   if (!(`./${agent}/plugin` in exports)) continue;

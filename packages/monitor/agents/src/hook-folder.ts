@@ -51,7 +51,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
 
 /** Agents run our scripts outside their sandbox, but with a PATH that can include the project. */
 async function writeScript(folder: string, name: string): Promise<void> {
-  const script = await readFile(new URL(`../src/${name}.sh`, import.meta.url), 'utf8');
+  const script = await readFile(new URL(`../dist/scripts/${name}.sh`, import.meta.url), 'utf8');
   // On Windows, the scripts run in Git Bash, which has its programs in /usr/bin.
   const path = process.platform === 'win32' ? '/usr/bin' : `${cleanPath()}:/usr/bin:/bin`;
   await replaceFile(join(folder, name), `aep_path=${quoteWord(path)}\n${script}`, { sync: true });

@@ -1,7 +1,7 @@
 // Copies aepkit. Each build gets a folder of its own, and `aep.mjs` names the current one. So an
 // upgrade is one step, and a collector that still runs keeps its files.
 import { hash } from 'node:crypto';
-import { constants, existsSync, readFileSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, readdir, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -10,11 +10,19 @@ import { isInFolder } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, orMissing, renameWithRetries, replaceFile } from '@aepkit/utils/files';
 
-import { listFiles, type PackageFile, readManifest } from './package-files.js';
 import { findOrigin, installPaths, isSystemPackage } from './paths.js';
 
 /** A younger folder may be the draft of another process, in milliseconds. */
 const MIN_UNUSED_MS = 600_000;
+/** Everything that the program needs at run time. `wasm` may be missing in a clone. */
+const PROGRAM_PARTS = ['package.json', 'bin', 'dist', 'wasm'];
+
+interface ProgramFile {
+  /** Relative to the package. */
+  readonly path: string;
+  readonly size: number;
+  readonly mtime: Date;
+}
 
 /**
  * Makes the installed `aep.mjs` run this program, unless it runs a later version. A global package
@@ -65,9 +73,13 @@ function packageFolder(main: string): string {
   return dirname(dirname(main));
 }
 
+function readVersion(main: string): string {
+  const manifest = readFileSync(join(packageFolder(main), 'package.json'), 'utf8');
+  return (JSON.parse(manifest) as { version: string }).version;
+}
+
 function isLater(main: string, other: string): boolean {
-  const version = (file: string): string => readManifest(packageFolder(file)).version;
-  return version(main).localeCompare(version(other), 'en', { numeric: true }) > 0;
+  return readVersion(main).localeCompare(readVersion(other), 'en', { numeric: true }) > 0;
 }
 
 function buildsFolder(): string {
@@ -77,25 +89,34 @@ function buildsFolder(): string {
 /** Copies a program, unless this build is there already. Returns `main` in the copy. */
 async function copyBuild(main: string): Promise<string> {
   const root = packageFolder(main);
-  const { name, version } = readManifest(root);
-  const files = listFiles(root);
+  const files = PROGRAM_PARTS.flatMap((name) => listFiles(root, name));
   // In a clone, the version stays the same after `git pull`.
-  const state = files.map(({ target, size, mtime }) => [target, size, mtime.getTime()]);
-  const fingerprint = hash('sha256', JSON.stringify(state)).slice(0, 12);
+  const fingerprint = hash('sha256', JSON.stringify(files)).slice(0, 12);
 
-  const build = join(buildsFolder(), `${version}-${fingerprint}`);
-  if (!existsSync(build)) await writeBuild(build, files);
-  return join(build, 'node_modules', name, relative(root, main));
+  const build = join(buildsFolder(), `${readVersion(main)}-${fingerprint}`);
+  if (!existsSync(build)) await writeBuild(build, root, files);
+  return join(build, relative(root, main));
 }
 
-async function writeBuild(build: string, files: readonly PackageFile[]): Promise<void> {
+function listFiles(root: string, path: string): ProgramFile[] {
+  const stats = statSync(join(root, path), { throwIfNoEntry: false });
+  if (stats === undefined) return [];
+  if (!stats.isDirectory()) return [{ path, size: stats.size, mtime: stats.mtime }];
+  return readdirSync(join(root, path)).flatMap((name) => listFiles(root, join(path, name)));
+}
+
+async function writeBuild(
+  build: string,
+  root: string,
+  files: readonly ProgramFile[],
+): Promise<void> {
   makeFolder(buildsFolder());
   const draft = await mkdtemp(`${build}.draft-`);
   try {
-    for (const folder of new Set(files.map(({ target }) => dirname(target)))) {
+    for (const folder of new Set(files.map(({ path }) => dirname(path)))) {
       makeFolder(join(draft, folder));
     }
-    const copies = files.map((file) => copyInto(draft, file));
+    const copies = files.map((file) => copyInto(draft, root, file));
     // After a failure, no copy may still write into the draft while it is removed.
     await Promise.allSettled(copies);
     await Promise.all(copies);
@@ -109,9 +130,9 @@ async function writeBuild(build: string, files: readonly PackageFile[]): Promise
 }
 
 /** The time stays, because a collector that is older than its files counts as outdated. */
-async function copyInto(folder: string, { source, target, mtime }: PackageFile): Promise<void> {
-  await copyFile(source, join(folder, target), constants.COPYFILE_FICLONE);
-  await utimes(join(folder, target), mtime, mtime);
+async function copyInto(folder: string, root: string, { path, mtime }: ProgramFile): Promise<void> {
+  await copyFile(join(root, path), join(folder, path), constants.COPYFILE_FICLONE);
+  await utimes(join(folder, path), mtime, mtime);
 }
 
 async function removeOldBuilds(usedFiles: readonly string[]): Promise<void> {

@@ -28,22 +28,13 @@ function cachedProgram(version: string, output = version): Promise<Installation>
   return writeProgram(`.npm/_npx/${output}/node_modules`, version, output);
 }
 
-/** Writes a program that needs two versions of one package. */
+/** Writes a program with a bundle and an asset. */
 async function writeProgram(modules: string, version: string, output: string) {
   await write({
-    [`${modules}/@aepkit/cli/package.json`]: {
-      name: '@aepkit/cli',
-      version,
-      dependencies: { a: '*', b: '*' },
-      optionalDependencies: { absent: '*' },
-    },
-    [`${modules}/@aepkit/cli/bin/aep.js`]: `console.log('${output}', require('a'), require('b'), ...process.argv.slice(2))`,
-    [`${modules}/a/package.json`]: { name: 'a' },
-    [`${modules}/a/index.js`]: 'module.exports = "a1"',
-    [`${modules}/b/package.json`]: { name: 'b', dependencies: { a: '*' } },
-    [`${modules}/b/index.js`]: 'module.exports = require("a")',
-    [`${modules}/b/node_modules/a/package.json`]: { name: 'a' },
-    [`${modules}/b/node_modules/a/index.js`]: 'module.exports = "a2"',
+    [`${modules}/@aepkit/cli/package.json`]: { name: '@aepkit/cli', version },
+    [`${modules}/@aepkit/cli/bin/aep.js`]: `console.log('${output}', require('../dist/main.js'), require('../dist/page/asset.js'), ...process.argv.slice(2))`,
+    [`${modules}/@aepkit/cli/dist/main.js`]: 'module.exports = "main"',
+    [`${modules}/@aepkit/cli/dist/page/asset.js`]: 'module.exports = "asset"',
   });
   return new Installation(home.file(modules, '@aepkit/cli/bin/aep.js'));
 }
@@ -74,7 +65,7 @@ describe('the installation', () => {
     await installation.keepForHooks();
     await fs.rm(home.file('.npm'), { recursive: true });
     await fs.rm(home.file('.nvm'), { recursive: true });
-    expect(run(installPaths().script, 'two words')).toBe('1.0.0 a1 a2 two words');
+    expect(run(installPaths().script, 'two words')).toBe('1.0.0 main asset two words');
     expect(nodePath()).toBe(installPaths().node);
   });
 
@@ -86,7 +77,7 @@ describe('the installation', () => {
     await first.keep();
     await (await cachedProgram('1.10.0')).renew();
     await first.renew();
-    expect(run(installPaths().script)).toBe('1.10.0 a1 a2');
+    expect(run(installPaths().script)).toBe('1.10.0 main asset');
   });
 
   it('a new build of the same version replaces the copy, and only the build before it stays', async () => {
@@ -95,7 +86,7 @@ describe('the installation', () => {
       await (await cachedProgram('1.0.0', output)).keep();
       for (const name of await fs.readdir(builds)) await fs.utimes(`${builds}/${name}`, 0, 0);
     }
-    expect(run(installPaths().script)).toBe('ccc a1 a2');
+    expect(run(installPaths().script)).toBe('ccc main asset');
     expect(await fs.readdir(builds)).toHaveLength(2);
   });
 
@@ -104,11 +95,11 @@ describe('the installation', () => {
     vi.stubEnv('TMPDIR', home.file('tmp'));
     const runAfterEdit = async (modules: string): Promise<string> => {
       await (await writeProgram(modules, '1.0.0', 'original')).keep();
-      await write({ [`${modules}/a/index.js`]: 'module.exports = "edited"' });
+      await write({ [`${modules}/@aepkit/cli/dist/main.js`]: 'module.exports = "edited"' });
       return run(installPaths().script);
     };
-    expect(await runAfterEdit('srv/project/node_modules')).toBe('original a1 a2');
-    expect(await runAfterEdit('usr/lib/node_modules')).toBe('original edited a2');
+    expect(await runAfterEdit('srv/project/node_modules')).toBe('original main asset');
+    expect(await runAfterEdit('usr/lib/node_modules')).toBe('original edited asset');
   });
 
   it('installNode links to a Node of the system, and to one that runs only in its own folder', async () => {
@@ -172,7 +163,7 @@ describe('the installation', () => {
 
     expect(await installation.addCommand()).toMatchObject({ state: 'added' });
     await installation.addCommand();
-    expect(run('/bin/sh', '-c', '. ~/dotfiles/zshrc; aep status')).toBe('1.0.0 a1 a2 status');
+    expect(run('/bin/sh', '-c', '. ~/dotfiles/zshrc; aep status')).toBe('1.0.0 main asset status');
     expect(await installation.commandName()).toBe('aep');
 
     expect(await installation.remove()).toBe(true);

@@ -26,7 +26,6 @@ import {
 import { type BatchLimits, type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { backgroundTimers, defined, within } from '@aepkit/utils';
-import { Thread, threadUrl } from '@aepkit/utils/threads';
 import type { Context } from 'hono';
 
 import { Approvals } from '../approvals/approvals.js';
@@ -39,7 +38,7 @@ import { TraceWriter } from '../session/trace-steps.js';
 import { markFolders } from '../steering/pause-points.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import { Imports } from '../transcripts/import-job.js';
-import type { ReadTasks } from '../transcripts/read-tasks.js';
+import { createReadThread } from '../transcripts/open-file.js';
 import { HOOKS } from './hook-principal.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest } from './ingest.js';
@@ -51,12 +50,6 @@ import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
 import { HookSpools, spoolFolders } from './spools.js';
 
-/**
- * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
- * But inside `JSON.parse` the limit would end the process, so `transcriptLines` bounds each text.
- * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
- */
-const READER_MEMORY = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 512 };
 /** The start waits this long for sessions to recover, in milliseconds. They continue afterwards. */
 const RECOVERY_MS = 5000;
 
@@ -191,13 +184,7 @@ export class HookServer {
       log,
     });
     this.imports = new Imports(state, {
-      thread: new Thread<ReadTasks>(
-        threadUrl('../transcripts/transcript-thread', import.meta.url),
-        {
-          name: 'aepkit transcripts',
-          resourceLimits: READER_MEMORY,
-        },
-      ),
+      thread: createReadThread(),
       planCapture: (capture) => ({
         levels: findLevels(this.values, capture),
         redaction: this.redaction,

@@ -1,11 +1,26 @@
 import type { RedactorOptions } from '@aepkit/redaction';
-import type { Thread } from '@aepkit/utils/threads';
+import { Thread, threadUrl } from '@aepkit/utils/threads';
 
 import type { Batch, FileRequest } from './read-file.js';
 import type { ReadTasks } from './read-tasks.js';
 
+/**
+ * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
+ * But inside `JSON.parse` the limit would end the process, so `transcriptLines` bounds each text.
+ * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
+ */
+const READER_MEMORY = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 512 };
+
 /** The thread that reads transcripts. */
 export type ReadThread = Pick<Thread<ReadTasks>, 'call' | 'stop'>;
+
+/** Creates a {@link ReadThread}, which starts with its first call. */
+export function createReadThread(): Thread<ReadTasks> {
+  return new Thread(threadUrl('transcript-thread', import.meta.url), {
+    name: 'aepkit transcripts',
+    resourceLimits: READER_MEMORY,
+  });
+}
 
 /** The thread cannot read a file to its end. Its `cause` says why. */
 export class UnreadableError extends Error {
