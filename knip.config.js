@@ -39,6 +39,7 @@ export default {
   ],
   ignoreBinaries: [
     'apt-get',
+    'bwrap',
     'clang',
     'mount',
     'nats-server',

@@ -19,7 +19,7 @@ function lint(code) {
 }
 
 it.each([
-  "read('../../../docs/packages.md')",
+  "read('../../../docs/kit/packages.md')",
   'read(`../../../docs/${name}.md`)',
   'read(`${import.meta.dirname}/../../hub/README.md`)',
   "import '../../hub/src/index.js'",
