@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,6 +24,11 @@ done
 echo done`;
 
 const latest = async (t) => (await t.aep.sessions())[0];
+
+function changeClaudeState(t, changes) {
+  const file = join(t.home, '.claude.json');
+  writeJson(file, { ...readJson(file), ...changes });
+}
 
 async function runNew(t, prompt, script) {
   t.model.script(prompt.split('\n').at(-1), script);
@@ -146,6 +152,7 @@ export const scenarios = [
     async run(t) {
       await steps.firstTurn(t);
       if (t.agent.aepName === 'claude-code') {
+        changeClaudeState(t, { hasSeenAutoDefaultNudge: true });
         changeClaudeSettings(t, ({ permissions }) =>
           Object.assign(permissions, { defaultMode: 'bypassPermissions' }),
         );
@@ -178,9 +185,10 @@ export const scenarios = [
       await t.letCollectorStartAgents();
       await crash(t);
       if (t.agent.aepName === 'claude-code') {
-        const file = join(t.home, '.claude.json');
-        writeJson(file, { ...readJson(file), projects: {} });
+        changeClaudeState(t, { projects: {} });
       } else {
+        // Codex asks only in a repository.
+        execFileSync('git', ['init', '-q', t.path('.')]);
         const file = join(t.home, '.codex/config.toml');
         write(file, readFileSync(file, 'utf8').replace(/^\[projects\..*\ntrust_level.*/m, ''));
       }

@@ -6,7 +6,7 @@ import type { LaunchObstacle } from '@aepkit/api';
 import type { SessionSummary } from '@aepkit/history';
 
 import type { SessionName } from '../session/session-name.js';
-import { checkTmux } from '../terminal/private-terminal.js';
+import { checkTmux, findPrivateTerminal } from '../terminal/private-terminal.js';
 import { checkPrompt } from './first-prompt.js';
 import { findResumeFolder } from './folders.js';
 import type { LaunchPlan } from './launches.js';
@@ -76,7 +76,10 @@ export class Planner {
   ): Promise<Pick<LaunchPlan, 'agent' | 'folder' | 'session'> | LaunchObstacle> {
     const { activity, session } = summary;
     if (activity === undefined || !isLocal(summary)) return obstacle('elsewhere');
-    if (this.#deps.isLive(summary)) return obstacle('running');
+    // What a person has reopened at the machine may run in a mode that skips permissions.
+    const isOpenLocally = async () =>
+      (await findPrivateTerminal(this.#deps.data, summary))?.isRemote === false;
+    if (this.#deps.isLive(summary) || (await isOpenLocally())) return obstacle('running');
     if (!isPlainId(session)) return obstacle('unsupported', 'this session');
     const agent = await findAgent(summary.agent);
     if ('code' in agent) return agent;

@@ -115,6 +115,16 @@ it('resumes a session once, in the folder where it began', SLOW, async () => {
   expect(body).toMatchObject({ isReopened: true });
 });
 
+it('sends no prompt to a session that was reopened at the machine', SLOW, async () => {
+  const machine = await createMachine();
+  const sessionId = await machine.report(machine.shop, 'old');
+  const [agent] = await loadStartableAgents();
+  const local = { folder: machine.shop, session: 'old', env: process.env, isRemote: false };
+  await startAgent(machine.data, agent!, local);
+  const { body } = await machine.resume(sessionId, { prompt: 'Hi' });
+  expect(body).toMatchObject({ error: 'running' });
+});
+
 describe('interrupted sessions', SLOW, () => {
   async function startTwoSessions() {
     needs('sh');
