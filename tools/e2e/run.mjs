@@ -68,7 +68,8 @@ async function main() {
 
 /** Returns the PATH for each package that the cases need. */
 async function installAgents(cases, { latest }) {
-  const pinned = new Map(cases.map(({ agent }) => [agent.package, agent]));
+  const agents = cases.flatMap(({ agent, scenario }) => [agent, scenario.otherAgent ?? agent]);
+  const pinned = new Map(agents.map((agent) => [agent.package, agent]));
   const paths = [...pinned].map(async ([name, agent]) => {
     const version = latest ? await findLatest(name) : agent.version;
     const path = await install(agent, version);
@@ -84,7 +85,10 @@ async function playAll(cases, paths, flags) {
 
   async function playAndReport(next) {
     const start = performance.now();
-    const path = paths.get(next.agent.package);
+    const path = [next.agent, next.scenario.otherAgent ?? []]
+      .flat()
+      .map((agent) => paths.get(agent.package))
+      .join(':');
     const result = await play(next, { path, isTraced: flags.trace });
     if (!interruption.signal.aborted) report(next, result, performance.now() - start, flags);
     return result.verdict;

@@ -375,6 +375,7 @@ it('each route answers as the description says', async () => {
   await get('limits');
   const [any] = (await get('sessions')).sessions as unknown as [{ sessionId: number }];
   await get('sessions/{sessionId}/terminal', undefined, { sessionId: any.sessionId });
+  await get('sessions/{sessionId}/handoff', undefined, { sessionId: any.sessionId });
   // Its success needs tmux: see terminal.test.ts.
   const focus = 'POST /api/sessions/{sessionId}/terminal/focus';
   const refused = await send(focus, { path: { sessionId: any.sessionId } });

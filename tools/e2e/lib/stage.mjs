@@ -69,18 +69,30 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
   }
 
   /** aepkit runs nothing from `node_modules/.bin`, so it gets the agent as an installer puts it. */
-  function addAgentCommand() {
-    const [program] = agent.command({});
+  function addAgentCommand({ command }) {
+    const [program] = command({});
     const file = join(home, 'bin', program);
     const real = path.split(':').find((folder) => existsSync(join(folder, program)));
     write(file, `#!/bin/sh\nexec '${join(real, program)}' "$@"\n`);
     chmodSync(file, 0o755);
   }
 
-  async function installHooks() {
-    const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
-    const { code, stderr } = await aep.run('agents', 'connect', agent.aepName, ...flags);
+  async function installHooks({ aepName, flagsForAnswers }) {
+    const flags = scenario.answersFromElsewhere ? flagsForAnswers : [];
+    const { code, stderr } = await aep.run('agents', 'connect', aepName, ...flags);
     if (code !== 0) throw new Error(`aep agents connect: ${stderr}`);
+  }
+
+  /** Installs and connects a second agent, and takes it through its first start. */
+  async function addOtherAgent(other) {
+    addAgentCommand(other);
+    Object.assign(agentEnv, await other.configure({ home, project, modelUrl: t.model.url }));
+    await installHooks(other);
+    const place = { cwd: project, env: agentEnv, socket: join(home, 'tmux-other'), log };
+    const terminal = await openTerminal({ command: other.command({}), ...place });
+    await other.greet?.(terminal);
+    await terminal.waitFor(other.screen.ready);
+    await terminal.hangUp();
   }
 
   const t = {
@@ -96,7 +108,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     async open() {
       mkdirSync(temporary, { mode: 0o700 });
       for (const name of ['build.sh', 'deploy.sh']) write(join(project, name), SLOW_SCRIPT);
-      addAgentCommand();
+      addAgentCommand(agent);
       t.model = await startModel();
       const { isTrusted, hasSubscription } = scenario;
       const ownEnv = await agent.configure({
@@ -114,7 +126,8 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
         ...(typeof settings === 'function' ? await settings(t) : settings),
       });
       await aep.start();
-      if (!scenario.withoutHooks) await installHooks();
+      if (!scenario.withoutHooks) await installHooks(agent);
+      if (scenario.otherAgent) await addOtherAgent(scenario.otherAgent);
       trace.start(agent);
       await scenario.prepare?.(t);
       if (!scenario.withoutTerminal) await t.startAgent({ mode: scenario.mode, isTrusted });

@@ -8,6 +8,7 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { findGauges } from '../data/limits.js';
 import { agentName, connection, findOfflineReason, minute, now } from '../data/live.js';
 import { isPaired } from '../data/source.js';
+import { useCarryOn } from '../launch/session-actions.js';
 import { OpenTerminal, useTerminal } from '../steering/terminal.js';
 import { useAction } from '../ui/action.js';
 import { Button, CopyButton, LinkButton } from '../ui/button.js';
@@ -215,13 +216,21 @@ function Closed({ obstacle, session }: { obstacle: ReplyObstacle; session: Sessi
   );
 }
 
-function Ended({ session: { sessionId, since } }: { session: Session }) {
-  const { resumeCommand } = useTerminal(sessionId);
+function Ended({ session }: { session: Session }) {
+  const { resumeCommand } = useTerminal(session.sessionId);
+  const { resume, isReopened } = useCarryOn(session);
+  if (isReopened) {
+    return (
+      <div class="closed">
+        <p>{agentName(session.agent)} is open again, and waiting for your next prompt.</p>
+      </div>
+    );
+  }
   return (
     <div class="closed">
       <p>
-        Ended {formatTime(since, minute.value)}.
-        {resumeCommand !== undefined && ' To continue, resume it in a terminal.'}
+        Ended {formatTime(session.since, minute.value)}.
+        {resumeCommand !== undefined && !resume && ' To continue, resume it in a terminal.'}
       </p>
       {resumeCommand !== undefined && (
         <CopyButton variant="secondary" icon={icons.copy} text={resumeCommand}>

@@ -6,6 +6,7 @@ import { useEffect, useRef } from 'preact/hooks';
 
 import { isCodeWaiting } from '../data/browser-key.js';
 import { needsPairing } from '../data/live.js';
+import { Launcher } from '../launch/entry.js';
 import { announcement } from '../ui/announce.js';
 import { lazy } from '../ui/lazy.js';
 import { Now } from '../views/now/now.js';
@@ -52,6 +53,7 @@ export function App() {
       <Sidebar current={section.current} />
       <main ref={main} tabIndex={-1}>
         <Banners />
+        <Launcher />
         {sessionId === undefined ? (
           <View />
         ) : (

@@ -11,6 +11,7 @@ const KEYS: Readonly<Record<string, readonly (readonly [does: string, ...keys: s
     ['Search sessions', '/'],
     ...SECTIONS.map(({ name, key }) => [`Go to ${name}`, key] as const),
     ['Oldest request', 'A'],
+    ['New session', 'N'],
     ['Press the primary button', `${MOD} ↵`],
     ['Next or previous row', 'J', 'K'],
     ['Open, or go back', '↵', 'Esc'],

@@ -5,11 +5,13 @@ import type { Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useState } from 'preact/hooks';
 
+import { newSession, startableAgents } from '../data/launch.js';
 import { minute, sessions } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { changePreferences } from '../data/preferences.js';
 import { projects } from '../data/projects.js';
 import { errorText, isPaired } from '../data/source.js';
+import { type CarryOnActions, useCarryOn } from '../launch/session-actions.js';
 import { useTerminal } from '../steering/terminal.js';
 import { Key } from '../ui/button.js';
 import { Modal } from '../ui/dialog.js';
@@ -146,6 +148,8 @@ function useGroups(text: string) {
   const { found, isLoading, error } = useSessions(text, matches);
   const [best] = text === '' ? [] : found;
   const terminal = useTerminal(best?.sessionId);
+  const carryOn = useCarryOn(best);
+  const start = startableAgents.value.length > 0 ? [NEW_SESSION] : [];
   const open = (session: Session): Command => openSession(session, words);
   const asking = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
   const named = (all: readonly Named[]): Named[] => all.filter(({ name }) => matches(name));
@@ -166,13 +170,14 @@ function useGroups(text: string) {
               .map(open),
           ],
           ['Go to', GO_TO],
+          ['Actions', start],
         ]
       : [
           ['Go to', places],
           ['Sessions', found.slice(0, MAX_SESSIONS).map(open)],
           [
             `Actions for “${visible(best?.name ?? '')}”`,
-            best ? findActions(best, terminal.open) : [],
+            best ? [...findActions(best, terminal.open), ...listCarryOn(carryOn)] : [],
           ],
           [
             'Projects',
@@ -181,7 +186,7 @@ function useGroups(text: string) {
               .slice(0, MAX_PROJECTS)
               .map(openProject),
           ],
-          ['Actions', named(ACTIONS)],
+          ['Actions', named([...start, ...ACTIONS])],
           ['Settings', named(SETTINGS).slice(0, MAX_SETTINGS)],
           ['Search', isPaired() ? findSearches(text) : []],
         ];
@@ -253,6 +258,7 @@ const SETTINGS = SETTINGS_TABS.flatMap(({ name: tab, rows }) =>
     name: `${label} ${synonyms}`,
   })),
 );
+const NEW_SESSION = command(icons.plus, 'New session', newSession, <Key>N</Key>);
 const ACTIONS = [
   ...(['light', 'dark', 'system'] as const).map((theme) =>
     command(icons.theme, `Use the ${theme} theme`, () => changePreferences({ theme })),
@@ -303,6 +309,13 @@ function findActions(session: Session, openTerminal: (() => void) | undefined): 
       staysOpen: true,
     },
   ].filter((each) => each !== false);
+}
+
+function listCarryOn({ resume, handOff }: CarryOnActions): Command[] {
+  return [
+    resume && command(icons.play, 'Resume', resume),
+    handOff && command(icons.arrowRight, 'Continue in another agent…', handOff),
+  ].filter((each) => each !== undefined);
 }
 
 function findSearches(text: string): Command[] {

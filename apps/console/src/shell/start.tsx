@@ -1,5 +1,6 @@
 import { render } from 'preact';
 
+import { followLaunchOptions, newSession } from '../data/launch.js';
 import { followLimits } from '../data/limits.js';
 import { followNotices } from '../data/notices.js';
 import { applyPreferences, preferences } from '../data/preferences.js';
@@ -27,6 +28,7 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
     '?': () => showOverlay('keys'),
     '/': () => go('sessions#search'),
     a: reviewOldest,
+    n: newSession,
     Escape: () => {
       if (address.peek().pathname !== '/') goBack();
     },
@@ -41,5 +43,6 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
   followNotices();
   followLimits();
   followProjects();
+  followLaunchOptions();
   if (preferences.value.person !== '') loadTeam();
 }

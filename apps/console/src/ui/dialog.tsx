@@ -66,9 +66,17 @@ interface DialogProps extends Omit<ModalProps, 'label'> {
   readonly title: string;
   /** The buttons that act. With them, the dialog also gets Cancel, which starts with the focus. */
   readonly actions?: ComponentChildren;
+  /** For work that closing the dialog doesn't cancel. */
+  readonly cancelLabel?: string;
 }
 
-export function Dialog({ title, actions, children, ...modal }: DialogProps) {
+export function Dialog({
+  title,
+  actions,
+  cancelLabel = 'Cancel',
+  children,
+  ...modal
+}: DialogProps) {
   return (
     <Modal label={title} {...modal}>
       <header>
@@ -79,7 +87,7 @@ export function Dialog({ title, actions, children, ...modal }: DialogProps) {
       {actions !== undefined && (
         <footer>
           <Button variant="ghost" autofocus onClick={modal.onClose}>
-            Cancel
+            {cancelLabel}
           </Button>
           {actions}
         </footer>

@@ -101,6 +101,8 @@ export interface SessionActivity extends Tokens, Work {
   lastResponse?: LastResponse;
   /** Session of the agent that started this one. */
   parent: string | null;
+  /** The session that this one has taken over from, with a handoff. */
+  continues?: string;
   turns: number;
   calls: number;
   failedCalls: number;

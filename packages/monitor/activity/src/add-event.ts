@@ -148,6 +148,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['session.branch', setBranch],
   ['session.named', (step) => setLabel(step, stringAt(step.data, 'name'))],
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
+  ['session.handoff', takeOver],
   ['session.busy', startOtherWork],
   ['session.idle', endOtherWork],
   ['session.compacted', addCompaction],
@@ -184,6 +185,10 @@ function setModel({ activity, time }: Step, model: string | null): void {
   if (model === null || (activity.model !== null && time < activity.modelAt)) return;
   activity.model = model;
   activity.modelAt = time;
+}
+
+function takeOver({ activity, event }: Step): void {
+  if (event.subject !== undefined) activity.continues ??= event.subject;
 }
 
 function startOtherWork({ activity, time }: Step): void {

@@ -73,6 +73,7 @@ export { nameModel } from './model-name.js';
 export { resolvePath, shortenPaths } from './paths.js';
 export { findInput, findResult } from './payloads.js';
 export { guessProject, isProjectNamed, nameProjects } from './project.js';
+export { type Quota, rankByQuota, suggestAgent } from './quota.js';
 export { isInScope } from './scope.js';
 export { findQuestions } from './questions.js';
 export { findSubagentReport, findSubagentTask } from './subagents.js';

@@ -32,6 +32,8 @@ export interface VendorData {
   'session.model': { readonly model: string };
   /** The name that a person or the agent has given to the session. */
   'session.named': { readonly name: string };
+  /** The session has taken over from another one with a handoff. The subject is that session. */
+  'session.handoff': NoData;
   /** The agent works outside of any turn, as on a shell command that a person has typed. */
   'session.busy': NoData;
   /** That work has ended without leading to a turn. */
@@ -90,6 +92,7 @@ export const VENDOR_NAMES = Object.keys({
   'session.branch': true,
   'session.model': true,
   'session.named': true,
+  'session.handoff': true,
   'session.busy': true,
   'session.idle': true,
   'run.prompt': true,

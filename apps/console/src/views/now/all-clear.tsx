@@ -3,6 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api, isPaired } from '../../data/source.js';
+import { NewSessionButton } from '../../launch/entry.js';
 import { go } from '../../shell/route.js';
 import { Empty } from '../../ui/states.js';
 
@@ -14,7 +15,11 @@ export function AllClear() {
     if (isNew) go('welcome', { replace: true });
   }, [isNew]);
   if (mayBeNew && isNew !== false && error === undefined) return null;
-  return <Empty title="All clear">Start an agent in any terminal and it shows up here.</Empty>;
+  return (
+    <Empty title="All clear" action={<NewSessionButton />}>
+      Start an agent in any terminal and it shows up here.
+    </Empty>
+  );
 }
 
 async function checkIfNew(): Promise<boolean> {

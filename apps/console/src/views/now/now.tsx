@@ -10,6 +10,7 @@ import { aep } from '../../data/aep-command.js';
 import { limits } from '../../data/limits.js';
 import { hasLoaded, lostCalls, minute, questions, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
+import { NewSessionButton } from '../../launch/entry.js';
 import { useSlots } from '../../requests/queue-state.js';
 import { findTightest, Percent } from '../../shell/limits.js';
 import { PageHeader } from '../../shell/page.js';
@@ -40,6 +41,7 @@ export function Now() {
     <>
       <PageHeader title="Now" summary={useCostToday()}>
         <LimitsButton />
+        <NewSessionButton isInHeader />
       </PageHeader>
       <LostCalls />
       <div class="scroll">

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 
 import { agents, findOfflineReason, now } from '../../data/live.js';
 import { api, isPaired } from '../../data/source.js';
+import { CarryOn } from '../../launch/entry.js';
 import { sessionHref } from '../../shell/route.js';
 import { useAction } from '../../ui/action.js';
 import { Button, LinkButton } from '../../ui/button.js';
@@ -77,6 +78,7 @@ export function RowActions({ session }: { session: Session }) {
           />
         )}
       </div>
+      <CarryOn session={session} />
       {Dialog && <Dialog session={session} onClose={() => setOpen(undefined)} />}
     </>
   );

@@ -4,6 +4,12 @@ import { useState } from 'preact/hooks';
 
 import { findOfflineReason } from '../../data/live.js';
 import { api, isPaired } from '../../data/source.js';
+import {
+  type CarryOnActions,
+  ContinueItem,
+  ResumeButton,
+  useCarryOn,
+} from '../../launch/session-actions.js';
 import { usePageTitle } from '../../shell/page.js';
 import { goBack } from '../../shell/route.js';
 import { StopDialog } from '../../steering/stop-dialog.js';
@@ -40,6 +46,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
   const [dialog, setDialog] = useState<DialogName>();
   const steering = useSteering(session);
   const terminal = useTerminal(sessionId, `${state} ${folder}`);
+  const carryOn = useCarryOn(session);
   const canStop = steering.openTurn !== undefined && Boolean(steering.abilities?.stop);
   useKeys({ t: terminal.open, 'Mod+.': canStop ? () => setDialog('stop') : undefined });
 
@@ -61,7 +68,8 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
           Open terminal
         </Button>
       )}
-      <SessionMenu {...{ session, steering, terminal, onChange }} onDialog={setDialog} />
+      <ResumeButton actions={carryOn} />
+      <SessionMenu {...{ session, steering, terminal, carryOn, onChange }} onDialog={setDialog} />
 
       {dialog === 'stop' && <StopDialog session={session} onClose={onClose} />}
       {dialog === 'rename' && <RenameDialog {...{ session, onChange, onClose }} />}
@@ -147,11 +155,13 @@ interface SessionMenuProps {
   readonly session: Session;
   readonly steering: Steering;
   readonly terminal: Terminal;
+  readonly carryOn: CarryOnActions;
   readonly onChange: () => unknown;
   readonly onDialog: (name: DialogName) => void;
 }
 
-function SessionMenu({ session, steering, terminal, onChange, onDialog }: SessionMenuProps) {
+function SessionMenu(props: SessionMenuProps) {
+  const { session, steering, terminal, carryOn, onChange, onDialog } = props;
   const { sessionId, pinned } = session;
   const { resumeCommand } = terminal;
   const { run, alert } = useAction();
@@ -179,6 +189,7 @@ function SessionMenu({ session, steering, terminal, onChange, onDialog }: Sessio
           </MenuItem>
         )}
         <PauseItem session={session} steering={steering} />
+        <ContinueItem actions={carryOn} />
         {isNarrow.value && (
           <MenuItem icon={icons.info} onChoose={() => onDialog('details')}>
             Details

@@ -7,6 +7,7 @@ import { useEffect } from 'preact/hooks';
 import { deletions, now, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
+import { HandoffBanner } from '../../launch/session-actions.js';
 import { PageHeader, Tabs } from '../../shell/page.js';
 import { go, readQuery, sessionHref } from '../../shell/route.js';
 import { LinkButton } from '../../ui/button.js';
@@ -115,6 +116,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
         tabs={TABS.map((id) => ({ id, href: toHref(id), content: contents[id] }))}
         current={tab}
       />
+      <HandoffBanner session={session} />
       <View session={session} turns={turns} files={files} />
     </>
   );

@@ -8,6 +8,7 @@ import { deletions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { useChangeCount } from '../../data/pages.js';
 import { isPaired } from '../../data/source.js';
+import { NewSessionButton } from '../../launch/entry.js';
 import { PageHeader } from '../../shell/page.js';
 import { address, readChoice, readQuery, setQuery } from '../../shell/route.js';
 import { Button, Key, Segmented } from '../../ui/button.js';
@@ -46,7 +47,9 @@ export function Sessions() {
 
   return (
     <>
-      <PageHeader title="Sessions" summary={summary} />
+      <PageHeader title="Sessions" summary={summary}>
+        <NewSessionButton isInHeader />
+      </PageHeader>
       {selection.sessions.length > 0 ? (
         <SelectionBar selection={selection} />
       ) : (

@@ -19,7 +19,7 @@ const THEMES = [
   ['dark', 'Dark'],
 ] as const;
 /** These plugins have their rows in other tabs. */
-const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'guardrails'];
+const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'launch', 'guardrails'];
 
 export function Appearance() {
   const { theme, keys } = preferences.value;

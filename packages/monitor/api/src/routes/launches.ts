@@ -74,8 +74,6 @@ const SESSION_LAUNCH = Type.Object({
   resumeObstacle: nullable(LAUNCH_OBSTACLE),
   isReopened: Type.Boolean(),
   worktree: nullable(METADATA),
-  continues: NUMBER_OR_NULL,
-  continuedIn: Type.Array(NUMBER),
 });
 /**
  * How a session can be carried on.
@@ -83,7 +81,6 @@ const SESSION_LAUNCH = Type.Object({
  * - `isReopened`: its agent is open again, but only reports that with the next prompt. Resume it
  *   with a `prompt` to send one.
  * - `worktree` is the `id` of its checkout, or null if no agent may be started there.
- * - `continues` and `continuedIn` link the two sessions of a handoff.
  */
 export type SessionLaunch = Data<typeof SESSION_LAUNCH>;
 
@@ -132,7 +129,7 @@ export const LAUNCH_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/launch', {
-    summary: 'whether a session can be resumed, and the sessions that a handoff links it to',
+    summary: 'whether a session can be resumed, and where another agent would continue it',
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     response: SESSION_LAUNCH,

@@ -35,6 +35,8 @@ import { CALL_RESULT, COST, OUTCOME, TOKENS, TURN, TURN_PROPERTIES, WORK } from 
  */
 export const SESSION_NAME = prefiltered(Type.String());
 
+const LINKED_SESSION = Type.Optional(Type.Object({ sessionId: NUMBER, agent: METADATA }));
+
 /** Schema of {@link Session}. */
 export const SESSION = Type.Object(
   {
@@ -92,6 +94,8 @@ export const SESSION = Type.Object(
     toolMs: NUMBER,
     waitedMs: NUMBER,
     projectName: Type.Optional(CONTENT),
+    continues: LINKED_SESSION,
+    continuedIn: LINKED_SESSION,
     cost: Type.Optional(COST),
     conflict: Type.Optional(Type.Object({ sessionId: NUMBER, name: CONTENT, path: CONTENT })),
   },
@@ -115,6 +119,8 @@ export const SESSION = Type.Object(
  * - It has a `phase` while its turn is asked to stop or pause. Only `paused` is confirmed.
  * - The list, search, `/api/changes` and the session's own route add `cost` and `projectName`.
  *   They add `conflict` if another live session had changed one of its uncommitted files before.
+ * - After a handoff, they also add the session that this one `continues`, or the latest one that it
+ *   was `continuedIn`.
  * - `usualMs` is how long the last call with the same input took.
  */
 export type Session = Data<typeof SESSION>;

@@ -5,6 +5,7 @@ import { BROWSER_KEY_ROUTES } from './browser-keys.js';
 import { COMMAND_ROUTES } from './commands.js';
 import { CONVERSATION_ROUTES } from './conversation.js';
 import { EDIT_ROUTES } from './edits.js';
+import { HANDOFF_ROUTES } from './handoff.js';
 import { IGNORED_ROUTES } from './ignored.js';
 import { INSIGHT_ROUTES } from './insights.js';
 import { LAUNCH_ROUTES } from './launches.js';
@@ -48,6 +49,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof TIMELINE_ROUTES &
   typeof CONVERSATION_ROUTES &
   typeof EDIT_ROUTES &
+  typeof HANDOFF_ROUTES &
   typeof REQUEST_ROUTES &
   typeof PREVIEW_ROUTES &
   typeof REPLY_ROUTES &
@@ -83,6 +85,7 @@ export const ROUTES: Routes = {
   ...TIMELINE_ROUTES,
   ...CONVERSATION_ROUTES,
   ...EDIT_ROUTES,
+  ...HANDOFF_ROUTES,
   ...REQUEST_ROUTES,
   ...PREVIEW_ROUTES,
   ...REPLY_ROUTES,

@@ -1,7 +1,8 @@
 import { OWNER } from '@aepkit/access/principal';
 import { AGENTS, isPlainId, resumeCommand as findResumeCommand } from '@aepkit/agents';
+import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import type { Session } from '@aepkit/api';
-import { CliError, escapeText, type FlagsOf, oneLine } from '@aepkit/commands';
+import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
 import { withTilde } from '@aepkit/config/folders';
 import {
   checkTmux,
@@ -17,6 +18,7 @@ import type { MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
+import { handOff } from './handoff.js';
 import { sendToSession, sessionCommand } from './send-command.js';
 import { attach, hasTerminal, startAndAttach } from './start-agent.js';
 
@@ -30,14 +32,22 @@ export function resumeCommand(context: MonitorContext) {
       "Unpause a session. If it isn't paused, go to its terminal, or reopen it if it has ended.",
     )
     .addOption(
-      new Option('--print', 'Only print the command that reopens it').conflicts([...UNPAUSE_FLAGS]),
+      new Option(
+        '--in <agent>',
+        'Continue in another agent, after showing you the handoff',
+      ).conflicts([...UNPAUSE_FLAGS]),
+    )
+    .addOption(
+      new Option('--print', 'Only print the command that reopens it, or the handoff').conflicts([
+        ...UNPAUSE_FLAGS,
+      ]),
     )
     .addHelpText(
       'after',
-      '\nExamples: aep resume 1281\n          eval "$(aep resume 1281 --print)"',
+      `\nExamples: aep resume 1281\n          aep resume 1281 --in ${EXAMPLE_AGENT.name}\n          eval "$(aep resume 1281 --print)"`,
     );
   command.action(async (name, flags) => {
-    if (name === undefined && (await offerUnnamed(context, flags))) return;
+    if ((name ?? flags.in) === undefined && (await offerUnnamed(context, flags))) return;
     const problem = 'name the session that you want to resume';
     await resume(context, name ?? (await askForSession(context, flags, { problem })), flags);
   });
@@ -81,6 +91,16 @@ function mayAttach(context: MonitorContext, flags: ResumeFlags): boolean {
 
 async function resume(context: MonitorContext, id: string, flags: ResumeFlags): Promise<void> {
   const history = new HistoryClient(context, flags);
+  if (flags.in !== undefined) {
+    const isPrintOnly = flags.print === true;
+    if (!isPrintOnly && !mayAttach(context, flags)) {
+      const problem =
+        "--in needs a terminal on the collector's machine. To read the handoff, add --print";
+      throw new CliError(problem, EXIT.usage);
+    }
+    const [session] = await history.find(id);
+    return handOff(context, history, { session, to: flags.in, isPrintOnly });
+  }
   if (flags.print === true) return reopen(context, history, (await history.find(id))[0], flags);
 
   const session = await history.lookUp(id);

@@ -75,7 +75,8 @@ export async function attach(context: MonitorContext, socket: string, pane = '%0
   context.exitCode = terminal.exitCode;
 }
 
-async function findAgent(context: MonitorContext, name?: string): Promise<StartableAgent> {
+/** Returns an installed agent, by its name or its program. Throws CliError. */
+export async function findAgent(context: MonitorContext, name?: string): Promise<StartableAgent> {
   const agents = await loadStartableAgents();
   const chosen = name ?? (await pickAgent(context, agents));
   const agent = agents.find((each) => [each.name, each.startup.program].includes(chosen));

@@ -1,3 +1,4 @@
+import { AGENTS } from '@aepkit/agents';
 import type { ChangedFiles, ConversationItem, Session, Turn } from '@aepkit/api';
 import { MAX_PAGE_ROWS, readChanges, readConversation, waitForCalls } from '@aepkit/api/client';
 import { CALLS_PENDING_NOTE } from '@aepkit/api/import-text';
@@ -190,7 +191,18 @@ async function headingLines(
   return [
     ...(await sessionLines(context, [session], now)),
     paint.dim(about.map(oneLine).join('  ')),
+    ...(await handoffLines(session)),
   ];
+}
+
+async function handoffLines({ continues, continuedIn }: Session): Promise<string[]> {
+  const lines: string[] = [];
+  for (const [word, other] of Object.entries({ from: continues, in: continuedIn })) {
+    if (other === undefined) continue;
+    const title = (await AGENTS.get(other.agent)?.())?.hookSettings.title ?? other.agent;
+    lines.push(`Continued ${word} ${oneLine(title)}: aep show ${other.sessionId}`);
+  }
+  return lines;
 }
 
 async function printCalls(

@@ -71,3 +71,10 @@ it('show says how many turns there are if --turn is too large', async () => {
 it('show rejects --format together with --json', async () => {
   expect(await show('--format', 'html', '--json')).toMatchObject({ code: 2, stdout: '' });
 });
+
+it('show links the two sessions of a handoff', async () => {
+  const handoff = { type: 'x.codex.session.handoff', subject: 's1' };
+  await postEvents(collector, [{ ...handoff, agent: 'codex', session: 'next' }]);
+  expect((await show()).stdout).toContain('\nContinued in Codex: aep show 2\n');
+  expect((await aep.run(['show', '2'])).stdout).toMatch(/\nContinued from .*: aep show 1\n/);
+});

@@ -1,9 +1,10 @@
-export { NOTIFY } from './announcements.js';
+export { ALTERNATIVES, NOTIFY } from './announcements.js';
 export { API, API_CALLS, apiPlugin } from './api/index.js';
 export { auditPlugin } from './audit/index.js';
 export { pageAddress } from './browser-keys/page-address.js';
 export { browserKeysPlugin, OWNER_BROWSERS } from './browser-keys/plugin.js';
 export { askData } from './history/ask-data.js';
+export { readRecap } from './history/conversation/recap.js';
 export { sendCommand } from './history/decisions.js';
 export { KEYLESS_HEADER, LEFT_OUT_HEADER, UPLINK_HEADER } from './history/import-routes.js';
 export { PRICE_SETTINGS } from './history/own-prices.js';
@@ -16,9 +17,10 @@ export { COMMAND_NAME, createPagePlugin, DEMO_PATHS, serveDemo } from './page/in
 export { RETENTION, retentionPlugin } from './retention/index.js';
 export { settingsPlugin } from './settings/index.js';
 
-export type { Announcement } from './announcements.js';
+export type { Alternative, Announcement, FindAlternative } from './announcements.js';
 export type { ApiCall } from './api/index.js';
 export type { OwnerBrowsers } from './browser-keys/plugin.js';
+export type { Recap } from './history/conversation/recap.js';
 export type { Decide } from './history/plugin.js';
 export type { EstimateCost, Prices } from './history/prices.js';
 export type { Retention } from './retention/index.js';

@@ -1,5 +1,6 @@
 import { rulesPlugin } from './approvals/rules.js';
 import { guardrailsPlugin } from './guardrails/index.js';
+import { handoffPlugin } from './handoff/index.js';
 import { hooksPlugin } from './hooks/plugin.js';
 import { launchPlugin } from './launch/plugin.js';
 import { limitsPlugin } from './limits/index.js';
@@ -19,10 +20,11 @@ export const LIVE_PLUGINS = [
   loginServicePlugin,
   terminalPlugin,
   repliesPlugin,
-  launchPlugin,
   steeringPlugin,
   guardrailsPlugin,
   limitsPlugin,
+  launchPlugin,
+  handoffPlugin,
   rulesPlugin,
 ] as const;
 
@@ -34,6 +36,7 @@ export { PAUSES } from './steering/index.js';
 export { FIND_TERMINAL } from './terminal/index.js';
 
 export type { Program } from './hooks/plugin.js';
+export type { AgentEntry } from './limits/gauge-store.js';
 export type { LiveSessionInfo, LiveSessions } from './session/services.js';
 export type { SessionName } from './session/session-name.js';
 // Only so that a list of plugins has a type that can be named. The service itself is private.

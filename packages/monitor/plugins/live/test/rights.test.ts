@@ -28,6 +28,7 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   // These do that once their body is valid: see launch/refusals.test.ts.
   'POST /api/launches': ['control'],
   'POST /api/sessions/{sessionId}/launch': ['control'],
+  'GET /api/sessions/{sessionId}/handoff': ['control'],
   'GET /api/rules/{agent}': ['owner'],
   'POST /api/rules/{agent}': ['owner'],
   'GET /api/transcripts': ['owner'],

@@ -44,7 +44,9 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
   return {
     name: 'ntfy',
     hasButtons: true,
-    send({ reason, title, text, url, buttons }, signal) {
+    send({ reason, title, text, url, urlLabel, buttons }, signal) {
+      const posts = buttons.map((each) => ({ action: 'http', method: 'POST', ...each }));
+      const links = urlLabel === undefined ? [] : [{ action: 'view', label: urlLabel, url }];
       // As JSON, so that no word of an agent becomes a header.
       const body = JSON.stringify({
         topic: topicUrl.slice(server.length),
@@ -52,12 +54,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
         message: text,
         priority: reason === 'asks-you' ? NTFY_PRIORITY.high : NTFY_PRIORITY.usual,
         click: url,
-        actions: buttons.map((button) => ({
-          action: 'http',
-          method: 'POST',
-          clear: true,
-          ...button,
-        })),
+        actions: [...posts, ...links].map((action) => ({ ...action, clear: true })),
       });
       return post(server, { headers, body, signal }, 'Check notify-ntfy and notify-ntfy-token');
     },

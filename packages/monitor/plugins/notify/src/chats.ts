@@ -37,9 +37,9 @@ function createChat(
 }
 
 /** Slack does not parse `plain_text`. `text` is only for the notification of the app. */
-function toSlack({ title, text, url }: Message): object {
+function toSlack({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
   const plain = (words: string) => ({ type: 'plain_text', text: escape(words), emoji: false });
-  const link = { type: 'mrkdwn', text: `<${escape(url ?? '')}|${LINK_TEXT}>` };
+  const link = { type: 'mrkdwn', text: `<${escape(url ?? '')}|${urlLabel}>` };
   return {
     text: escape(title),
     mrkdwn: false,
@@ -55,11 +55,11 @@ function toSlack({ title, text, url }: Message): object {
 }
 
 /** Discord links nothing in a code block, but would still ping: hence `allowed_mentions`. */
-function toDiscord({ title, text, url }: Message): object {
+function toDiscord({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
   const fence = '```';
   // No escape works inside a code block. So a similar character takes the place of a backtick.
   const block = `${title}\n${text}`.replaceAll('`', '\u02cb');
-  const link = url === undefined ? '' : `[${LINK_TEXT}](<${url}>)`;
+  const link = url === undefined ? '' : `[${urlLabel}](<${url}>)`;
   return {
     content: `${fence}\n${block}\n${fence}${link}`,
     allowed_mentions: { parse: [] },
@@ -68,8 +68,8 @@ function toDiscord({ title, text, url }: Message): object {
 }
 
 /** Telegram finds links, mentions and commands in any text, except in `code` and `pre`. */
-function toTelegram({ title, text, url }: Message): object {
-  const link = url === undefined ? '' : `\n<a href="${escape(url)}">${LINK_TEXT}</a>`;
+function toTelegram({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
+  const link = url === undefined ? '' : `\n<a href="${escape(url)}">${urlLabel}</a>`;
   return {
     text: `<code>${escape(title)}</code>\n<pre>${escape(text)}</pre>${link}`,
     parse_mode: 'HTML',

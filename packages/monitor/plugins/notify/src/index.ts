@@ -7,7 +7,7 @@ import {
   SETTINGS,
   type SettingsControl,
 } from '@aepkit/plugin';
-import { API, DECISIONS, NOTIFY } from '@aepkit/plugin-core';
+import { ALTERNATIVES, API, DECISIONS, type FindAlternative, NOTIFY } from '@aepkit/plugin-core';
 import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
@@ -37,14 +37,16 @@ export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
   needs: { api: API, history: HISTORY, decide: DECISIONS, control: SETTINGS, redaction: REDACTION },
-  provides: [NOTIFY, CHANNELS],
+  provides: [NOTIFY, ALTERNATIVES, CHANNELS],
   check: checkNotifySettings,
   doctor: checkTopicReaders,
   async setup(host, values, { api, history, decide, control, redaction }) {
     const sent = await SentLog.load(host);
     const lists: (() => readonly Channel[])[] = [];
     const listAdded = (): readonly Channel[] => lists.flatMap((list) => list());
-    const parts = { history, redaction, decide, sent, log: host.log, listAdded };
+    let finder: FindAlternative | undefined;
+    const findAlternative: FindAlternative = async (sessionId) => finder?.(sessionId);
+    const parts = { history, redaction, decide, sent, log: host.log, listAdded, findAlternative };
     let current = values;
     let notifier = new Notifier(current, parts);
 
@@ -59,6 +61,9 @@ export const notifyPlugin = definePlugin({
       refresh() {
         if (!notifier.isWatching) restart();
       },
+    });
+    host.provide(ALTERNATIVES, (find) => {
+      finder = find;
     });
     host.provide(NOTIFY, (announcement) => notifier.announce(announcement));
 

@@ -52,6 +52,8 @@ export interface Message {
   readonly work?: Work;
   /** Address of the session in the page, if there is a `public-url`. */
   readonly url?: string | undefined;
+  /** Set if `url` opens a dialog, such as `Continue in Codex`. */
+  readonly urlLabel?: string;
   /** To press a button, POST its `body` to its `url`. */
   readonly buttons: readonly {
     readonly label: string;
@@ -159,7 +161,7 @@ function describeSender(sender: string): string {
   return ` (sent by ${sender === LOCAL_PROGRAMS ? 'a local program' : sender})`;
 }
 
-async function findAgentTitle(agent: string): Promise<string> {
+export async function findAgentTitle(agent: string): Promise<string> {
   const known = await AGENTS.get(agent)?.();
   return known?.hookSettings.title ?? shortenName(agent);
 }

@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events';
 import { GUARDRAIL_OPTIONS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
-import type { Announcement, Decide } from '@aepkit/plugin-core';
+import type { Announcement, Decide, FindAlternative } from '@aepkit/plugin-core';
 import type { Redaction } from '@aepkit/plugin-redact';
 import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
@@ -15,6 +15,7 @@ import { Buttons } from './buttons.js';
 import { type Channel, SendError } from './channel.js';
 import { createChannels } from './channels.js';
 import { composeMessage, createMessage, type Message } from './message.js';
+import { offerAlternative } from './offer.js';
 import type { ButtonAction, SentLog } from './sent-log.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
 import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
@@ -31,6 +32,7 @@ interface NotifierDeps {
   readonly history: History;
   readonly redaction: Redaction;
   readonly decide: Decide;
+  readonly findAlternative: FindAlternative;
   readonly sent: SentLog;
   readonly log: Log;
   /** Returns the channels of other plugins. */
@@ -162,17 +164,27 @@ export class Notifier {
     const [publicUrl] = this.#values['public-url'];
     const url =
       publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
+    const full = await this.#addOffer({ ...message, url }, trigger);
     await Promise.all(
       this.#channels.map(async (channel) => {
         const buttons = options.flatMap((option) =>
           this.#createDecisionButton(channel, trigger, option),
         );
-        const isSent = await this.#deliver(channel, { ...message, url, buttons }, trigger);
+        const isSent = await this.#deliver(channel, { ...full, buttons }, trigger);
         if (!isSent || trigger.reason !== 'asks-you') return;
         this.#deps.sent.questions.set(trigger.id, true);
         await this.#deps.sent.save();
       }),
     );
+  }
+
+  /** The news of a limit must go out even if no alternative can be found. */
+  async #addOffer(message: Message, { sessionId }: Trigger): Promise<Message> {
+    if (message.outcome !== 'limited') return message;
+    const alternative = await this.#deps
+      .findAlternative(sessionId)
+      .catch((error: unknown) => void this.#logError(error));
+    return alternative ? offerAlternative(message, sessionId, alternative) : message;
   }
 
   /** A question that moves from aepkit to the terminal gets a new request, but is no news. */

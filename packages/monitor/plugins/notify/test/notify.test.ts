@@ -7,7 +7,12 @@ import { collectSettings, httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
 import { fetchAsHook } from '@aepkit/hook-client/testing';
-import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
+import {
+  ALTERNATIVES,
+  apiPlugin,
+  type FindAlternative,
+  historyApiPlugin,
+} from '@aepkit/plugin-core';
 import { LIVE_PLUGINS } from '@aepkit/plugin-live';
 import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
@@ -293,6 +298,38 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
     summary: 'Codex in shop reached a usage limit after 0s: 42 tests passed.',
     outcome: 'limited',
   });
+});
+
+it('a usage limit offers another agent with a link or a command, never with a button', async () => {
+  const other = { agent: 'opencode', usedPercent: 22, canStartFromPage: true };
+  const fail = async (find: FindAlternative, reason = 'usage_limit') => {
+    collector.service(ALTERNATIVES)!(find);
+    await tell(createId(), ['run.started', 'run.failed'], { reason });
+    return (await server.next()).json;
+  };
+  const plain = {
+    text: expect.not.stringContaining('Continue'),
+    url: expect.stringMatching(/\d$/),
+  };
+  await useWebhook();
+  expect(await fail(() => Promise.resolve(other))).toMatchObject({
+    text: expect.stringMatching(/\nContinue in OpenCode \(78% left\)\.$/),
+    url: 'http://aep.localhost/s/1?continue=opencode',
+    buttons: [],
+  });
+  const local = { ...other, usedPercent: undefined, canStartFromPage: false };
+  expect(await fail(() => Promise.resolve(local))).toMatchObject({
+    text: expect.stringMatching(/\nContinue in OpenCode: aep resume 2 --in opencode$/),
+    url: plain.url,
+  });
+  expect(await fail(() => Promise.resolve(other), 'error')).toMatchObject(plain);
+  expect(await fail(() => Promise.reject(new Error('no disk')))).toMatchObject(plain);
+
+  await configure({ 'notify-ntfy': `${server.url}/${TOPIC}` });
+  await server.next();
+  expect((await fail(() => Promise.resolve(other))).actions).toMatchObject([
+    { action: 'view', label: 'Continue in OpenCode', url: expect.stringContaining('?continue=') },
+  ]);
 });
 
 it('a crash notifies, unless the session was resumed since', async () => {

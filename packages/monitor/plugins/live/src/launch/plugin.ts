@@ -1,15 +1,16 @@
 import { OWNER } from '@aepkit/access';
 import { boolean } from '@aepkit/config';
-import type { SessionSummary } from '@aepkit/history';
-import { definePlugin } from '@aepkit/plugin';
-import { API } from '@aepkit/plugin-core';
+import { definePlugin, optional } from '@aepkit/plugin';
+import { ALTERNATIVES, API } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
+import { recordHandoff } from '../handoff/link.js';
+import { USAGE_LIMITS } from '../limits/index.js';
 import type { SessionName } from '../session/session-name.js';
 import { SESSIONS } from '../session/sessions.js';
 import { checkSharedStore } from '../shared-store.js';
-import { addHandoff, findLinked, HANDOFFS } from './handoffs.js';
+import { findAlternative } from './alternative.js';
 import { INTERRUPTED, Interrupted } from './interrupted.js';
 import { Launches } from './launches.js';
 import { Matcher } from './matcher.js';
@@ -35,9 +36,17 @@ const settings = {
 export const launchPlugin = definePlugin({
   name: 'launch',
   settings,
-  needs: { api: API, history: HISTORY, data: DATA_FOLDER, sessions: SESSIONS },
+  needs: {
+    api: API,
+    history: HISTORY,
+    data: DATA_FOLDER,
+    sessions: SESSIONS,
+    readLimits: optional(USAGE_LIMITS),
+    setAlternatives: optional(ALTERNATIVES),
+  },
   check: (values) => checkSharedStore(settings, values),
-  async setup({ access, log, state }, values, { api, history, data, sessions }) {
+  async setup({ access, log, state }, values, services) {
+    const { api, history, data, sessions, readLimits, setAlternatives } = services;
     let isOn = values['start-sessions'];
     const isCentral = values.store !== undefined;
     const isLive = (name: SessionName) => sessions.find(name) !== undefined;
@@ -46,7 +55,6 @@ export const launchPlugin = definePlugin({
     const findSessionId = async (name: SessionName) => (await findSummary(name))?.sessionId;
     const warn = (message: string) => (err: unknown) => log.warn({ err }, message);
 
-    const handoffs = await state.open(HANDOFFS);
     const saved = await state.open(INTERRUPTED);
     const interrupted = new Interrupted({ state: saved, history, sessions, findSummary });
     if (!isCentral) await interrupted.load().catch(warn('cannot save the interrupted sessions'));
@@ -58,7 +66,8 @@ export const launchPlugin = definePlugin({
       async onFirstSession({ continues }, name) {
         if (continues === undefined) return;
         const [from] = await history.sessions({ sessionId: continues, senders: [OWNER] });
-        if (from) await addHandoff(handoffs, from, name).catch(warn('cannot save a handoff'));
+        const to = sessions.get(name);
+        if (from && to) await recordHandoff(to, from).catch(warn('cannot save a handoff'));
       },
     });
 
@@ -69,14 +78,13 @@ export const launchPlugin = definePlugin({
       worktrees,
       interrupted,
       planner: new Planner({ data, access, worktrees, isCentral, isOn: () => isOn, isLive }),
-      async findLinked(summary: SessionSummary, end: 'from' | 'to') {
-        const names = summary.sender === OWNER ? findLinked(handoffs, summary, end) : [];
-        return (await Promise.all(names.map(findSessionId))).filter((id) => id !== undefined);
-      },
     };
     optionRoutes(api, deps);
     startRoutes(api, deps);
     if (isCentral) return undefined;
+    setAlternatives?.((sessionId) =>
+      findAlternative(sessionId, { history, worktrees, limits: readLimits?.() ?? [], isOn }),
+    );
 
     const closing = new AbortController();
     const match = async (): Promise<void> => {

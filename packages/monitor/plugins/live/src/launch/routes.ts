@@ -21,13 +21,11 @@ interface RouteDeps {
   readonly launches: Launches;
   readonly worktrees: Worktrees;
   readonly interrupted: Interrupted;
-  /** Returns the ids of the sessions at one end of a session's handoffs. */
-  readonly findLinked: (summary: SessionSummary, end: 'from' | 'to') => Promise<number[]>;
 }
 
 /** Adds the routes that say what can be started. */
 export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
-  const { data, history, planner, launches, worktrees, interrupted, findLinked } = deps;
+  const { data, history, planner, launches, worktrees, interrupted } = deps;
 
   api(ROUTES['GET /api/launch-options'], async (_input, caller) => {
     const refusal = planner.checkCaller(caller);
@@ -62,17 +60,14 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
 
   api(ROUTES['GET /api/sessions/{sessionId}/launch'], async ({ sessionId }, caller) => {
     const summary = await findSession(history, sessionId);
-    const [continues = null] = await findLinked(summary, 'from');
-    const links = { continues, continuedIn: await findLinked(summary, 'to') };
     const refusal = planner.checkCaller(caller);
     if (refusal !== undefined) {
-      return { ...links, resumeObstacle: refusal, isReopened: false, worktree: null };
+      return { resumeObstacle: refusal, isReopened: false, worktree: null };
     }
 
     const plan = await planner.checkResume(summary);
     const isResumable = !('code' in plan);
     return {
-      ...links,
       resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
       isReopened: isResumable && (await findPrivateTerminal(data, summary)) !== undefined,
       worktree: (await worktrees.ofSession(summary))?.id ?? null,
@@ -115,8 +110,9 @@ function throwIf(obstacle: LaunchObstacle | undefined): void {
 
 async function findSession(history: HistoryReader, sessionId: number): Promise<SessionSummary> {
   const [summary] = await history.sessions({ sessionId });
-  if (summary === undefined)
-    {throw new RouteError(404, 'unknown-session', 'there is no such session');}
+  if (summary === undefined) {
+    throw new RouteError(404, 'unknown-session', 'there is no such session');
+  }
   return summary;
 }
 

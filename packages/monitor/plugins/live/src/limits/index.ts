@@ -1,17 +1,22 @@
 import { mayAccessSender, OWNER } from '@aepkit/access';
 import type { Gauges } from '@aepkit/adapter-kit';
 import { ROUTES } from '@aepkit/api';
-import { definePlugin, optional } from '@aepkit/plugin';
+import { definePlugin, defineService, optional } from '@aepkit/plugin';
 import { API, createPrices, NOTIFY, PRICES } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
 import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
 import type { SessionName } from '../session/session-name.js';
 import { PAUSES } from '../steering/index.js';
-import { GaugeStore } from './gauge-store.js';
+import { type AgentEntry, GaugeStore } from './gauge-store.js';
 import { SAVED_GAUGES } from './saved-gauges.js';
 import { statusLineRoute } from './status-line.js';
 import { createWarning, viewLimits } from './views.js';
+
+/** Returns the latest limits of each agent. */
+export const USAGE_LIMITS = defineService<() => readonly AgentEntry[]>(
+  '@aepkit/plugin-live/usage-limits',
+);
 
 /**
  * Keeps the usage limits, the context and the cache that agents report, warns at 80 % and 100 % of
@@ -28,12 +33,14 @@ export const limitsPlugin = definePlugin({
     prices: optional(PRICES),
     pauses: optional(PAUSES),
   },
+  provides: [USAGE_LIMITS],
   async setup(host, _values, services) {
     const { api, history, live, addToSocket, notify, pauses, prices = createPrices() } = services;
     const saved = await host.state.open(SAVED_GAUGES);
     const store = new GaugeStore(saved.value ?? { agents: [], sessions: [] }, (agent, limit) => {
       void createWarning(agent, limit).then(notify);
     });
+    host.provide(USAGE_LIMITS, () => store.state.agents);
     saved.onForget((name) => store.forget(name));
 
     const save = async (): Promise<void> => {

@@ -41,7 +41,10 @@ it('starts one agent for a double click, and ends in its session', SLOW, async (
   expect([machine.starts().length, existsSync(join(machine.home, 'pwned'))]).toEqual([1, false]);
 
   const read = async (path: string) => (await machine.live.call(`GET /api/${path}`)).body;
-  expect(await read(`sessions/${sessionId}/launch`)).toMatchObject({ continues });
+  expect(await read(`sessions/${sessionId}`)).toHaveProperty(
+    'session.continues.sessionId',
+    continues,
+  );
   expect(await read('audit')).toHaveProperty(
     'entries.0.text',
     'Started claude-code in ~/#(touch pwned) $(touch pwned);',

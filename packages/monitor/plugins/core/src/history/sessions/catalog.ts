@@ -44,6 +44,7 @@ export interface Entry extends Pick<
   readonly firstTime: number;
   readonly state: ListState | null;
   readonly openFiles: OpenFiles | undefined;
+  readonly continues: string | undefined;
 }
 
 /** The sessions that a caller may see. */
@@ -204,6 +205,7 @@ function toEntry(summary: SessionSummary, activity: SessionActivity): Entry {
     turns,
     changedLines: activity.linesAdded + activity.linesRemoved,
     state: null,
+    continues: activity.continues,
     openFiles: findOpenFiles(activity, sender),
   };
 }

@@ -8,6 +8,7 @@ import { SearchWords, type SessionSummary } from '@aepkit/history';
 import { viewSession } from '../views.js';
 import type { CatalogReader, Entry } from './catalog.js';
 import { findConflict, findWriters } from './conflicts.js';
+import { linkHandoffs } from './handoffs.js';
 
 /** Returns the name of each project, by its path. Names don't depend on a filter. */
 export function findProjectNames(all: readonly Entry[]): ReadonlyMap<string, string> {
@@ -28,6 +29,8 @@ export async function viewRows(
   const names = findProjectNames(all);
   const projects = new Map(entries.map(({ sessionId, project }) => [sessionId, project]));
 
+  const handoffs = linkHandoffs(all);
+
   const now = Date.now();
   const writers = findWriters(all, now);
   return summaries.flatMap((summary) => {
@@ -35,7 +38,13 @@ export async function viewRows(
     if (session === undefined) return [];
     const projectName = names.get(projects.get(session.sessionId) ?? '') ?? null;
     const conflict = findConflict(session.sessionId, writers);
-    return { ...session, projectName, cost: costs.get(session.sessionId), conflict };
+    return {
+      ...session,
+      ...handoffs.get(session.sessionId),
+      projectName,
+      cost: costs.get(session.sessionId),
+      conflict,
+    };
   });
 }
 

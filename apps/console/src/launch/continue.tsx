@@ -1,0 +1,88 @@
+import type { Quota } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+import { useId, useState } from 'preact/hooks';
+
+import { startableAgents } from '../data/launch.js';
+import { agentName } from '../data/live.js';
+import { useLoad } from '../data/load.js';
+import { api } from '../data/source.js';
+import { Button } from '../ui/button.js';
+import { Await } from '../ui/states.js';
+import { useStarter } from './launches.js';
+import {
+  About,
+  AgentChoice,
+  openStarted,
+  PromptField,
+  rank,
+  StartDialog,
+  useDraft,
+} from './parts.js';
+
+/** @param agent the one to choose at first, if it can be started */
+export function Continue({ session, agent: wanted }: { session: Session; agent?: string }) {
+  const { sessionId } = session;
+  const id = useId();
+  const [quotas] = useState(() => {
+    const isCurrent = (quota: Quota): number => Number(quota.agent === session.agent);
+    return rank(startableAgents.value).sort((a, b) => isCurrent(a) - isCurrent(b));
+  });
+  const first = quotas.find((each) => each.agent === wanted) ?? quotas[0];
+  const [agent, setAgent] = useState(first?.agent ?? '');
+  const name = agentName(agent);
+
+  const worktree = useLoad('GET /api/sessions/{sessionId}/launch', { sessionId }).data?.worktree;
+  const handoff = useLoad('GET /api/sessions/{sessionId}/handoff', { sessionId, agent });
+  const [edited, setEdited] = useDraft(`continue ${sessionId}`);
+  const prompt = edited ?? handoff.data?.text ?? '';
+
+  const starter = useStarter((started) => {
+    setEdited();
+    openStarted(started, agent);
+  });
+  const isReady = !handoff.isStale && prompt.trim() !== '';
+  const body = isReady && worktree ? { agent, worktree, prompt, continues: sessionId } : null;
+  const onStart = body
+    ? () =>
+        starter.start(body, (key) => api.call('POST /api/launches', { body: { id: key, ...body } }))
+    : undefined;
+  return (
+    <StartDialog
+      title="Continue in another agent"
+      note={`Sent to ${name}’s model provider. Known secrets are removed.`}
+      action={`Start ${name}`}
+      {...{ starter, onStart }}
+    >
+      <About session={session} />
+      <AgentChoice quotas={quotas} value={agent} disabled={starter.isBusy} onChoose={setAgent} />
+      <Await what="the handoff" loaded={handoff}>
+        {({ hasConversation }) => (
+          <div class="handoff">
+            <p>
+              <label for={id}>Handoff</label>
+              <span id={`${id}-hint`} class="dim">
+                This is exactly what {name} receives. You can edit it.
+              </span>
+            </p>
+            <PromptField
+              id={id}
+              aria-describedby={`${id}-hint`}
+              spellcheck={false}
+              readOnly={starter.isBusy}
+              value={prompt}
+              onText={setEdited}
+            />
+            {!hasConversation && (
+              <p class="dim">This conversation wasn’t saved, so add what {name} needs to know.</p>
+            )}
+            {edited !== undefined && !starter.isBusy && (
+              <Button variant="ghost" onClick={() => setEdited()}>
+                Discard edits
+              </Button>
+            )}
+          </div>
+        )}
+      </Await>
+    </StartDialog>
+  );
+}

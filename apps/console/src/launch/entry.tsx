@@ -1,0 +1,34 @@
+// The only part of this folder that's in the first load.
+import type { Session } from '@aepkit/api';
+
+import { launchDialog, launchOptions, newSession, startableAgents } from '../data/launch.js';
+import { findOfflineReason } from '../data/live.js';
+import { Button } from '../ui/button.js';
+import { isPhone } from '../ui/hooks.js';
+import * as icons from '../ui/icons.js';
+import { lazy } from '../ui/lazy.js';
+
+const Host = lazy(async () => (await import('./host.js')).Host);
+const RowButton = lazy(async () => (await import('./session-actions.js')).RowButton);
+
+/** The dialogs, and the banners about agents that are starting or were interrupted. */
+export function Launcher() {
+  const hasInterrupted = startableAgents.value.length > 0 && launchOptions.value?.interrupted[0];
+  return launchDialog.value !== undefined || hasInterrupted ? <Host /> : null;
+}
+
+/** In a phone's header, it's only a plus. */
+export function NewSessionButton({ isInHeader = false }: { isInHeader?: boolean }) {
+  if (startableAgents.value.length === 0) return null;
+  const props = { icon: icons.plus, disabledReason: findOfflineReason(), onClick: newSession };
+  if (isInHeader && isPhone.value) return <Button {...props} variant="ghost" label="New session" />;
+  return <Button {...props}>New session</Button>;
+}
+
+/** "Continue in…" or Resume, for a row whose work was cut short. */
+export function CarryOn({ session }: { session: Session }) {
+  const { state, outcome } = session;
+  if (startableAgents.value.length === 0) return null;
+  const isGone = state === 'ended' && (outcome === 'crashed' || outcome === 'interrupted');
+  return isGone || outcome === 'limited' ? <RowButton session={session} /> : null;
+}

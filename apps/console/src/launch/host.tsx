@@ -1,0 +1,100 @@
+// The open dialog, or else the banners about agents that are starting or were interrupted.
+import type { Launch } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+import { useEffect } from 'preact/hooks';
+
+import {
+  type LaunchDialog,
+  launchDialog,
+  launchOptions,
+  loadLaunchOptions,
+  showLaunchDialog,
+} from '../data/launch.js';
+import { agentName, findOfflineReason } from '../data/live.js';
+import { api } from '../data/source.js';
+import { address } from '../shell/route.js';
+import { useAction } from '../ui/action.js';
+import { Button } from '../ui/button.js';
+import { splitPath, visible } from '../ui/format.js';
+import * as icons from '../ui/icons.js';
+import { Banner } from '../ui/states.js';
+import { Continue } from './continue.js';
+import { forgetLaunch, launches } from './launches.js';
+import { NewSession } from './new-session.js';
+import { Report } from './parts.js';
+import { Reopen, Resume } from './resume.js';
+
+export function Host() {
+  const dialog = launchDialog.value;
+  // The switch may have been turned on, or tmux installed, since the options were loaded.
+  useEffect(() => void loadLaunchOptions(), [dialog]);
+  const unsettled = [...launches.value.values()].filter(({ state }) => state !== 'started');
+  return (
+    <>
+      {address.value.pathname === '/' && <Interrupted />}
+      {dialog ? (
+        <OpenDialog dialog={dialog} />
+      ) : (
+        unsettled.map((launch) => <Progress key={launch.id} launch={launch} />)
+      )}
+    </>
+  );
+}
+
+function OpenDialog({ dialog }: { dialog: LaunchDialog }) {
+  if (dialog.kind === 'continue') return <Continue {...dialog} />;
+  if (dialog.kind === 'resume') return <Resume {...dialog} />;
+  return dialog.kind === 'new' ? <NewSession /> : <Reopen />;
+}
+
+function Progress({ launch }: { launch: Launch }) {
+  const what = `${agentName(launch.agent)} in ${visible(splitPath(launch.folder).base)}`;
+  if (launch.state === 'starting') {
+    return (
+      <Banner icon={icons.play} isActive>
+        Starting {what}…
+      </Banner>
+    );
+  }
+  const dismiss = (
+    <Button variant="ghost" onClick={() => forgetLaunch(launch.id)}>
+      Dismiss
+    </Button>
+  );
+  return (
+    <Banner icon={icons.warning} role="alert" action={dismiss}>
+      <div class="report">
+        <b>{launch.state === 'failed' ? `Couldn’t start ${what}` : `${what} hasn’t started yet`}</b>
+        <Report launch={launch} />
+      </div>
+    </Banner>
+  );
+}
+
+function Interrupted() {
+  const count = launchOptions.value?.interrupted.length ?? 0;
+  const { run, alert } = useAction();
+  if (count === 0) return null;
+
+  const offline = { disabledReason: findOfflineReason() };
+  const dismiss = () => api.call('DELETE /api/launch-options/interrupted').then(loadLaunchOptions);
+  const actions = (
+    <>
+      <Button {...offline} onClick={() => showLaunchDialog({ kind: 'reopen' })}>
+        Reopen…
+      </Button>
+      <Button
+        {...offline}
+        variant="ghost"
+        icon={icons.x}
+        label="Dismiss"
+        onClick={() => run(dismiss)}
+      />
+    </>
+  );
+  return (
+    <Banner icon={icons.refresh} action={actions}>
+      A restart interrupted {formatCount(count, 'session')}.{alert}
+    </Banner>
+  );
+}

@@ -1,0 +1,88 @@
+// The agents that this page has asked for. Each is followed until it runs, even without a dialog.
+import type { Launch } from '@aepkit/api';
+import { delay, systemTimers } from '@aepkit/utils';
+import { signal } from '@preact/signals';
+import { useEffect, useRef, useState } from 'preact/hooks';
+
+import { loadLaunchOptions } from '../data/launch.js';
+import { api, asErrorResponse } from '../data/source.js';
+import { useAction } from '../ui/action.js';
+import { useLatest } from '../ui/hooks.js';
+
+const POLL_INTERVAL_MS = 500;
+/** The collector gives up after ten minutes. */
+const MAX_POLLS = 1500;
+const LOST = 'aepkit lost track of this agent. Check Now before you start it again.';
+
+/** By id. */
+export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
+
+export function isUnderway(launch: Launch | undefined): boolean {
+  return launch?.state === 'starting' || launch?.state === 'waiting';
+}
+
+export function createLaunchId(): string {
+  return crypto.getRandomValues(new Uint32Array(4)).join('-');
+}
+
+export function forgetLaunch(id: string): void {
+  launches.value = new Map([...launches.value].filter(([each]) => each !== id));
+}
+
+function keep(launch: Launch): void {
+  launches.value = new Map(launches.value).set(launch.id, launch);
+}
+
+/** Keeps a launch up to date until it has ended, or is forgotten. Never rejects. */
+export async function follow(first: Launch): Promise<void> {
+  const { id } = first;
+  const lost: Launch = { ...first, state: 'failed', message: LOST, attachCommand: null };
+  let launch = first;
+  keep(launch);
+  for (let polls = 1; isUnderway(launch); polls += 1) {
+    await delay(systemTimers, POLL_INTERVAL_MS);
+    const latest = await api
+      .call('GET /api/launches/{id}', { id })
+      .catch((error: unknown) => (asErrorResponse(error)?.status === 404 ? lost : undefined));
+    if (!launches.peek().has(id)) return;
+    launch = polls < MAX_POLLS ? (latest ?? launch) : lost;
+    keep(launch);
+  }
+  await loadLaunchOptions();
+}
+
+export type Starter = ReturnType<typeof useStarter>;
+
+/** One start from a dialog. `onStarted` is only called while that's still open. */
+export function useStarter(onStarted: (sessionId: number) => void) {
+  const { run, isBusy, alert } = useAction();
+  const [id, setId] = useState('');
+  const launch = launches.value.get(id);
+  const attempt = useRef({ id: '', input: '' });
+
+  const latest = useLatest({ launch, onStarted });
+  const sessionId = launch?.state === 'started' ? launch.sessionId : null;
+  useEffect(() => {
+    if (sessionId !== null) latest.current.onStarted(sessionId);
+  }, [sessionId, latest]);
+  // A banner takes over only what the dialog couldn't see to its end.
+  useEffect(
+    () => () => {
+      if (!isUnderway(latest.current.launch)) forgetLaunch(attempt.current.id);
+    },
+    [latest],
+  );
+
+  /** After a lost response, the same input gets the same id, so it can't start a second agent. */
+  const start = (given: object, post: (id: string) => Promise<Launch>): void =>
+    run(async () => {
+      const input = JSON.stringify(given);
+      if (input !== attempt.current.input || launch?.state === 'failed') {
+        forgetLaunch(id);
+        attempt.current = { id: createLaunchId(), input };
+      }
+      void follow(await post(attempt.current.id));
+      setId(attempt.current.id);
+    });
+  return { start, launch, isBusy: isBusy || isUnderway(launch), alert };
+}

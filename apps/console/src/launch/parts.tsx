@@ -1,0 +1,220 @@
+// What the dialogs that start an agent have in common.
+import './launch.css';
+
+import { formatReset, type Quota, rankByQuota } from '@aepkit/activity';
+import type { Launch, LaunchObstacle, Session } from '@aepkit/api';
+import { signal } from '@preact/signals';
+import type { ComponentChildren, TextareaHTMLAttributes } from 'preact';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
+
+import { launchOptions, showLaunchDialog } from '../data/launch.js';
+import { limits } from '../data/limits.js';
+import { agentName, findOfflineReason, minute } from '../data/live.js';
+import { go, sessionHref } from '../shell/route.js';
+import { announce } from '../ui/announce.js';
+import { Button, CopyButton, Key } from '../ui/button.js';
+import { Dialog } from '../ui/dialog.js';
+import { sentence, visible } from '../ui/format.js';
+import { isTouch, useListener } from '../ui/hooks.js';
+import { MOD } from '../ui/keys.js';
+import { Agent, ProjectLabel } from '../ui/labels.js';
+import { settingHref } from '../views/settings/tabs.js';
+import type { Starter } from './launches.js';
+
+/** What was typed into each dialog, so that a stray click beside it loses nothing. */
+const drafts = signal<Readonly<Record<string, string | undefined>>>({});
+
+export function useDraft(name: string): [text: string | undefined, write: (text?: string) => void] {
+  const write = (text?: string): void => {
+    drafts.value = { ...drafts.value, [name]: text };
+  };
+  return [drafts.value[name], write];
+}
+
+export function close(): void {
+  showLaunchDialog(null);
+}
+
+export function openStarted(sessionId: number, agent: string): void {
+  close();
+  go(sessionHref(sessionId));
+  announce(`Started ${agentName(agent)}`);
+}
+
+export function rank(agents: readonly string[]): Quota[] {
+  return rankByQuota(agents, limits.value?.agents ?? [], minute.value);
+}
+
+interface StartDialogProps {
+  readonly title: string;
+  /** One sentence beside the buttons. */
+  readonly note: string;
+  readonly action: string;
+  readonly starter: Pick<Starter, 'launch' | 'isBusy' | 'alert'>;
+  /** Undefined while the form is incomplete. */
+  readonly onStart: (() => void) | undefined;
+  readonly children: ComponentChildren;
+}
+
+/** A form that starts an agent, or else the reason why none can be started. */
+export function StartDialog({ title, note, action, starter, onStart, children }: StartDialogProps) {
+  const { launch, isBusy, alert } = starter;
+  const obstacle = launchOptions.value?.obstacle;
+  // The agent that's starting can be the one that reaches the limit.
+  if (obstacle && !isBusy && launch === undefined) return <Blocked {...{ title, obstacle }} />;
+
+  const actions = (
+    <>
+      <p class="note small dim">{note}</p>
+      <Button
+        variant="primary"
+        aria-disabled={isBusy}
+        disabled={onStart === undefined}
+        disabledReason={findOfflineReason()}
+        onClick={isBusy ? undefined : onStart}
+      >
+        {isBusy ? 'Starting…' : action}
+        {!isBusy && !isTouch.value && <Key>{MOD} ↵</Key>}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog
+      title={title}
+      class="launch"
+      actions={actions}
+      cancelLabel={isBusy ? 'Close' : 'Cancel'}
+      onClose={close}
+    >
+      {children}
+      {launch?.message && (
+        <div class="report well" role="alert" ref={reveal}>
+          <Report launch={launch} />
+        </div>
+      )}
+      {alert}
+    </Dialog>
+  );
+}
+
+function reveal(element: Element | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
+}
+
+/** Why an agent hasn't started, and how to get to its terminal. */
+export function Report({ launch: { state, message, attachCommand } }: { launch: Launch }) {
+  return (
+    <>
+      <p class={state === 'failed' ? 'bad' : undefined}>{sentence(message ?? '')}</p>
+      {attachCommand !== null && (
+        <p class="attach">
+          <code>{visible(attachCommand)}</code>
+          <CopyButton variant="secondary" text={attachCommand} />
+        </p>
+      )}
+    </>
+  );
+}
+
+function Blocked({ title, obstacle }: { title: string; obstacle: LaunchObstacle }) {
+  if (obstacle.code !== 'starting-off') {
+    return (
+      <Dialog title={title} onClose={close}>
+        <p>{sentence(obstacle.message)}</p>
+      </Dialog>
+    );
+  }
+  const openSettings = (): void => {
+    close();
+    go(settingHref('Start sessions from here'));
+  };
+  // A paired phone comes through a proxy, and can't change settings.
+  const isAtMachine = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
+  const action = (
+    <Button variant="primary" onClick={openSettings}>
+      Open Settings
+    </Button>
+  );
+  return (
+    <Dialog title={title} actions={isAtMachine ? action : undefined} onClose={close}>
+      <p>
+        Starting sessions from here is off, because it lets any paired browser run an agent on your
+        machine. Turn on <b>Start sessions from here</b> in Settings
+        {isAtMachine ? '' : ', on the machine where your agents run'}.
+      </p>
+    </Dialog>
+  );
+}
+
+/** The session that a dialog is about. */
+export function About({ session: { name, project, branch } }: { session: Session }) {
+  return (
+    <span class="about">
+      <b class="cut">{visible(name)}</b>
+      <ProjectLabel path={project} />
+      <span class="cut dim">{visible(branch ?? '')}</span>
+    </span>
+  );
+}
+
+/** Grows with its text, so that nothing in it is ever scrolled out of sight. */
+export function PromptField(
+  props: Omit<TextareaHTMLAttributes, 'ref'> & { value: string; onText: (text: string) => void },
+) {
+  const { onText, ...rest } = props;
+  const field = useRef<HTMLTextAreaElement>(null);
+  const grow = (): void => {
+    const box = field.current;
+    if (box && box.scrollHeight > box.clientHeight) box.style.height = `${box.scrollHeight}px`;
+  };
+  useLayoutEffect(grow);
+  useListener('resize', grow);
+  return (
+    <textarea
+      ref={field}
+      class="field"
+      rows={5}
+      {...rest}
+      onInput={({ currentTarget }) => onText(currentTarget.value)}
+    />
+  );
+}
+
+interface AgentChoiceProps {
+  readonly quotas: readonly Quota[];
+  readonly value: string;
+  readonly disabled: boolean;
+  readonly onChoose: (agent: string) => void;
+}
+
+export function AgentChoice({ quotas, value, disabled, onChoose }: AgentChoiceProps) {
+  const name = useId();
+  return (
+    <fieldset disabled={disabled}>
+      <legend>Agent</legend>
+      <div class="options">
+        {quotas.map((quota) => (
+          <label key={quota.agent} class="option">
+            <Agent agent={quota.agent} isDecorative />
+            <span>
+              <b>{agentName(quota.agent)}</b> <small>{describeQuota(quota)}</small>
+            </span>
+            <input
+              type="radio"
+              name={name}
+              checked={quota.agent === value}
+              onChange={() => onChoose(quota.agent)}
+            />
+          </label>
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
+function describeQuota({ usedPercent, blockedUntil }: Quota): string {
+  if (blockedUntil !== undefined) {
+    return `At limit until ${formatReset(blockedUntil, minute.value)}`;
+  }
+  return usedPercent === undefined ? 'No limit reported' : `${usedPercent}% of limit used`;
+}

@@ -1,0 +1,103 @@
+// Resuming one session, or all that a reboot interrupted.
+import type { Launch, Session } from '@aepkit/api';
+import { formatCount } from '@aepkit/utils';
+import { useState } from 'preact/hooks';
+
+import { launchOptions } from '../data/launch.js';
+import { agentName } from '../data/live.js';
+import { useLoad } from '../data/load.js';
+import { api } from '../data/source.js';
+import { useAction } from '../ui/action.js';
+import { announce } from '../ui/announce.js';
+import { Agent } from '../ui/labels.js';
+import { Await } from '../ui/states.js';
+import { createLaunchId, follow, useStarter } from './launches.js';
+import { About, close, openStarted, PromptField, StartDialog, useDraft } from './parts.js';
+
+function resume(sessionId: number, body: { id: string; prompt?: string }): Promise<Launch> {
+  return api.call('POST /api/sessions/{sessionId}/launch', { sessionId, body });
+}
+
+export function Resume({ session }: { session: Session }) {
+  const { sessionId, agent } = session;
+  const [text = '', setText] = useDraft(`resume ${sessionId}`);
+  const isOpen = useLoad('GET /api/sessions/{sessionId}/launch', { sessionId }).data?.isReopened;
+  const starter = useStarter((started) => {
+    setText();
+    openStarted(started, agent);
+  });
+  const body = text.trim() === '' ? {} : { prompt: text };
+  const start = (): void => starter.start(body, (id) => resume(sessionId, { id, ...body }));
+  return (
+    <StartDialog
+      title={isOpen ? 'Send a prompt' : 'Resume session'}
+      note="Runs in tmux and asks for permission as usual."
+      action={isOpen ? 'Send' : `Resume in ${agentName(agent)}`}
+      starter={starter}
+      onStart={isOpen && body.prompt === undefined ? undefined : start}
+    >
+      <About session={session} />
+      <PromptField
+        autofocus
+        rows={3}
+        aria-label="Prompt"
+        placeholder={isOpen ? 'What’s next?' : 'What’s next? (optional)'}
+        readOnly={starter.isBusy}
+        value={text}
+        onText={setText}
+      />
+    </StartDialog>
+  );
+}
+
+/** Banners then report on each session, since one may stop at a login while the rest come up. */
+export function Reopen() {
+  const interrupted = launchOptions.value?.interrupted ?? [];
+  const [listed] = useState(interrupted);
+  const list = useLoad('GET /api/sessions', { sessionId: listed });
+  const [skipped, setSkipped] = useState<readonly number[]>([]);
+  const [ids] = useState(() => new Map(listed.map((sessionId) => [sessionId, createLaunchId()])));
+  const { run, isBusy, alert } = useAction();
+
+  const shown = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];
+  const chosen = [...ids].filter(([each]) => shown.includes(each) && !skipped.includes(each));
+  const reopen = async (): Promise<void> => {
+    for (const [sessionId, id] of chosen) void follow(await resume(sessionId, { id }));
+    await api.call('DELETE /api/launch-options/interrupted');
+    close();
+    announce(`Reopening ${formatCount(chosen.length, 'session')}`);
+  };
+  const toggle = (sessionId: number): void =>
+    setSkipped(
+      skipped.includes(sessionId)
+        ? skipped.filter((each) => each !== sessionId)
+        : [...skipped, sessionId],
+    );
+  return (
+    <StartDialog
+      title="Reopen interrupted sessions"
+      note="Each opens in tmux and waits for your next prompt."
+      action={`Reopen ${formatCount(chosen.length, 'session')}`}
+      starter={{ launch: undefined, isBusy, alert }}
+      onStart={chosen.length === 0 ? undefined : () => run(reopen)}
+    >
+      <Await what="these sessions" loaded={list}>
+        {({ sessions }) => (
+          <fieldset class="stack" aria-label="Sessions" disabled={isBusy}>
+            {sessions.map((session) => (
+              <label key={session.sessionId} class="option">
+                <Agent agent={session.agent} />
+                <About session={session} />
+                <input
+                  type="checkbox"
+                  checked={!skipped.includes(session.sessionId)}
+                  onChange={() => toggle(session.sessionId)}
+                />
+              </label>
+            ))}
+          </fieldset>
+        )}
+      </Await>
+    </StartDialog>
+  );
+}

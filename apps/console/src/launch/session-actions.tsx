@@ -1,0 +1,151 @@
+// Resume and "Continue in…", wherever a session is shown. Each appears only if it can work.
+import './session-actions.css';
+
+import { rankByQuota, suggestAgent } from '@aepkit/activity';
+import type { Session, SessionLaunch } from '@aepkit/api';
+import { useEffect } from 'preact/hooks';
+
+import { isOffered, launchOptions, showLaunchDialog, startableAgents } from '../data/launch.js';
+import { limits } from '../data/limits.js';
+import { agentName, findOfflineReason, minute } from '../data/live.js';
+import { useLoad } from '../data/load.js';
+import { readQuery, sessionHref, setQuery } from '../shell/route.js';
+import { Button, LinkButton } from '../ui/button.js';
+import { visible } from '../ui/format.js';
+import { isPhone, useLatest } from '../ui/hooks.js';
+import * as icons from '../ui/icons.js';
+import { Agent } from '../ui/labels.js';
+import { MenuItem } from '../ui/menu.js';
+import { Banner } from '../ui/states.js';
+
+/** How a session can be carried on. The functions open their dialogs. */
+export interface CarryOnActions {
+  readonly isReopened?: boolean;
+  readonly resume?: (() => void) | undefined;
+  readonly handOff?: ((agent?: string) => void) | undefined;
+  /** The agent to offer, if the session is at its limit. */
+  readonly suggested?: string | undefined;
+}
+
+export function useCarryOn(session: Session | undefined): CarryOnActions {
+  const isIdle = session !== undefined && !['working', 'asks-you'].includes(session.state);
+  const isPossible = isIdle && startableAgents.value.length > 0;
+  const input = isPossible ? { sessionId: session.sessionId } : undefined;
+  const revision = session?.state === 'ended' && launchOptions.value;
+  const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/launch', input, { revision });
+  return isPossible && !isStale && data?.worktree ? listActions(session, data) : {};
+}
+
+function listActions(session: Session, launch: SessionLaunch): CarryOnActions {
+  const { agent, state, outcome, continuedIn } = session;
+  const agents = startableAgents.value;
+  const canResume = state === 'ended' && agents.includes(agent) && isOffered(launch.resumeObstacle);
+  const isStranded = outcome === 'limited' && continuedIn === undefined;
+  const quotas = rankByQuota(agents, limits.value?.agents ?? [], minute.value);
+  const handOff = (to?: string): void =>
+    showLaunchDialog({ kind: 'continue', session, ...(to && { agent: to }) });
+  return {
+    isReopened: launch.isReopened,
+    resume: canResume ? () => showLaunchDialog({ kind: 'resume', session }) : undefined,
+    handOff: agents.some((each) => each !== agent) ? handOff : undefined,
+    suggested: isStranded ? suggestAgent(quotas, agent)?.agent : undefined,
+  };
+}
+
+export function RowButton({ session }: { session: Session }) {
+  const actions = useCarryOn(session);
+  const { continuedIn, name } = session;
+  if (continuedIn) {
+    return (
+      <LinkButton variant="ghost" class="not-phone" href={sessionHref(continuedIn.sessionId)}>
+        Continued in {agentName(continuedIn.agent)}
+      </LinkButton>
+    );
+  }
+  if (actions.suggested !== undefined) return <ContinueButton actions={actions} />;
+  return isPhone.value ? null : <ResumeButton actions={actions} about={visible(name)} />;
+}
+
+function ContinueButton({ actions: { suggested = '', handOff } }: { actions: CarryOnActions }) {
+  return (
+    <Button
+      class="continue"
+      disabledReason={findOfflineReason()}
+      onClick={() => handOff?.(suggested)}
+    >
+      <Agent agent={suggested} isDecorative />
+      Continue in {agentName(suggested)}
+    </Button>
+  );
+}
+
+/** @param about names the session, where several have this button */
+export function ResumeButton({ actions, about }: { actions: CarryOnActions; about?: string }) {
+  if (actions.resume === undefined) return null;
+  const text = actions.isReopened ? 'Send a prompt' : 'Resume';
+  return (
+    <Button
+      variant={isPhone.value ? 'ghost' : 'secondary'}
+      label={about && `${text}: ${about}`}
+      disabledReason={findOfflineReason()}
+      onClick={actions.resume}
+    >
+      {text}
+    </Button>
+  );
+}
+
+export function ContinueItem({ actions: { handOff } }: { actions: CarryOnActions }) {
+  if (handOff === undefined) return null;
+  return (
+    <MenuItem
+      icon={icons.arrowRight}
+      disabledReason={findOfflineReason()}
+      onChoose={() => handOff()}
+    >
+      Continue in another agent…
+    </MenuItem>
+  );
+}
+
+/** Links the two sessions of a handoff, or offers one at a usage limit. */
+export function HandoffBanner({ session }: { session: Session }) {
+  const actions = useCarryOn(session);
+  useContinueLink(actions);
+  const { agent, continues, continuedIn } = session;
+  const link = ({ sessionId }: { sessionId: number }) => (
+    <LinkButton variant="ghost" href={sessionHref(sessionId)}>
+      Open session {sessionId}
+    </LinkButton>
+  );
+  return (
+    <>
+      {continues && (
+        <Banner icon={icons.history} role="group" action={link(continues)}>
+          Continued from {agentName(continues.agent)}
+        </Banner>
+      )}
+      {continuedIn && (
+        <Banner icon={icons.arrowRight} role="group" action={link(continuedIn)}>
+          Continued in {agentName(continuedIn.agent)}
+        </Banner>
+      )}
+      {actions.suggested !== undefined && (
+        <Banner icon={icons.info} role="group" action={<ContinueButton actions={actions} />}>
+          {agentName(agent)} is at its limit.
+        </Banner>
+      )}
+    </>
+  );
+}
+
+/** A notification links to `?continue=codex`. That only opens the dialog, and only once. */
+function useContinueLink({ handOff, suggested }: CarryOnActions): void {
+  const wanted = suggested === undefined ? undefined : readQuery('continue');
+  const open = useLatest(handOff);
+  useEffect(() => {
+    if (wanted === undefined) return;
+    setQuery({ continue: undefined });
+    open.current?.(wanted);
+  }, [wanted, open]);
+}

@@ -1,0 +1,98 @@
+// `aep resume --in`: shows the handoff, and starts the other agent only after a yes.
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import type { Session } from '@aepkit/api';
+import { CliError, EXIT } from '@aepkit/commands';
+import { expandPath } from '@aepkit/config/folders';
+import { startProgram } from '@aepkit/installation/programs';
+import { quoteWord } from '@aepkit/utils';
+
+import type { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { choose } from '../prompts.js';
+import { escapeLines } from '../sessions/conversation-text.js';
+import { findAgent, startAndAttach } from './start-agent.js';
+
+interface Handoff {
+  readonly session: Session;
+  /** The name or the program of the agent that takes over. */
+  readonly to: string;
+  readonly isPrintOnly: boolean;
+}
+
+/** Throws CliError. */
+export async function handOff(
+  context: MonitorContext,
+  history: HistoryClient,
+  { session: { sessionId, state }, to, isPrintOnly }: Handoff,
+): Promise<void> {
+  const { name: agent, title } = await findAgent(context, to);
+  // The collector knows the secrets that it has seen, so only it can write the text.
+  if (history.isOffline) {
+    throw new CliError('a handoff needs the collector. Start it with: aep collector start');
+  }
+  const { text } = await history.call('GET /api/sessions/{sessionId}/handoff', {
+    sessionId,
+    agent,
+  });
+  if (isPrintOnly) return await context.print(escapeLines(text ?? ''));
+  if (state === 'working' || state === 'asks-you') {
+    throw new CliError(
+      `session ${sessionId} is still working. Stop it first: aep stop ${sessionId}`,
+    );
+  }
+
+  const folder = await findFolder(history, sessionId);
+  const prompt = await review(context, text ?? '', title);
+  if (prompt !== undefined) {
+    await startAndAttach(context, { agent, folder, prompt, continues: sessionId });
+  } else {
+    context.say('Nothing was sent.');
+    context.exitCode = EXIT.failure;
+  }
+}
+
+async function findFolder(history: HistoryClient, sessionId: number): Promise<string> {
+  const { worktree } = await history.call('GET /api/sessions/{sessionId}/launch', { sessionId });
+  const { worktrees } = await history.call('GET /api/launch-options');
+  const path = worktrees.find(({ id }) => id === worktree)?.path;
+  if (path !== undefined) return expandPath(path);
+  throw new CliError(
+    `can't start an agent in the folder of session ${sessionId}. To copy the handoff, add --print`,
+  );
+}
+
+/** Returns the text that the person has approved. After an edit, they see it again. */
+async function review(
+  context: MonitorContext,
+  text: string,
+  title: string,
+): Promise<string | undefined> {
+  await context.print(['', escapeLines(text), '']);
+  const question = `Send this to ${title} and its model provider? Known secrets are removed.`;
+  const choices = { send: `Start ${title}`, edit: 'Edit it first', cancel: 'Cancel' };
+  const choice = await choose(context, question, choices, 'cancel');
+  if (choice === 'edit') return review(context, await edit(context, text), title);
+  return choice === 'send' ? text : undefined;
+}
+
+async function edit(context: MonitorContext, text: string): Promise<string> {
+  // It's a command line, as in `code --wait`.
+  const editor = context.variable('VISUAL') ?? context.variable('EDITOR') ?? 'vi';
+  const folder = await mkdtemp(join(tmpdir(), 'aep-'));
+  const file = join(folder, 'handoff.md');
+  try {
+    await writeFile(file, `${text}\n`);
+    const options = { env: context.env, keepsEnv: true, shell: true, stdio: 'inherit' } as const;
+    const child = startProgram(`${editor} ${quoteWord(file)}`, [], options);
+    await once(child, 'exit');
+    if (child.exitCode === 0) return (await readFile(file, 'utf8')).trim();
+    context.say('The editor failed, so the handoff is unchanged.');
+    return text;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}

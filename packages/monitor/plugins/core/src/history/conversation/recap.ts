@@ -1,0 +1,85 @@
+// The parts of a session that someone needs in order to take over its work.
+import type { Principal } from '@aepkit/access';
+import type { SessionActivity, Todo } from '@aepkit/activity';
+import type { ChangedFiles, ConversationItem } from '@aepkit/api';
+import type { HistoryReader } from '@aepkit/history';
+
+import { requireContentRight } from '../views.js';
+import { createChangesReader } from './edit-routes.js';
+import type { Entry } from './entries.js';
+import { readItems } from './items.js';
+import { createSessionOpener, type OpenSession } from './sessions.js';
+import { readTodos } from './todo-lists.js';
+
+/** Entries to read at each end of a conversation. */
+const MAX_ENTRIES = 50;
+const MAX_TURNS = 3;
+/** A secret that begins in the part that's used may end much later. */
+const MAX_TEXT_CHARS = 20_000;
+const MAX_FILES = 1000;
+
+/** A prompt of the person, or a message of the agent. */
+export interface RecapMessage {
+  readonly kind: 'prompt' | 'text';
+  readonly text: string;
+}
+
+/** A session in brief. Its texts are as stored, so they may contain secrets. */
+export interface Recap {
+  readonly activity: SessionActivity;
+  /** The first prompt that names a task. */
+  readonly request: string | undefined;
+  /** The prompts of the last turns after `request`, each with the agent's last message. */
+  readonly messages: readonly RecapMessage[];
+  readonly todos: readonly Todo[];
+  readonly changes: Pick<ChangedFiles, 'files' | 'total' | 'mayMissShellEdits'>;
+}
+
+type Spoken = Pick<ConversationItem, 'id' | 'time' | 'turn'> & RecapMessage;
+
+/** Reads a {@link Recap}. Rejects with RouteError `key-needed` or `unknown-session`. */
+export async function readRecap(
+  history: HistoryReader,
+  sessionId: number,
+  caller: Principal,
+): Promise<Recap> {
+  requireContentRight(caller);
+  const session = await createSessionOpener(history)(sessionId, caller);
+  const { activity } = session.rows;
+  const entries = session.entries.filter(
+    (entry) =>
+      entry.kind === 'start' ||
+      (entry.kind === 'message' && ['prompt', 'text'].includes(entry.row.kind)),
+  );
+
+  const opening = await readSpoken(session, entries.slice(0, MAX_ENTRIES));
+  const prompts = opening.filter(({ kind }) => kind === 'prompt');
+  const request = prompts.find(({ time }) => time === activity.firstPrompt?.time) ?? prompts[0];
+
+  const later = entries.slice(entries.findIndex(({ id }) => id === request?.id) + 1);
+  const turns = [...new Set(later.map(({ turn }) => turn))].slice(-MAX_TURNS);
+  const recent = later.filter(
+    (entry, index) => turns.includes(entry.turn) && !(isText(entry) && isText(later[index + 1])),
+  );
+  return {
+    activity,
+    request: request?.text,
+    messages: await readSpoken(session, recent.slice(-MAX_ENTRIES)),
+    todos: await readTodos(session),
+    changes: await createChangesReader(history)(session, { lines: 0, from: 0, count: MAX_FILES }),
+  };
+}
+
+function isText(entry: Entry | undefined): boolean {
+  return entry?.kind === 'message' && entry.row.kind === 'text';
+}
+
+/** A turn that the agent's own program has started has a notice, which is nobody's prompt. */
+async function readSpoken(session: OpenSession, entries: readonly Entry[]): Promise<Spoken[]> {
+  const items = await Array.fromAsync(readItems(session, entries, MAX_TEXT_CHARS));
+  return items.flatMap((item) =>
+    (item.kind === 'prompt' || item.kind === 'text') && item.text !== null
+      ? { ...item, text: item.text }
+      : [],
+  );
+}

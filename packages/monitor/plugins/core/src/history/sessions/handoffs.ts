@@ -1,0 +1,29 @@
+// Only the session that took over records a handoff. This links both ends.
+import type { Session } from '@aepkit/api';
+
+import type { Entry } from './catalog.js';
+
+type Links = Pick<Session, 'continues' | 'continuedIn'>;
+
+/** Returns the links of each session that has any, by its id. */
+export function linkHandoffs(all: readonly Entry[]): ReadonlyMap<number, Links> {
+  const successors = all
+    .filter(({ continues }) => continues !== undefined)
+    .sort((a, b) => a.startedAt - b.startedAt);
+  const names = new Set(successors.map(({ continues }) => continues));
+  const named = all.filter(({ session }) => names.has(session));
+  // Otherwise any sender could add a link to someone else's session.
+  const bySender = new Map(named.map((entry) => [`${entry.sender} ${entry.session}`, entry]));
+
+  const links = new Map<number, Links>();
+  const link = (from: Entry, name: keyof Links, { sessionId, agent }: Entry): void => {
+    links.set(from.sessionId, { ...links.get(from.sessionId), [name]: { sessionId, agent } });
+  };
+  for (const successor of successors) {
+    const predecessor = bySender.get(`${successor.sender} ${successor.continues ?? ''}`);
+    if (predecessor === undefined || predecessor === successor) continue;
+    link(successor, 'continues', predecessor);
+    link(predecessor, 'continuedIn', successor);
+  }
+  return links;
+}

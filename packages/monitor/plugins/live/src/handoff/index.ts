@@ -1,0 +1,39 @@
+import { OWNER } from '@aepkit/access';
+import { AGENTS } from '@aepkit/agents';
+import { findAddOns } from '@aepkit/agents/hooks';
+import { ROUTES } from '@aepkit/api';
+import { definePlugin, RouteError } from '@aepkit/plugin';
+import { API, readRecap } from '@aepkit/plugin-core';
+import { REDACTION } from '@aepkit/plugin-redact';
+import { HISTORY } from '@aepkit/storage';
+
+import { hasConversation, writeHandoff } from './text.js';
+
+/** Writes the prompt with which another agent takes over a session. */
+export const handoffPlugin = definePlugin({
+  name: 'handoff',
+  needs: { api: API, history: HISTORY, redaction: REDACTION },
+  setup(_host, _values, { api, history, redaction }) {
+    api(ROUTES['GET /api/sessions/{sessionId}/handoff'], async ({ sessionId, agent }, caller) => {
+      const [summary] = await history.sessions({ sessionId });
+      // The prompts of another sender must never become those of the owner.
+      if (summary?.sender !== OWNER) {
+        throw new RouteError(404, 'unknown-session', 'you have no such session on this machine');
+      }
+      const recap = await readRecap(history, sessionId, caller);
+      const text = writeHandoff(recap, {
+        // Senders choose the names of agents, so only ours may appear outside of a quote.
+        from: (await AGENTS.get(summary.agent)?.())?.hookSettings.title ?? 'another agent',
+        searchableId: (await hasHistorySearch(agent)) ? sessionId : undefined,
+        hideSecrets: (each) => redaction.hideSecrets(each, summary),
+      });
+      return { text, hasConversation: hasConversation(recap) };
+    });
+    return undefined;
+  },
+});
+
+async function hasHistorySearch(agent = ''): Promise<boolean> {
+  if (!AGENTS.has(agent)) return false;
+  return (await findAddOns(agent)).some(({ name, installed }) => name === 'mcp' && installed);
+}

@@ -1,0 +1,21 @@
+import { vendorEvent } from '@aepkit/activity';
+import { nameEvent } from '@aepkit/adapter-kit';
+import type { SessionSummary } from '@aepkit/history';
+
+import type { LiveSession } from '../session/live-session.js';
+
+/**
+ * Records that a session has taken over from another one. It's an Event, so that the link survives
+ * backups and exports. The title carries over too, or the handoff's first line would become it.
+ */
+export async function recordHandoff(successor: LiveSession, from: SessionSummary): Promise<void> {
+  const { agent, session } = successor.name;
+  const title = from.marks.name ?? from.activity?.label ?? from.activity?.firstPrompt?.text;
+  const events = [
+    { ...vendorEvent(agent, 'session.handoff', {}), subject: from.session, outsideRun: true },
+    ...(title === undefined ? [] : [nameEvent(agent, title)]),
+  ];
+  const payload = { session_id: session, hook_event_name: 'Handoff' };
+  const levels = successor.tracker?.saved.levels ?? { ceiling: 'metadata' };
+  await successor.store((adapter) => adapter.handle(payload, { ...levels, events }));
+}

@@ -1,0 +1,34 @@
+import { rankByQuota, suggestAgent } from '@aepkit/activity';
+import type { HistoryReader } from '@aepkit/history';
+import type { Alternative } from '@aepkit/plugin-core';
+
+import type { AgentEntry } from '../limits/gauge-store.js';
+import { checkTmux } from '../terminal/private-terminal.js';
+import { checkAgent } from './planner.js';
+import { loadStartableAgents } from './start-agent.js';
+import type { Worktrees } from './worktrees.js';
+
+interface AlternativeDeps {
+  readonly history: HistoryReader;
+  readonly worktrees: Worktrees;
+  readonly limits: readonly AgentEntry[];
+  /** The setting `start-sessions`. */
+  readonly isOn: boolean;
+}
+
+/** Returns the agent with the most quota left that could really take over a session. */
+export async function findAlternative(
+  sessionId: number,
+  { history, worktrees, limits, isOn }: AlternativeDeps,
+): Promise<Alternative | undefined> {
+  const [summary] = await history.sessions({ sessionId });
+  if (summary === undefined || (await worktrees.ofSession(summary)) === undefined) return undefined;
+
+  const usable: string[] = [];
+  for (const agent of await loadStartableAgents()) {
+    if ((await checkAgent(agent)) === undefined) usable.push(agent.name);
+  }
+  const quota = suggestAgent(rankByQuota(usable, limits, Date.now()), summary.agent);
+  if (quota === undefined || (await checkTmux()) !== undefined) return undefined;
+  return { agent: quota.agent, usedPercent: quota.usedPercent, canStartFromPage: isOn };
+}
