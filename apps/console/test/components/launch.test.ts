@@ -49,7 +49,7 @@ afterEach(() => {
 });
 
 function View({ session }: { session?: Session }) {
-  const button = session ? h(CarryOn, { session }) : h(NewSessionButton, {});
+  const button = session ? h(CarryOn, { session }) : h(NewSessionButton, { isInHeader: false });
   return h(Fragment, {}, h(Launcher, {}), button);
 }
 
@@ -90,9 +90,7 @@ function report(percents: Readonly<Record<string, number>>): void {
 }
 
 function listBodies({ writes }: FakeCollector): Record<string, unknown>[] {
-  return writes.flatMap(
-    ([, input]) => (input as { body?: Record<string, unknown> } | undefined)?.body ?? [],
-  );
+  return writes.map(([, input]) => (input as { body: Record<string, unknown> }).body);
 }
 
 async function startNew(): Promise<void> {
