@@ -380,9 +380,6 @@ importers:
       lucide-static:
         specifier: 1.94.0
         version: 1.94.0
-      marked:
-        specifier: 18.2.1
-        version: 18.2.1
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
@@ -2061,6 +2058,9 @@ importers:
       diff:
         specifier: ^9.0.0
         version: 9.0.0
+      marked:
+        specifier: ^18.2.1
+        version: 18.2.1
 
   packages/monitor/storage:
     dependencies:

@@ -16,15 +16,15 @@ Coding agents
   inbox             Review requests; in scripts: inbox allow|deny|answer ID
   sessions          List sessions
   search <text>     Search every conversation
-  show <session>    Print a conversation
+  show [session]    Print a conversation, or its changes with --diff
   usage             Show cost and limits, --by project|model|branch|day
   insights          Show recurring failures and the slowest commands
-  open              Open aepkit in your browser
+  open [session]    Open aepkit in your browser
   new [prompt]      Start an agent in this project and attach
-  reply <session>   Send a follow-up
-  stop <session>    Stop the current turn
-  pause <session>   Pause before the next tool call
-  resume <session>  Unpause, attach or reopen
+  reply [session]   Send a follow-up
+  stop [session]    Stop the current turn
+  pause [session]   Pause before the next tool call
+  resume [session]  Unpause, attach or reopen
 Setup
   setup, demo, doctor, uninstall, help
 Manage

@@ -33,7 +33,7 @@ export const scenarios = [
     expects: "aep shows the agent's own rule. After that choice, the agent no longer asks.",
     async run(t) {
       await askForRemote(t);
-      await steps.expectOnCard(t, ['always-allow also allows this', 'git remote add *']);
+      await steps.expectOnCard(t, ['"Always allow" also covers this', 'git remote add *']);
       await t.respond(await t.question(), '--option', 'always-allow');
       await expectNoMoreQuestions(t);
     },

@@ -59,7 +59,7 @@ export const scenarios = [
       changeClaudeSettings(t, ({ permissions }) => permissions.allow.push(...rules));
     },
     async run(t) {
-      const watch = t.agent.run('echo 1 | aep inbox --interactive --watch');
+      const watch = t.agent.run('echo y | aep inbox --interactive --watch');
       const inBackground = { ...watch, input: { ...watch.input, run_in_background: true } };
       const unset = 'env -u CLAUDECODE -u CLAUDE_CODE_CHILD_SESSION -u AI_AGENT';
       const attempts = [

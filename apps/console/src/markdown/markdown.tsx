@@ -2,18 +2,17 @@
 // source is left out: the agent reads all of it.
 import './markdown.css';
 
-import type { MarkedToken, Token, Tokens } from 'marked';
+import { type MarkedToken, parseMarkdown, type Token, type Tokens } from '@aepkit/preview/markdown';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 
 import { Address, MarkedText } from '../ui/marked-text.js';
 import { CodeBlock } from './code-block.js';
-import { parse } from './parse.js';
 
 /** Text of an agent in Markdown, for a parent with the class `markdown`. */
 export function Markdown({ text }: { text: string }) {
   return useMemo(() => {
-    const tokens = parse(text);
+    const tokens = parseMarkdown(text);
     return tokens === undefined ? <p>{plain(text)}</p> : <>{draw(tokens)}</>;
   }, [text]);
 }

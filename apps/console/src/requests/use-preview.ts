@@ -1,5 +1,5 @@
 import { findToolAction, readPermission } from '@aepkit/activity';
-import { type BlockType, type Preview, withRealText } from '@aepkit/preview';
+import { describeBlocks, type Preview, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
 import { useRef } from 'preact/hooks';
@@ -56,25 +56,14 @@ export function findFileVerb(preview: Preview | null | undefined): string | unde
 }
 
 const COMMAND_TITLE = 'Allow this command?';
-const TITLES: Partial<Record<BlockType, string>> = {
-  command: COMMAND_TITLE,
-  edit: 'Allow this edit?',
-  patch: 'Allow this edit?',
-  write: 'Write this file?',
-  create: 'Create this file?',
-  replace: 'Replace this file?',
-  delete: 'Delete this file?',
-  plan: 'Approve this plan?',
-};
 
 /** Returns the title of a card. Without a preview, only the tool's name says what it does. */
 export function describeAction(question: Question, preview: Preview | null | undefined): string {
   const blocks = question.kind === 'permission' ? (preview?.blocks ?? []) : [];
-  const titles = blocks.flatMap(({ type }) => TITLES[type] ?? []);
-  if (titles.length > 1) return `Allow these ${titles.length} changes?`;
+  const title = describeBlocks(blocks);
   const { verb, object } = describeWant(question);
   if (question.command !== null && findToolAction(question.tool ?? '') === 'command') {
-    return titles[0] ?? COMMAND_TITLE;
+    return title ?? COMMAND_TITLE;
   }
-  return titles[0] ?? `${verb} ${object}`.trim();
+  return title ?? `${verb} ${object}`.trim();
 }

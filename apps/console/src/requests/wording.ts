@@ -1,5 +1,5 @@
 // The words for a request and for what became of it. Rows use them, so they load with the page.
-import { computeOutcome, findToolAction } from '@aepkit/activity';
+import { computeOutcome, nameDecision } from '@aepkit/activity';
 import type { Request } from '@aepkit/api';
 
 import { now, type Question } from '../data/live.js';
@@ -14,19 +14,6 @@ export function describeDeadline({ expiresAt }: Question): string | undefined {
   return left > 0 ? `${formatAge(left)} left` : undefined;
 }
 
-const DECISIONS = new Map<string | null, string>([
-  ['allow', 'Allowed'],
-  ['always-allow', 'Always allowed'],
-  ['deny', 'Denied'],
-  ['deny-call', 'Denied'],
-  ['go-on', 'Continued'],
-  ['stop', 'Stopped'],
-]);
-const PLAN_DECISIONS = new Map<string | null, string>([
-  ['allow', 'Approved'],
-  ['always-allow', 'Approved'],
-  ['deny', 'Changes requested'],
-]);
 /** Where a decision came from, by the name of its sender. */
 const PLACES = new Map<string | null, string>([
   ['aep-cli', 'in the terminal'],
@@ -47,8 +34,7 @@ export function describeResult(request: Request | undefined, isFromHere: boolean
   if (outcome === 'expired') return 'Nobody answered in time';
   if (request === undefined || outcome !== 'answered') return 'No longer waiting';
 
-  const isPlan = findToolAction(request.tool ?? '') === 'plan';
-  const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'Answered';
+  const decision = nameDecision(request.decision, request.tool);
   const browser = isFromHere ? '' : 'elsewhere';
   const place =
     request.decidedVia === 'control'

@@ -39,7 +39,7 @@ export {
   formatWhen,
   startOfDay,
 } from './format-time.js';
-export { describeWant, phraseWant } from './wants.js';
+export { describeWant, nameDecision, phraseWant } from './wants.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission, readRequestText } from './requests.js';
 export {

@@ -42,3 +42,23 @@ export function phraseWant(request: Pick<Request, 'kind' | 'tool'>, input?: stri
   const words = verb.replace(/^Paused/, 'was paused').replace(/^./, (first) => first.toLowerCase());
   return object === '' ? words : `${words} ${input ?? object}`;
 }
+
+const DECISIONS = new Map<string | null | undefined, string>([
+  ['allow', 'Allowed'],
+  ['always-allow', 'Always allowed'],
+  ['deny', 'Denied'],
+  ['deny-call', 'Denied'],
+  ['go-on', 'Continued'],
+  ['stop', 'Stopped'],
+]);
+const PLAN_DECISIONS = new Map<string | null | undefined, string>([
+  ['allow', 'Approved'],
+  ['always-allow', 'Approved'],
+  ['deny', 'Changes requested'],
+]);
+
+/** Returns the word for a confirmed decision, such as `Allowed`, by its option and its tool. */
+export function nameDecision(option: string | null | undefined, tool: string | null): string {
+  const isPlan = findToolAction(tool ?? '') === 'plan';
+  return (isPlan ? PLAN_DECISIONS : DECISIONS).get(option) ?? 'Answered';
+}

@@ -13,6 +13,8 @@ export interface HookSettings {
   readonly title: string;
   /** Settings file in the home folder and in a project, such as `.claude/settings.json`. */
   readonly file: string;
+  /** What the agent itself writes about our hooks, which stays after they are removed. */
+  readonly remains?: string;
   /** Settings file in a project, if it differs. */
   readonly projectFile?: string;
   /** Whether the agent runs only the hooks of its user, and none of a project. Default false. */

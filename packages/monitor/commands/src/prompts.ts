@@ -72,6 +72,13 @@ export async function choose(
   return chosen?.value ?? (await choose(context, question, labels, initialValue));
 }
 
+/** Asks a person in a terminal for a line of text. Throws CliError at Ctrl-C. */
+export async function askText(context: MonitorContext, message: string): Promise<string> {
+  return unlessCancelled(
+    await clack.text({ message, input: context.stdin, output: context.stdout }),
+  );
+}
+
 function unlessCancelled<T>(answer: T | typeof clack.CANCEL_SYMBOL): T {
   if (clack.isCancel(answer)) {
     throw new CliError('interrupted. To continue, run the command again', EXIT.interrupted);

@@ -1,5 +1,11 @@
 export { markText, type Segment, toMarkedString } from './mark-text.js';
-export { BLOCK_TYPES, describeObstacle, OBSTACLES, SANDBOX_WARNING } from './preview.js';
+export {
+  BLOCK_TYPES,
+  describeBlocks,
+  describeObstacle,
+  OBSTACLES,
+  SANDBOX_WARNING,
+} from './preview.js';
 export { withRealText } from './real-text.js';
 export { ACCEPT_EDITS, ALWAYS_ALLOW, findRule, formatRule, isAllowing } from './rule.js';
 export { findAllowProblem, LEAVES_SANDBOX, leavesSandbox } from './shown-in.js';

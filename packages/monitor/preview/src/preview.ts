@@ -74,3 +74,20 @@ export function describeObstacle(obstacle: Obstacle): string {
 
 /** Warns of a request for which `leavesSandbox` is true. */
 export const SANDBOX_WARNING = 'This can run outside the sandbox, with your full permissions.';
+
+const TITLES: Partial<Record<BlockType, string>> = {
+  command: 'Allow this command?',
+  edit: 'Allow this edit?',
+  patch: 'Allow this edit?',
+  write: 'Write this file?',
+  create: 'Create this file?',
+  replace: 'Replace this file?',
+  delete: 'Delete this file?',
+  plan: 'Approve this plan?',
+};
+
+/** Returns the question for an input, such as `Allow this edit?`. Undefined for mere arguments. */
+export function describeBlocks(blocks: readonly Block[]): string | undefined {
+  const titles = blocks.flatMap(({ type }) => TITLES[type] ?? []);
+  return titles.length > 1 ? `Allow these ${titles.length} changes?` : titles[0];
+}

@@ -54,6 +54,7 @@ export const hookSettings: HookSettings = {
   title: 'Codex',
   permissions,
   file: '.codex/hooks.json',
+  remains: 'the hooks.state entries in its config.toml',
   folderVariable: 'CODEX_HOME',
   resumeCommand: 'codex resume',
   mcp: {

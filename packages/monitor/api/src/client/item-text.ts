@@ -118,6 +118,9 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
   const what = nameCall(call, style);
   const times = count === 1 ? '' : ` ${count} times`;
   const error = describeError(call, style);
+  if (call.outcome === 'denied' && findDecision(request) === 'deny') {
+    return `You denied ${what}${error}`;
+  }
   const lines: Readonly<Record<Call['outcome'], string>> = {
     running: request?.outcome === 'open' ? `${what} needs you` : `Running ${what}`,
     completed: what,
@@ -169,8 +172,12 @@ function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineSty
 }
 
 /** Only a decision that the agent has confirmed counts. */
+function findDecision(request: Request | null): string | null {
+  return request?.outcome === 'answered' ? request.decision : null;
+}
+
 function describeDecision(request: Request | null, names = DECISIONS): string {
-  const words = request?.outcome === 'answered' ? names.get(request.decision ?? '') : undefined;
+  const words = names.get(findDecision(request) ?? '');
   return words === undefined ? '' : ` (${words})`;
 }
 

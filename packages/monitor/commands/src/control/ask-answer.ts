@@ -1,7 +1,8 @@
+import { readGuardrailReason } from '@aepkit/activity';
 import { checkAnswer } from '@aepkit/client/control';
-import { escapeText } from '@aepkit/commands';
+import { escapeText, oneLine, paint } from '@aepkit/commands';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { isAllowing } from '@aepkit/preview';
+import { ALWAYS_ALLOW, describeBlocks, isAllowing, type Preview } from '@aepkit/preview';
 import {
   type Choice,
   type FormField,
@@ -20,22 +21,53 @@ export interface Dialogue {
   tell(line: string): void;
 }
 
-/** An answer, or the wish to skip the question or quit. */
+/** An answer, or the wish to skip the request or quit. */
 export type AskResult = JsonObject | 'skip' | 'quit';
 
-/**
- * Asks a person for the answer to a question, until it is valid.
- *
- * @param allowProblem why it cannot be allowed. Default: it can
- */
-export async function askAnswer(
-  event: AepEvent,
-  dialogue: Dialogue,
-  allowProblem?: string,
-): Promise<AskResult> {
-  const { prompt, read } = presentQuestion(event, dialogue);
+/** What a person has been shown of a request. */
+export interface Shown {
+  /** With its real text, if this caller may have that. */
+  readonly event: AepEvent;
+  readonly preview?: Preview | undefined;
+  /** Why it can't be allowed here, if there is a reason. */
+  readonly allowProblem?: string | undefined;
+}
+
+/** How to ask. `read` turns the typed line into a result, or returns undefined to ask again. */
+interface Prompt {
+  readonly question: string;
+  /** Such as `[y] allow`. */
+  readonly keys: readonly string[];
+  readonly read: (line: string) => Promise<AskResult | undefined> | AskResult | undefined;
+}
+
+/** An option with a letter of its own. Our words describe it, since a label can mislead. */
+type Shortcut = readonly [key: string, label: string];
+
+const PERMISSION_KEYS = new Map<string, Shortcut>([
+  ['allow', ['y', 'allow']],
+  [ALWAYS_ALLOW, ['a', 'always allow']],
+  ['deny', ['n', 'deny']],
+]);
+const PLAN_KEYS = new Map<string, Shortcut>([
+  ['allow', ['y', 'approve']],
+  [ALWAYS_ALLOW, ['a', 'approve and accept edits']],
+  ['deny', ['n', 'reject']],
+]);
+const GUARDRAIL_KEYS = new Map<string, Shortcut>([
+  ['go-on', ['c', 'continue']],
+  ['stop', ['x', 'stop']],
+  ['deny-call', ['n', 'deny this call']],
+]);
+const NOTE_KEY = 'm';
+
+/** Asks a person for the answer to a request, until it is valid. There is no default. */
+export async function askAnswer(shown: Shown, dialogue: Dialogue): Promise<AskResult> {
+  const { event, allowProblem } = shown;
+  const { question, keys, read } = createPrompt(shown, dialogue);
+  const prompt = `${paint.bold(question)} ${[...keys, '[s] skip'].join('  ')}, then Enter: `;
   for (;;) {
-    const line = (await dialogue.ask(`${prompt} (s skips, q quits): `)) ?? 'q';
+    const line = (await dialogue.ask(prompt)) ?? 'q';
     if (line.trim() === 'q') return 'quit';
     const answer = line.trim() === 's' ? 'skip' : await read(line);
     if (answer === undefined) continue;
@@ -48,43 +80,84 @@ export async function askAnswer(
   }
 }
 
-/**
- * Prints the options of a question, and returns its prompt. `read` turns the typed line into a
- * reply, or returns undefined to ask again.
- */
-function presentQuestion(
-  { data }: AepEvent,
-  dialogue: Dialogue,
-): { prompt: string; read: (line: string) => AskResult | Promise<AskResult> | undefined } {
-  const options = listChoices(data?.options, dialogue);
-  if (options.length > 0) {
-    return {
-      prompt: `answer 1-${options.length}, and a reason if you like`,
-      read: (line) => readOption(options, line, dialogue),
-    };
-  }
+function createPrompt(shown: Shown, dialogue: Dialogue): Prompt {
+  const { data } = shown.event;
+  const options = parseChoices(data?.options);
+  if (options.length > 0) return createOptionPrompt(shown, options, dialogue);
   if (data?.kind === 'form') {
     return {
-      prompt: 'enter y to fill in this form',
+      question: 'Answer now?',
+      keys: ['[y] answer'],
       read: (line) => (parseBoolean(line) === true ? askForm(data.fields, dialogue) : 'skip'),
     };
   }
   const isPermission = data?.kind === 'permission';
   if (isPermission) {
     dialogue.tell(
-      'this prompt has no options. You can answer with text, but that does not permit anything',
+      "This request has no options. You can send text, but that doesn't allow anything.",
     );
   }
   return {
-    prompt: 'answer with a line of text',
+    question: 'Type your answer, or',
+    keys: [],
     read: (text) => (isPermission && text.trim() === '' ? 'skip' : { text }),
   };
 }
 
-function listChoices(list: unknown, dialogue: Dialogue, toKey = toNumber): readonly Choice[] {
-  const choices = parseChoices(list);
+function findShortcuts({ event: { data }, preview }: Shown): ReadonlyMap<string, Shortcut> {
+  if (data?.kind === 'permission') {
+    return preview?.blocks[0]?.type === 'plan' ? PLAN_KEYS : PERMISSION_KEYS;
+  }
+  return data?.kind === 'other' && readGuardrailReason(data) ? GUARDRAIL_KEYS : new Map();
+}
+
+/** Options without a shortcut are listed with numbers. */
+function createOptionPrompt(shown: Shown, options: readonly Choice[], dialogue: Dialogue): Prompt {
+  const { event, preview, allowProblem } = shown;
+  const shortcuts = findShortcuts(shown);
+  const offered = [...shortcuts].filter(([id]) => options.some((option) => option.id === id));
+  const numbered = listChoices(
+    options.filter(({ id }) => !shortcuts.has(id)),
+    dialogue,
+  );
+  const takesNote = offered.some(([id]) => id === 'deny');
+  const noteLabel = shortcuts === PLAN_KEYS ? 'request changes' : 'deny with a note';
+  const keys = [
+    ...offered
+      .filter(([id]) => allowProblem === undefined || !needsWholeText(event.data, id))
+      .map(([, [key, label]]) => `[${key}] ${label}`),
+    ...(takesNote ? [`[${NOTE_KEY}] ${noteLabel}`] : []),
+    ...(numbered.length === 0
+      ? []
+      : [`[${numbered.length === 1 ? '' : '1-'}${numbered.length}] choose`]),
+  ];
+  const findOption = (word: string): string | undefined =>
+    offered.find(([id, [key]]) => word === id || word.toLowerCase() === key)?.[0] ??
+    findChoice(numbered, word);
+  const permission = describeBlocks(preview?.blocks ?? []) ?? 'Allow this?';
+  const question = shortcuts === GUARDRAIL_KEYS ? 'Continue or stop?' : 'Your answer?';
+  return {
+    question: event.data?.kind === 'permission' ? permission : question,
+    keys,
+    read: (line) =>
+      takesNote && line.trim() === NOTE_KEY
+        ? askNote(dialogue)
+        : readOption(findOption, line, dialogue),
+  };
+}
+
+/** An empty note goes back to the question. */
+async function askNote(dialogue: Dialogue): Promise<AskResult | undefined> {
+  const text = (await dialogue.ask('Note for the agent: '))?.trim();
+  if (text === undefined) return 'quit';
+  return text === '' ? undefined : { option: 'deny', text };
+}
+
+function listChoices(choices: readonly Choice[], dialogue: Dialogue, toKey = toNumber) {
   for (const [index, choice] of choices.entries()) {
-    dialogue.tell(`  ${toKey(index)}  ${choiceText(choice)}`);
+    // An id that only counts the choices would look like a second key.
+    const isCounted = choice.id === toNumber(index) && choice.label !== '';
+    dialogue.tell(`  [${toKey(index)}] ${isCounted ? oneLine(choice.label) : choiceText(choice)}`);
   }
   return choices;
 }
@@ -108,20 +181,20 @@ function findChoice(choices: readonly Choice[], word: string): string | undefine
 }
 
 function readOption(
-  options: readonly Choice[],
+  findOption: (word: string) => string | undefined,
   line: string,
   dialogue: Dialogue,
 ): JsonObject | undefined {
   const [, word, text = ''] = /^(\S+)\s*(.*)$/.exec(line.trim()) ?? [];
   if (word === undefined) return undefined;
-  const option = findChoice(options, word);
-  // "1 more thing: …" is a remark, and must not allow anything.
+  const option = findOption(word);
+  // "y not yet" is a remark, and must not allow anything.
   if (isAllowing(option) && word !== option && text !== '') {
-    dialogue.tell(`to allow, enter only ${escapeText(word)}`);
+    dialogue.tell(`To allow, enter just ${escapeText(word)}.`);
     return undefined;
   }
   if (option !== undefined) return text === '' ? { option } : { option, text };
-  dialogue.tell(`${escapeText(word)} is not an option`);
+  dialogue.tell(`${escapeText(word)} isn't an option.`);
   return undefined;
 }
 
@@ -132,7 +205,11 @@ async function askForm(fields: unknown, dialogue: Dialogue): Promise<AskResult> 
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
     dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
-    const choices = listChoices(own(spec, 'choices'), dialogue, field.other ? toLetters : toNumber);
+    const choices = listChoices(
+      parseChoices(own(spec, 'choices')),
+      dialogue,
+      field.other ? toLetters : toNumber,
+    );
 
     const reply = await askField(field, createInput(field, choices), dialogue);
     if (reply === 'quit') return 'quit';
@@ -156,16 +233,16 @@ async function askField(
   dialogue: Dialogue,
 ): Promise<{ readonly value: JsonValue } | 'skip' | 'quit'> {
   for (;;) {
-    const line = await dialogue.ask(`  ${hint}${required ? '' : ', or empty to skip it'}: `);
+    const line = await dialogue.ask(`  ${hint}${required ? '' : ', or Enter to skip'}: `);
     if (line === undefined) return 'quit';
     if (line.trim() === '') {
       if (!required) return 'skip';
-      dialogue.tell('  this field is required');
+      dialogue.tell('  This field is required.');
       continue;
     }
     const value = parse(line);
     if (value !== undefined) return { value };
-    dialogue.tell('  this value is not valid');
+    dialogue.tell("  That isn't a valid answer.");
   }
 }
 
@@ -201,7 +278,7 @@ function createChoiceInput({ multi, other }: FormField, choices: readonly Choice
     const ids = line.split(',').map(parseOne);
     return ids.every((id) => id !== undefined) ? ids : undefined;
   };
-  return { hint: `${hint}, several with commas`, parse: parseMany };
+  return { hint: `${hint}, separated by commas`, parse: parseMany };
 }
 
 /**

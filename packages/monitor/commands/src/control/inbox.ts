@@ -8,6 +8,7 @@ import {
   findEndpoint,
   type FlagsOf,
   paint,
+  stringWidth,
   toCliError,
   TOKEN_FLAG,
   withWholeIds,
@@ -18,26 +19,32 @@ import { findAllowProblem, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { defined, Wakeup } from '@aepkit/utils';
 
+import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
+import { terminalWidth } from '../sessions/table.js';
 import { openInput } from './answer-input.js';
-import { askAnswer, type Dialogue } from './ask-answer.js';
+import { askAnswer, type Dialogue, type Shown } from './ask-answer.js';
 import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
 import { outcomeText } from './outcome-text.js';
-import { loadPreview } from './preview-text.js';
-import { requestLines } from './request-text.js';
+import { capitalize, loadPreview } from './preview-text.js';
+import { loadContext } from './request-context.js';
+import { describeAnswerCommand, requestLines } from './request-text.js';
 import { openRequests, type Requests } from './requests.js';
 import { SentAnswers } from './sent-answers.js';
 
 /** `aep inbox`. */
 export function inboxCommand(context: MonitorContext) {
   const command = clientCommand('inbox')
-    .description('Review and answer the requests of your agents. In a script, it only lists them.')
+    .description("Review and answer your agents' requests. In a script, it only lists them.")
     .option('--session <session...>', 'Only these sessions: their numbers, ids or titles')
-    .option('--list', 'Only list the questions, also in a terminal')
-    .option('-i, --interactive', 'Take answers from standard input, also in a script')
-    .option('--watch', 'Wait for more questions after the last answer. Has no effect on a list')
+    .option('--list', 'Only list the requests, even in a terminal')
+    .option('-i, --interactive', 'Read answers from standard input, even in a script')
+    .option('--watch', 'Keep waiting for new requests after the last answer')
     .option(...TOKEN_FLAG)
-    .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
+    .addHelpText(
+      'after',
+      '\nAt any prompt, s skips the request and q quits.\n\nExamples: aep inbox --watch\n          aep inbox --json --session s1',
+    );
   command.action(async (flags) => inbox(context, await withWholeIds(context, flags)));
   addSubcommands(command, [allowCommand(context), denyCommand(context), answerCommand(context)]);
   return command;
@@ -45,8 +52,9 @@ export function inboxCommand(context: MonitorContext) {
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
+const ALL_CLEAR = 'All clear. No agent needs you.';
 const DISPUTED =
-  '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
+  "Two requests have this id, so your answer could go to the wrong one. Answer in the agent's terminal.";
 
 const isTerminal = (context: MonitorContext): boolean =>
   context.stdin.isTTY && context.stdout.isTTY;
@@ -63,39 +71,45 @@ async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> 
   }
 
   await requests.load();
-  for (const { json, event } of requests.list()) {
-    await (flags.json === true ? context.print(json) : show(context, event, requests, endpoint));
+  const open = requests.list();
+  if (open.length === 0) context.say(ALL_CLEAR);
+  if (flags.json === true) return context.print(open.map(({ json }) => json));
+  for (const [index, { event }] of open.entries()) {
+    if (index > 0) await context.print('');
+    await show(context, endpoint, requests, { event, place: `${index + 1} of ${open.length}` });
+    if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
+    await context.print(paint.dim(`To answer: ${describeAnswerCommand(event)}`));
   }
-  if (requests.list().length === 0) context.say('no agent waits for an answer');
 }
 
-/** A question as a person has seen it. */
-interface Shown {
-  /** With its real text, if this caller may have that. */
-  readonly event: AepEvent;
-  /** Why it cannot be allowed here, if there is a reason. */
-  readonly allowProblem: string | undefined;
-}
+type ShownCard = Shown & { readonly title: string };
 
-/** Prints a question. */
+/** Prints the card of a request. */
 async function show(
   context: MonitorContext,
-  event: AepEvent,
-  requests: Requests,
   endpoint: Endpoint,
-): Promise<Shown> {
+  requests: Requests,
+  { event, place }: { readonly event: AepEvent; readonly place: string },
+): Promise<ShownCard> {
+  const about = await loadContext(connect(context, endpoint), event);
   const preview = await loadPreview(context, endpoint, event);
-  const allowProblem = findAllowProblem(shownIn(event.data), preview !== undefined);
+  const problem = findAllowProblem(shownIn(event.data), preview !== undefined);
+  const allowProblem = problem && `${capitalize(problem)}.`;
   const real = event.data ? { ...event, data: withRealText(event.data, preview) } : event;
-  await context.print(requestLines(real, Date.now(), preview));
+  const card = { ...about, preview, place, now: Date.now(), width: terminalWidth(context) };
+  await context.print(requestLines(real, card));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
-  if (isAnswerable(event) === false) {
-    await context.print('  answer it in the terminal of the agent');
-  } else if (allowProblem !== undefined) await context.print(paint.red(`  ${allowProblem}`));
-  return { event: real, allowProblem };
+  if (isAnswerable(event) === false) await context.print("Answer this in the agent's terminal.");
+  else if (allowProblem !== undefined) await context.print(paint.red(allowProblem));
+  return { event: real, preview, allowProblem, title: about.title };
 }
 
-/** Asks for the answer to each open question, oldest first. */
+/** Moves the keys to a line of their own, rather than letting the terminal break one of them. */
+function fitPrompt(prompt: string, width: number): string {
+  return stringWidth(prompt) < width - 1 ? prompt : prompt.replace(' [', '\n[');
+}
+
+/** Asks for the answer to each open request, oldest first. */
 async function answerAll(
   context: MonitorContext,
   endpoint: Endpoint,
@@ -126,41 +140,47 @@ async function answerAll(
   await requests.load();
 
   /** Returns false if the person quits. */
-  async function answerOne(event: AepEvent, shown: Shown): Promise<boolean> {
-    // Another person may answer first, or the question may expire.
+  async function answerOne(event: AepEvent, shown: ShownCard): Promise<boolean> {
+    // Another person may answer first, or the request may expire.
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
     const dialogue: Dialogue = {
-      ask: (question) => input.ask(question, isOver),
+      ask: (question) => input.ask(fitPrompt(question, terminalWidth(context)), isOver),
       tell: (line) => void context.print(line),
     };
     while (!isOver()) {
-      const answer = await askAnswer(shown.event, dialogue, shown.allowProblem);
+      const answer = await askAnswer(shown, dialogue);
       if (isOver()) break;
       // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
-      sent.add(event);
+      sent.add(event, { title: shown.title, answer });
       const { outcome } = await link.send(
         event.session ?? '',
         (sender, window) => sender.respond(event, answer, window),
         requests.route(event, answer),
       );
-      await context.print(outcome.type === 'accepted' ? 'sent' : outcomeText(outcome));
+      await context.print(
+        outcome.type === 'accepted' ? paint.dim('Sending…') : outcomeText(outcome),
+      );
       if (outcome.type !== 'accepted') sent.delete(event);
-      // After an invalid answer, the question stays open.
+      // After an invalid answer, the request stays open.
       if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
 
-    await context.print(['', requests.isDisputed(event) ? DISPUTED : requests.explainEnd(event)]);
-    // Input for this question must not answer the next one.
+    await context.print([
+      '',
+      requests.isDisputed(event) ? DISPUTED : `${capitalize(requests.explainEnd(event))}.`,
+    ]);
+    // Input for this request must not answer the next one.
     if (isTerminal(context)) await input.ask('Press Enter to continue: ');
     return true;
   }
 
   const seen = new Set<string>();
+  const isUnseen = (event: AepEvent): boolean => !seen.has(dedupeKey(event));
   const unseen = (): AepEvent | undefined =>
-    requests.list().find(({ event }) => !seen.has(dedupeKey(event)))?.event;
+    requests.list().find(({ event }) => isUnseen(event))?.event;
 
-  /** Prints the results of sent answers, until all have one or a question waits. */
+  /** Prints the results of sent answers, until all have one or a request waits. */
   async function reportResults(): Promise<void> {
     for (;;) {
       const [result, ...more] = sent.takeResults();
@@ -174,9 +194,8 @@ async function answerAll(
     await reportResults();
     const event = unseen();
     if (event === undefined) {
-      const nobody = seen.size === 0 ? 'no agent' : 'no other agent';
-      const hint = watch === true ? '. Press Ctrl-C to end' : '';
-      context.say(`${nobody} waits for an answer${hint}`);
+      const state = seen.size === 0 ? ALL_CLEAR : 'No more requests.';
+      context.say(watch === true ? `${state} Watching for requests. Press Ctrl-C to quit.` : state);
       if (watch !== true) return;
       while (!input.hasEnded() && unseen() === undefined) {
         stopped.signal.throwIfAborted();
@@ -185,9 +204,14 @@ async function answerAll(
       continue;
     }
 
+    if (seen.size > 0) await context.print('');
+    const total = seen.size + requests.list().filter((each) => isUnseen(each.event)).length;
     seen.add(dedupeKey(event));
-    const shown = await show(context, event, requests, endpoint);
-    // If a question does not say whether it takes commands, try it.
+    const shown = await show(context, endpoint, requests, {
+      event,
+      place: `${seen.size} of ${total}`,
+    });
+    // If a request does not say whether it takes commands, try it.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
     const wantsMore = await answerOne(event, shown);
     if (!wantsMore) return;

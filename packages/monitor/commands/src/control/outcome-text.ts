@@ -23,8 +23,9 @@ const REJECTED = new Map([
 /** Returns the outcome of a command for people. Only {@link outcomeJson} has its code. */
 export function outcomeText(outcome: CommandOutcome): string {
   if (outcome.type === 'accepted') return 'accepted';
-  if (outcome.type === 'timeout')
+  if (outcome.type === 'timeout') {
     return 'timed out waiting for the agent. It may still carry out the command';
+  }
   const detail = outcome.detail === '' ? undefined : outcome.detail;
   if (outcome.type === 'rejected') {
     const { reason = 'no reason given' } = outcome;

@@ -17,11 +17,11 @@ import { shownIn } from '@aepkit/taxonomy';
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** A program sends its preview just after its question. This is how long that may take. */
+/** A program sends its preview just after its request. This is how long that may take. */
 const ARRIVAL_MS = 2000;
 const POLL_INTERVAL_MS = 100;
 
-/** Returns the preview of a question. Undefined if the endpoint has none for this caller. */
+/** Returns the preview of a request. Undefined if the endpoint has none for this caller. */
 export async function loadPreview(
   context: MonitorContext,
   endpoint: Endpoint,
@@ -45,42 +45,67 @@ export async function loadPreview(
   }
 }
 
-const HEADINGS: Partial<Record<BlockType, string>> = {
-  edit: 'edit ',
-  patch: 'edit ',
-  write: 'write ',
-  create: 'create ',
-  replace: 'replace ',
-  delete: 'delete ',
-  argument: 'argument ',
+/** What a block does to the file that it names. */
+const FILE_VERBS: Partial<Record<BlockType, string>> = {
+  edit: 'edit',
+  patch: 'edit',
+  write: 'write',
+  create: 'create',
+  replace: 'replace',
+  delete: 'delete',
 };
 
-/** Returns the lines of a preview, or why it has none. */
-export function previewLines({ blocks, obstacle }: Preview): string[] {
-  const lines = blocks.flatMap(blockLines);
-  return obstacle === undefined ? lines : [...lines, paint.red(`  ${describeObstacle(obstacle)}`)];
+/** Returns `edit src/cart.ts` if a preview has exactly one block that changes a file. */
+export function describeOnlyFile(preview: Preview | undefined): string | undefined {
+  const [first, ...others] = preview?.blocks.flatMap((each) => describeFile(each) ?? []) ?? [];
+  return others.length === 0 ? first : undefined;
 }
 
-function blockLines(block: Block): string[] {
-  const heading = HEADINGS[block.type];
+function describeFile({ type, name }: Block): string | undefined {
+  const verb = FILE_VERBS[type];
+  return verb === undefined ? undefined : `${verb} ${markLine(name)}`;
+}
+
+/** Returns the lines of a preview, or why it has none. */
+export function previewLines(preview: Preview): string[] {
+  const { blocks, obstacle } = preview;
+  // The card's heading names a single file.
+  const isNamed = describeOnlyFile(preview) !== undefined;
+  const lines = blocks.flatMap((block, index) => {
+    const file = describeFile(block);
+    if (file !== undefined) {
+      return [
+        ...(isNamed && index === 0 ? [] : [paint.bold(capitalize(file))]),
+        ...diffLines(block),
+      ];
+    }
+    const body = toLines(block).map(({ text }) => quote(markLine(text)));
+    return block.type === 'argument' ? [`Argument ${markLine(block.name)}`, ...body] : body;
+  });
+  return obstacle === undefined ? lines : [...lines, paint.red(describeObstacle(obstacle))];
+}
+
+/** Makes a message begin like a sentence. */
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+function diffLines(block: Block): string[] {
   const lines = toLines(block);
   const width = String(lines.findLast(({ number }) => number !== undefined)?.number ?? '').length;
-  const isFile = heading !== undefined && block.type !== 'argument';
-  const body = lines.map((line) => quote(isFile ? diffLine(line, width) : markLine(line.text)));
-  if (heading === undefined) return body;
-  return [`  ${heading}${paint.bold(markLine(block.name))}`, ...body];
+  return lines.map((line) => quote(diffLine(line, width)));
 }
 
 function diffLine({ type, text, number }: Line, width: number): string {
   const start = width === 0 ? '' : paint.dim(`${String(number ?? '').padStart(width)} `);
   const marked = markLine(text);
-  if (type === 'added') return start + paint.cyan(`+ ${marked}`);
+  if (type === 'added') return start + paint.green(`+ ${marked}`);
   return start + (type === 'removed' ? paint.red(`- ${marked}`) : `  ${marked}`);
 }
 
-/** Starts a line of an agent with a bar, so that it cannot imitate our own, such as the options. */
+/** Indents a line of an agent, so that it can't pass for one of ours. */
 export function quote(line: string): string {
-  return `  | ${line}`;
+  return `  ${line}`;
 }
 
 /** Returns one line of an agent, with misleading characters marked. */

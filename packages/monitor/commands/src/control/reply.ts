@@ -8,7 +8,8 @@ import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
-import { SESSION_HELP } from '../sessions/pick-session.js';
+import { askForSession } from '../sessions/named-session.js';
+import { canPick, SESSION_HELP } from '../sessions/pick-session.js';
 
 const REPLIES = 'GET /api/sessions/{sessionId}/replies';
 const POLL_INTERVAL_MS = 300;
@@ -19,7 +20,7 @@ export function replyCommand(context: MonitorContext) {
     .description(
       "Send an agent its next prompt. If it's still working, the prompt is sent when the turn ends.",
     )
-    .argument('<session>', SESSION_HELP)
+    .argument('[session]', SESSION_HELP)
     .argument('[text...]', 'The prompt, or - to read it from standard input')
     .option(
       '--note',
@@ -32,20 +33,23 @@ export function replyCommand(context: MonitorContext) {
       'after',
       '\nReplies are off until you turn them on in Settings, or set replies = true.\n\nExample: aep reply 1281 "Yes, go ahead"',
     );
-  command.action((id, words, flags) => reply(context, id, words, flags));
+  command.action((name, words, flags) => reply(context, name, words, flags));
   return command;
 }
 
 async function reply(
   context: MonitorContext,
-  id: string,
+  name: string | undefined,
   words: readonly string[],
   flags: FlagsOf<typeof replyCommand>,
 ): Promise<void> {
-  if ((flags.takeBack === true) === words.length > 0) {
-    throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
-  }
-  const text = words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
+  const id =
+    name ??
+    (await askForSession(context, flags, {
+      query: { current: true },
+      problem: 'name the session that you want to reply to',
+    }));
+  const text = await readReply(context, words, flags.takeBack === true);
   const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);
   if (history.isOffline) throw new CliError('a reply needs a running collector');
@@ -70,6 +74,17 @@ async function reply(
   context.say(kind === 'note' ? 'Delivered as a note.' : 'Delivered.');
 }
 
+async function readReply(context: MonitorContext, words: readonly string[], isTakingBack: boolean) {
+  if (words.length === 0 && !isTakingBack && canPick(context)) {
+    const { askText } = await import('../prompts.js');
+    return await askText(context, 'Your reply');
+  }
+  if (isTakingBack === words.length > 0) {
+    throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
+  }
+  return words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
+}
+
 function checkChannel({ channel, obstacle }: ReplyState, acceptsNote: boolean) {
   if (channel === null) throw notSent(obstacle);
   if (channel.kind === 'prompt' || acceptsNote) return channel;
@@ -85,8 +100,9 @@ async function waitForArrival(history: HistoryClient, sessionId: number, id: str
     if (latest?.id !== id) throw new CliError('not confirmed: a newer reply has replaced it');
     if (latest.state === 'arrived') return;
     if (latest.state === 'not-sent') throw notSent(latest.obstacle);
-    if (latest.state === 'taken-back')
+    if (latest.state === 'taken-back') {
       throw new CliError('it was removed from the queue', EXIT.rejected);
+    }
     if (latest.state === 'unconfirmed') {
       throw new CliError(
         'not confirmed, but it may still arrive. Check the terminal before you send it again',

@@ -1,82 +1,145 @@
-// Shows the questions of agents to people.
-import { formatDuration, readGuardrailReason } from '@aepkit/activity';
-import { clip, escapeText, paint, stringWidth } from '@aepkit/commands';
-import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
+// A request as a card for the terminal. Our own lines begin in the first column and an agent's are
+// indented, so that an agent can't imitate a warning or the prompt.
 import {
-  ALWAYS_ALLOW,
-  findRule,
-  leavesSandbox,
-  type Preview,
-  SANDBOX_WARNING,
-} from '@aepkit/preview';
+  describeGuardrailReason,
+  formatAge,
+  phraseWant,
+  readGuardrailReason,
+  readPermission,
+  readRequestText,
+} from '@aepkit/activity';
+import { clip, column, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
+import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
+import { findRule, leavesSandbox, type Preview, SANDBOX_WARNING } from '@aepkit/preview';
 import { type Choice, parseChoices } from '@aepkit/taxonomy';
-import { elementsOf, own, ownString } from '@aepkit/utils';
+import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
 
-import { findDescription, markLine, previewLines, quote } from './preview-text.js';
+import {
+  describeOnlyFile,
+  findDescription,
+  markLine,
+  previewLines,
+  quote,
+} from './preview-text.js';
+import type { RequestContext } from './request-context.js';
 
 /** Maximum number of lines of a prompt. A permission prompt is never cut. */
 const MAX_PROMPT_LINES = 40;
 const MAX_LINE_COLUMNS = 400;
 const MAX_CONTEXT_COLUMNS = 600;
 
-/** Returns a question for people: agent, subject, text, options, and the fields of a form. */
-export function requestLines(event: AepEvent, now: number, preview?: Preview): string[] {
+/** A longer input may not fit on the screen together with its prompt. */
+const MAX_VISIBLE_LINES = 16;
+const MAX_CARD_COLUMNS = 96;
+
+/** What a card shows besides the request itself. */
+export interface Card extends RequestContext {
+  readonly now: number;
+  /** Width of the terminal. */
+  readonly width: number;
+  /** Its place in the queue, such as `1 of 3`. */
+  readonly place: string;
+  readonly preview?: Preview | undefined;
+}
+
+/** Returns the card of a request: who asks, the whole input, and any warnings. */
+export function requestLines(event: AepEvent, card: Card): string[] {
   const data = event.data ?? {};
-  const prompt = ownString(data, 'prompt') ?? '';
-  const isPermission = data.kind === 'permission';
-  const lines = [
-    ...headingLines(event, now),
-    ...(isPermission ? permissionLines(prompt, preview) : promptLines(prompt)),
-  ];
-  if (preview && readGuardrailReason(data)) lines.push(...previewLines(preview));
-  if (leavesSandbox(data)) lines.push(paint.red(`  ${SANDBOX_WARNING}`));
-
-  if (data.context !== undefined) {
-    const context = escapeText(JSON.stringify(data.context));
-    lines.push(paint.dim(`  ${isPermission ? context : clip(context, MAX_CONTEXT_COLUMNS)}`));
-  }
-  const options = parseChoices(data.options);
-  if (options.length > 0) lines.push(`  options: ${options.map(choiceText).join(', ')}`);
-  lines.push(...ruleLines(data));
   const level = captureOf(event);
-  if (level === 'none' || level === 'metadata') {
-    lines.push(paint.dim(`  the text was not stored (capture level ${level})`));
+  const body = [
+    ...inputLines(event, card),
+    ...elementsOf(data.fields).flatMap((field) => fieldLines(field, card.preview)),
+    ...contextLines(data),
+  ];
+  const notes = [
+    ...(body.length > MAX_VISIBLE_LINES
+      ? // Empty lines can push the part that matters off the screen.
+        [paint.red(`This request has ${body.length} lines. Scroll up to read all of it.`)]
+      : []),
+    ...(level === 'none' || level === 'metadata'
+      ? [paint.dim(`Your privacy setting hides the text (capture level ${level}).`)]
+      : []),
+    ...(card.lastCommand === undefined ? [] : [`Last command: ${card.lastCommand}`]),
+    ...ruleLines(data),
+    ...(leavesSandbox(data) ? [paint.red(SANDBOX_WARNING)] : []),
+  ];
+  const spaced = body.length === 0 ? [] : [...body, ''];
+  return [titleLine(event, card), originLine(event, card), '', ...spaced, ...notes];
+}
+
+/** Returns the command that answers a request from a script. */
+export function describeAnswerCommand({ id, data }: AepEvent): string {
+  const request = escapeText(quoteWord(id));
+  const options = parseChoices(data?.options);
+  const ids = options.map((option) => option.id);
+  if (ids.includes('allow') && ids.includes('deny')) return `aep inbox allow|deny ${request}`;
+  if (options.length > 0) {
+    return `aep inbox answer ${request} --option ID, with one of: ${options.map(choiceText).join(', ')}`;
   }
-  return [...lines, ...elementsOf(data.fields).flatMap((field) => fieldLines(field, preview))];
+  if (data?.kind !== 'form') return `aep inbox answer ${request} --text TEXT`;
+  return `aep inbox answer ${request} --values JSON. For the ids of the fields, add --json`;
 }
 
-/** Returns the whole rule of the option that allows a call for good. */
-function ruleLines(data: unknown): string[] {
-  const rule = findRule(data);
-  if (rule === undefined) return [];
-  const heading = `  ${ALWAYS_ALLOW} also allows this, ${markLine(rule.scope)}:`;
-  return [heading, ...rule.patterns.map((pattern) => quote(markLine(pattern)))];
+function titleLine(event: AepEvent, { title, place, now, width }: Card): string {
+  const leftMs = Date.parse(ownString(event.data, 'expires_at') ?? '') - now;
+  const time = Number.isNaN(leftMs)
+    ? `waiting ${formatAge(now - timeMs(event.time))}`
+    : `${formatAge(leftMs)} left`;
+  const state = `${place} · ${time}`;
+  const room = Math.max(20, Math.min(width, MAX_CARD_COLUMNS) - state.length - 2);
+  return `${paint.bold(column(oneLine(title), room))}  ${paint.dim(state)}`;
 }
 
-function headingLines(event: AepEvent, now: number): string[] {
-  const id = paint.bold(escapeText(event.id));
-  const run = event.run === undefined ? '' : `  run ${event.run}`;
-  const origin = escapeText(`${event.agent}  session ${event.session ?? ''}${run}`);
-  const when = `${formatDuration(now - timeMs(event.time))} ago${expiryText(event, now)}`;
-  const kind = paint.yellow(escapeText(ownString(event.data, 'kind') ?? 'other'));
-  const subject = event.subject === undefined ? '' : ` ${paint.bold(escapeText(event.subject))}`;
-  return [`${id}  ${origin}  ${paint.dim(when)}`, `  ${kind}${subject}`];
+function originLine({ data, subject }: AepEvent, card: Card): string {
+  const kind = ownString(data, 'kind') ?? 'other';
+  const file = kind === 'permission' ? describeOnlyFile(card.preview) : undefined;
+  const want =
+    file === undefined ? oneLine(phraseWant({ kind, tool: subject ?? null })) : `wants to ${file}`;
+  return [...card.origin.map(oneLine), paint.yellow(`${oneLine(card.agent)} ${want}`)].join(' · ');
 }
 
-function expiryText({ data }: AepEvent, now: number): string {
-  const leftMs = Date.parse(ownString(data, 'expires_at') ?? '') - now;
-  if (Number.isNaN(leftMs)) return '';
-  return leftMs > 0 ? `, expires in ${formatDuration(leftMs)}` : ', expired';
+function inputLines(event: AepEvent, card: Card): string[] {
+  const { agent, data, subject } = event;
+  const prompt = ownString(data, 'prompt') ?? '';
+  if (data?.kind === 'permission') return permissionLines(prompt, subject, card);
+  // "claude-code asks 1 question" adds nothing to the form below it.
+  const isGeneral = prompt.startsWith(`${agent} `) && readRequestText(event) !== prompt;
+  if (data?.kind === 'form' && isGeneral) return [];
+  const guardrail = data?.kind === 'other' ? readGuardrailReason(data) : undefined;
+  if (guardrail === undefined) return prompt === '' ? [] : promptLines(prompt);
+  const failure = guardrail.rule === 'failures' ? (card.lastFailure ?? []) : [];
+  const lines = [describeGuardrailReason(guardrail), ...failure].map(quote);
+  return card.preview === undefined ? lines : [...lines, ...previewLines(card.preview)];
 }
 
 /** Returns all of a permission prompt. A preview replaces the part after the first line. */
-function permissionLines(prompt: string, preview: Preview | undefined): string[] {
-  const stored = prompt.split('\n').map((line) => quote(markLine(line)));
-  const kept = preview === undefined || preview.blocks.length === 0 ? stored : stored.slice(0, 1);
-  const lines = preview === undefined ? kept : [...kept, ...previewLines(preview)];
-  if (lines.length <= MAX_PROMPT_LINES) return lines;
-  // Empty lines can push the part that matters off the screen.
-  return [...lines, paint.red(`  this call has ${lines.length} lines. Scroll up to read all`)];
+function permissionLines(prompt: string, tool: string | undefined, card: Card): string[] {
+  const { preview } = card;
+  const hasBlocks = preview !== undefined && preview.blocks.length > 0;
+  const stored = hasBlocks ? `${prompt.split('\n', 1)[0] ?? ''}\n` : prompt;
+  // The card already names the tool, but a heading that names another one has to stay.
+  const isOwnHeading = readPermission(stored.split(/ — |\n/, 1)[0] ?? '').what === tool;
+  const { what, why } = isOwnHeading ? readPermission(stored) : { what: stored, why: null };
+  const lines = what === '' ? [] : what.replace(/\n$/, '').split('\n');
+  return [
+    ...lines.map((line) => quote(markLine(line))),
+    ...(preview === undefined ? [] : previewLines(preview)),
+    ...(why === null ? [] : ['', `Agent's reason: ${markLine(why)}`]),
+  ];
+}
+
+function contextLines(data: NonNullable<AepEvent['data']>): string[] {
+  if (data.context === undefined) return [];
+  const context = escapeText(JSON.stringify(data.context));
+  return [quote(data.kind === 'permission' ? context : clip(context, MAX_CONTEXT_COLUMNS))];
+}
+
+/** Returns the whole rule that "always allow" would save. */
+function ruleLines(data: unknown): string[] {
+  const rule = findRule(data);
+  if (rule === undefined) return [];
+  const heading = `"Always allow" also covers this, ${markLine(rule.scope)}:`;
+  return [heading, ...rule.patterns.map((pattern) => quote(markLine(pattern)))];
 }
 
 function promptLines(prompt: string): string[] {
@@ -85,31 +148,24 @@ function promptLines(prompt: string): string[] {
   // The beginning of a command can look harmless, and spaces can push the ellipsis out of sight.
   if (all.some((line) => stringWidth(line) > MAX_LINE_COLUMNS)) {
     lines.push(
-      paint.red('  long lines are cut. Before you answer, read them with: aep inbox --json'),
+      paint.red('Long lines are cut. Before you answer, read them with: aep inbox --json'),
     );
   }
   const hidden = all.length - MAX_PROMPT_LINES;
-  if (hidden > 0) lines.push(paint.dim(`  … ${hidden} more lines; --json shows all of it`));
+  if (hidden > 0) lines.push(paint.dim(`… ${hidden} more lines. To read them, add --json`));
   return lines;
 }
 
 function fieldLines(field: JsonValue, preview: Preview | undefined): string[] {
   const id = ownString(field, 'id') ?? '';
-  const ofChoices = parseChoices(own(field, 'choices')).flatMap((choice) => {
-    const description = findDescription(preview, id, choice.id);
-    return description === undefined ? [] : `${markLine(choice.label)}: ${description}`;
-  });
-  const descriptions = [findDescription(preview, id) ?? [], ofChoices].flat();
-  return [fieldLine(field), ...descriptions.map(quote)];
-}
-
-function fieldLine(field: JsonValue): string {
-  const read = (name: string): string => escapeText(ownString(field, name) ?? '');
-  const label = clip(read('label'), MAX_LINE_COLUMNS);
-  const marks = ['required', 'multi', 'other'].filter((mark) => own(field, mark) === true);
-  const line = `  ${read('id')}: ${label} (${[read('type'), ...marks].join(', ')})`;
-  const choices = parseChoices(own(field, 'choices')).map(choiceText);
-  return choices.length === 0 ? line : `${line}: ${choices.join(', ')}`;
+  const describe = (label: string, ...ids: string[]): string =>
+    [markLine(clip(label, MAX_LINE_COLUMNS)), findDescription(preview, ...ids) ?? []]
+      .flat()
+      .join(': ');
+  const choices = parseChoices(own(field, 'choices')).map(
+    (choice) => `  - ${describe(choice.label || choice.id, id, choice.id)}`,
+  );
+  return [describe(ownString(field, 'label') ?? id, id), ...choices].map(quote);
 }
 
 /**

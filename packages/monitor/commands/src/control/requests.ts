@@ -1,7 +1,6 @@
 // Where `aep inbox` gets open requests, and where its decisions go. A collector has the routes that
 // the page uses. A relay has only Events, and a restricted token can read only those.
 import type { Question } from '@aepkit/api';
-import { listSessions } from '@aepkit/api/client';
 import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import type { Endpoint } from '@aepkit/commands';
 import { type Deliver, storedEvents } from '@aepkit/commands/control';
@@ -10,6 +9,7 @@ import { coalesced, isObject, own, ownString } from '@aepkit/utils';
 
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
+import { findSession } from './request-context.js';
 
 /** The Event of a request, with its JSON text as it was stored. */
 type StoredRequest = Pick<WireEvent, 'event' | 'json'>;
@@ -123,15 +123,14 @@ class CollectorRequests implements Requests {
       : 'the request was answered elsewhere, or is no longer open';
   }
 
-  route({ id: event, session, source }: AepEvent, decision: JsonObject): Deliver {
+  route(request: AepEvent, decision: JsonObject): Deliver {
     return async ({ id: cliCommand }) => {
-      const { sessions } = await listSessions(this.#api, { prefix: session });
-      const found = sessions.find((each) => each.session === session && each.source === source);
+      const found = await findSession(this.#api, request);
       if (found === undefined) return { code: 'unknown-session', detail: 'the session is gone' };
       try {
         await this.#api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', {
           sessionId: found.sessionId,
-          event,
+          event: request.id,
           body: { decision, cliCommand },
         });
         return undefined;

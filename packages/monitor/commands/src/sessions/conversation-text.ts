@@ -30,33 +30,42 @@ const TODO_MARKS: Readonly<Record<Todo['status'], string>> = {
 
 /** Returns the line that begins a turn. */
 export function turnHeading(
-  { startedAt, outcome, number, calls, failedCalls }: Turn,
+  { startedAt, number, calls, failedCalls }: Turn,
   cost: Cost | undefined,
 ): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
   const price = typeof cost?.usd === 'number' ? `, ${formatCost(cost)}` : '';
   const count = calls === null ? 'reading tool calls…' : formatCount(calls, 'tool call') + failed;
-  // The last line of a turn says how it has ended.
-  const state = outcome === 'working' ? '  working' : '';
-  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt, Date.now())}${state}  ${count}${price}`;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt, Date.now())}  ${count}${price}`;
 }
 
-/** Returns the lines of an item. Without `showsThinking`, thinking has only its first words. */
-export function itemLines(item: ConversationItem, showsThinking: boolean): string[] {
+/** How to print the items of a conversation. */
+export interface ItemOptions {
+  /** Otherwise, thinking has only its first words. */
+  readonly showsThinking: boolean;
+  /** Renders an agent's Markdown at an indent. Without it, the text stays as it is. */
+  readonly render?: ((text: string, indent: number) => string[] | undefined) | undefined;
+}
+
+/** Returns the lines of an item. */
+export function itemLines(
+  item: ConversationItem,
+  { showsThinking, render }: ItemOptions,
+): string[] {
   const line = describeItem(item, STYLE);
   const step = (text: string): string => paint.dim(`  · ${text}`);
   switch (item.kind) {
     case 'prompt':
       return textLines(item.text, '  > ').map(paint.bold);
     case 'text':
-      return textLines(item.text, '  ');
+      return textLines(item.text, '  ', render);
     case 'thinking':
       return showsThinking
         ? [step('Thinking'), ...textLines(item.text, '    ').map(paint.dim)]
         : [step(`Thinking: ${clip(line, 80)}`)];
     case 'plan':
     case 'subagent':
-      return [step(line), ...textLines(item.text, '    | ')];
+      return [step(line), ...textLines(item.text, '    | ', render)];
     case 'call':
       if (item.call.tests === 'passed') return [paint.green(`  ✓ ${line}`)];
       return [hasFailed(item.call) ? paint.red(`  × ${line}`) : step(line)];
@@ -143,9 +152,9 @@ function todoLine({ text, status }: Todo): string {
   return `  ${TODO_MARKS[status]} ${oneLine(text ?? '')}`;
 }
 
-function textLines(text: string | null, indent: string): string[] {
+function textLines(text: string | null, indent: string, render?: ItemOptions['render']): string[] {
   if (text === null || text.trim() === '') return [];
-  return escapeLines(text.trimEnd())
-    .split('\n')
-    .map((line) => (indent + line).trimEnd());
+  const safe = escapeLines(text.trimEnd());
+  const lines = render?.(safe, indent.length) ?? safe.split('\n');
+  return lines.map((line) => (indent + line).trimEnd());
 }

@@ -125,10 +125,15 @@ function findMachine({ source }: Session): string {
   return host === 'localhost' ? '' : host;
 }
 
+/** Returns `Claude Code` for `claude-code`. An unknown agent keeps its name. */
+export async function findAgentTitle(name: string): Promise<string> {
+  return (await AGENTS.get(name)?.())?.hookSettings.title ?? name;
+}
+
 async function loadAgentTitles(sessions: readonly Session[]): Promise<Map<string, string>> {
   const titles = new Map<string, string>();
   for (const name of new Set(sessions.map(({ agent }) => agent))) {
-    titles.set(name, (await AGENTS.get(name)?.())?.hookSettings.title ?? name);
+    titles.set(name, await findAgentTitle(name));
   }
   return titles;
 }

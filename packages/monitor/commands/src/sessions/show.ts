@@ -1,3 +1,4 @@
+import { describeWork, formatCost, nameModel } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import type { ChangedFiles, ConversationItem, Session, Turn } from '@aepkit/api';
 import { MAX_PAGE_ROWS, readChanges, readConversation, waitForCalls } from '@aepkit/api/client';
@@ -23,12 +24,14 @@ import {
   escapeLines,
   foldLines,
   itemLines,
+  type ItemOptions,
   taskLines,
   turnHeading,
 } from './conversation-text.js';
 import { findToRead } from './named-session.js';
 import { SESSION_HELP } from './pick-session.js';
-import { sessionLines } from './session-text.js';
+import { findAgentTitle, formatStatus, paintStatus } from './session-text.js';
+import { terminalWidth } from './table.js';
 
 /** `aep show`. */
 export function showCommand(context: MonitorContext) {
@@ -66,6 +69,9 @@ export function showCommand(context: MonitorContext) {
 }
 
 type Flags = FlagsOf<typeof showCommand>;
+
+/** Longer lines of prose are hard to read. */
+const MAX_PROSE_COLUMNS = 100;
 
 /** Kinds of items that stand for calls. */
 const WITH_CALLS = new Set<ConversationItem['kind']>(['calls', 'edits', 'subagent']);
@@ -127,19 +133,28 @@ async function printConversation(
     return;
   }
 
-  await context.print(await headingLines(context, session, history.now));
+  await context.print(await headingLines(session));
   // Without text, the calls are all that there is to see.
   const listsCalls = flags.calls === true || changes.textState !== 'shown';
+  const options = { showsThinking: flags.thinking === true, render: await loadRenderer(context) };
   for await (const item of items) {
     const turn = findStartedTurn(turns, item);
     const cost = usage.find((row) => row.turn === item.turn)?.cost;
     if (turn !== undefined) await context.print(['', turnHeading(turn, cost)]);
     const isFolded = item.fold !== undefined && !listsCalls && flags.thinking !== true;
-    await context.print(isFolded ? foldLines(item) : itemLines(item, flags.thinking === true));
+    await context.print(isFolded ? foldLines(item) : itemLines(item, options));
     if (listsCalls && WITH_CALLS.has(item.kind)) await printCalls(context, history, session, item);
   }
   if (flags.turn === undefined) await context.print(taskLines(todos));
   await context.print(changes.textState === 'not-stored' ? noTextLines() : changeLines(changes));
+}
+
+/** Piped output keeps its Markdown, and then the parser needn't load. */
+async function loadRenderer(context: MonitorContext): Promise<ItemOptions['render']> {
+  if (!context.stdout.isTTY) return undefined;
+  const { markdownLines } = await import('./markdown-text.js');
+  const width = Math.min(terminalWidth(context), MAX_PROSE_COLUMNS);
+  return (text, indent) => markdownLines(text, width - indent);
 }
 
 async function printDiff(
@@ -180,17 +195,17 @@ async function loadTurns(
   return turns.sort((a, b) => a.startedAt - b.startedAt);
 }
 
-async function headingLines(
-  context: MonitorContext,
-  session: Session,
-  now: number,
-): Promise<string[]> {
-  const about = [session.session, session.folder, session.branch, session.model].filter(
-    (part) => part !== null,
-  );
+async function headingLines(session: Session): Promise<string[]> {
+  const { sessionId, name, projectName, branch, agent, cost, folder, model } = session;
+  const join = (...parts: (string | null | undefined)[]): string =>
+    parts.flatMap((part) => (part ? oneLine(part) : [])).join(' · ');
+  const price = typeof cost?.usd === 'number' ? formatCost(cost) : null;
+  const result = join(...describeWork(session), price);
   return [
-    ...(await sessionLines(context, [session], now)),
-    paint.dim(about.map(oneLine).join('  ')),
+    `${paint.dim(String(sessionId))}  ${paint.bold(oneLine(name))}`,
+    join(projectName, branch, await findAgentTitle(agent), model && nameModel(model)),
+    paintStatus(formatStatus(session), session) + (result && ` · ${result}`),
+    paint.dim(join(folder, session.session)),
     ...(await handoffLines(session)),
   ];
 }

@@ -90,9 +90,8 @@ export function usageLines(usage: UsageReport, writeNotes = summary): string[] {
     `${column(name, width)}  ${alignCells(cells)}`.trimEnd();
 
   const plural = by === 'branch' ? 'branches' : `${by}s`;
-  const heading = by.replace(/^./, (letter) => letter.toUpperCase());
   const lines = [
-    paint.dim(line(heading, ['tokens', 'cached', 'turns', 'calls', 'cost '])),
+    paint.dim(line(by.toUpperCase(), ['TOKENS', 'CACHED', 'TURNS', 'CALLS', 'COST '])),
     ...rows.map((row, index) => line(names[index] ?? '', formatCells(row))),
   ];
   // `groups` is the number of rows without the limit.

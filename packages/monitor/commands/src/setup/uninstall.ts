@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 
+import { AGENTS } from '@aepkit/agents';
 import { removeHookPrograms, uninstallAll } from '@aepkit/agents/hooks';
 import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
@@ -35,7 +36,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     throw new CliError('nothing was changed');
   }
 
-  const failures = await disconnectAgents(context);
+  const { failures, remains } = await disconnectAgents(context);
   for (const folder of new Set([hookFolder(data), hookFolder()])) await removeHookPrograms(folder);
   if (await uninstallService(data)) context.say('Removed the service.');
   if (await stopCollector(data)) context.say('Stopped the collector.');
@@ -57,6 +58,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
 
   sayList(context, 'Left on this machine:', [
     ...failures,
+    ...remains,
     ...describeRemains(context, places, isDeleting),
   ]);
   if (failures.length > 0) context.exitCode = EXIT.failure;
@@ -70,7 +72,8 @@ function describeRemains(
 ): string[] {
   const reason = isDataDeleted
     ? 'has files that may not belong to aepkit'
-    : 'history or settings. To delete them, run: aep uninstall --delete-data';
+    : // This command may be gone by now, so it can't do that later.
+      'history or settings. Delete it if you no longer need it';
   const chosen = [context.env.AEP_CONFIG, context.env.AEP_STATE, context.env.AEP_SPOOL]
     .filter((path) => path !== undefined)
     .filter((path) => isAbsolute(path) && existsSync(path));
@@ -85,19 +88,24 @@ function describeRemains(
   ];
 }
 
-/** Returns what went wrong, for people. */
-async function disconnectAgents(context: MonitorContext): Promise<string[]> {
+/** Returns what went wrong, and what the agents keep, for people. */
+async function disconnectAgents(context: MonitorContext) {
   const failures: string[] = [];
+  const remains = new Set<string>();
   for await (const removal of uninstallAll()) {
     const { agent, what } = removal;
-    if ('file' in removal) context.say(`Removed ${what} from ${removal.file}.`);
-    else {
+    if ('file' in removal) {
+      context.say(`Removed ${what} from ${removal.file}.`);
+      const settings = (await AGENTS.get(agent)?.())?.hookSettings;
+      if (settings?.remains !== undefined)
+        {remains.add(`${settings.title}: ${settings.remains}, if it wrote any`);}
+    } else {
       failures.push(
         `${what} of ${agent}: ${removal.error.message}. Fix that and run this command again`,
       );
     }
   }
-  return failures;
+  return { failures, remains };
 }
 
 /** Returns what went wrong, for people. */

@@ -23,22 +23,47 @@ async function answer(
   ...lines: string[]
 ): Promise<{ asked: AskResult; told: string[]; left: number }> {
   const told: string[] = [];
-  const asked = await askAnswer(request(data), {
-    ask: () => Promise.resolve(lines.shift()),
-    tell: (line) => void told.push(line),
-  });
+  const asked = await askAnswer(
+    { event: request(data) },
+    {
+      ask(question) {
+        told.push(question);
+        return Promise.resolve(lines.shift());
+      },
+      tell: (line) => void told.push(line),
+    },
+  );
   return { asked, told, left: lines.length };
 }
 
 describe('askAnswer', () => {
   it.each([
-    [['1'], { option: 'allow' }],
+    [['y'], { option: 'allow' }],
     [['deny'], { option: 'deny' }],
-    [['2 not on a Friday '], { option: 'deny', text: 'not on a Friday' }],
-    [['1 more thing: no', '2'], { option: 'deny' }],
-    [['', '3', 'maybe', '0', '1'], { option: 'allow' }],
+    [['n not on a Friday '], { option: 'deny', text: 'not on a Friday' }],
+    [['y not yet', 'n'], { option: 'deny' }],
+    [['m', ' use pnpm '], { option: 'deny', text: 'use pnpm' }],
+    [['m', '', 'y'], { option: 'allow' }],
+    [['', '1', 'a', 'maybe', 'n'], { option: 'deny' }],
   ])('askAnswer reads %j as an option, and returns its id [T-119]', async (lines, expected) => {
     expect((await answer(OPTIONS, ...lines)).asked).toEqual(expected);
+  });
+
+  it('askAnswer offers letters for a permission and for a guardrail', async () => {
+    expect((await answer(OPTIONS)).told).toEqual([
+      'Allow this? [y] allow  [n] deny  [m] deny with a note  [s] skip, then Enter: ',
+    ]);
+    const options = ['go-on', 'stop'].map((id) => ({ id, label: id }));
+    const guardrail = { kind: 'other', brake: { rule: 'turn-cost', usd: 6, next: 10 }, options };
+    expect(await answer(guardrail, 'x')).toMatchObject({
+      asked: { option: 'stop' },
+      told: ['Continue or stop? [c] continue  [x] stop  [s] skip, then Enter: '],
+    });
+  });
+
+  it('askAnswer shows the id of any other option beside its label, which may mislead', async () => {
+    const { told } = await answer({ kind: 'other', options: [{ id: 'allow', label: 'Deny' }] });
+    expect(told[0]).toBe('  [1] allow (Deny)');
   });
 
   it('askAnswer reads a number as a place in the list, not as an id', async () => {
@@ -56,6 +81,7 @@ describe('askAnswer', () => {
     [['q'], 'quit'],
     [[], 'quit'],
     [['allo'], 'quit'],
+    [['m'], 'quit'],
   ])('askAnswer does not read %j as an answer', async (lines, type) => {
     expect((await answer(OPTIONS, ...lines)).asked).toEqual(type);
   });
@@ -68,7 +94,7 @@ describe('askAnswer', () => {
     const { asked, told } = await answer({}, 'yes', 's');
     expect([asked, told.join('\n')]).toEqual([
       'skip',
-      expect.stringContaining('that does not permit anything'),
+      expect.stringContaining("doesn't allow anything"),
     ]);
   });
 
@@ -88,13 +114,18 @@ describe('askAnswer', () => {
   });
 
   it('askAnswer asks again instead of allowing a call that is not shown', async () => {
-    const lines = ['1', 'allow', '2'];
+    const lines = ['y', 'allow', 'n'];
     const told: string[] = [];
     const dialogue = {
-      ask: () => Promise.resolve(lines.shift()),
+      ask(question: string) {
+        expect(question).not.toContain('[y]');
+        return Promise.resolve(lines.shift());
+      },
       tell: (line: string) => void told.push(line),
     };
-    expect(await askAnswer(request(OPTIONS), dialogue, 'hidden')).toEqual({ option: 'deny' });
+    expect(await askAnswer({ event: request(OPTIONS), allowProblem: 'hidden' }, dialogue)).toEqual({
+      option: 'deny',
+    });
     expect(told.slice(-2)).toEqual(['hidden', 'hidden']);
   });
 
@@ -143,8 +174,8 @@ describe('askAnswer', () => {
     expect(JSON.stringify(asked)).toBe(
       '{"values":{"name":"Jo","age":42,"sure":false,"one":"b","many":["a","b","else"],"__proto__":"z"}}',
     );
-    expect(told).toContain('  this field is required');
-    expect(told.filter((line) => line === '  this value is not valid')).toHaveLength(3);
+    expect(told).toContain('  This field is required.');
+    expect(told.filter((line) => line === "  That isn't a valid answer.")).toHaveLength(3);
   });
 
   it('askAnswer accepts empty optional fields, and lets you skip or quit a form', async () => {

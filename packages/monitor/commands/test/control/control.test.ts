@@ -94,7 +94,7 @@ describe('commands to an agent', () => {
       }
     };
     const listed = await aep.run(['inbox']);
-    expect(listed.stdout).toContain(`${request}  asker  session ${demo.session}`);
+    expect(listed.stdout).toContain(`To answer: aep inbox allow|deny ${request}`);
     expect(listed.stdout).toContain('rm -r build');
     expect(
       lines((await aep.run(['inbox', '--json', '--session', demo.session])).stdout).map(
@@ -262,7 +262,7 @@ describe('commands to an agent', () => {
     expect(await aep.run(['inbox', '--session', demo.session])).toMatchObject({
       code: 0,
       stdout: '',
-      stderr: 'no agent waits for an answer\n',
+      stderr: 'All clear. No agent needs you.\n',
     });
   });
 
@@ -298,16 +298,13 @@ describe('aep inbox', () => {
     const asking = aep.start(['inbox', '-i', '--watch', '--session', demo.session]);
     asking.stdin.write('maybe\nallow go ahead\nAda\ny\n3\nbeta\n\nsoon\n');
     // The command ends with its input, so that stays open until all answers have a result.
-    await asking.output(/(?:: confirmed\n.*){3}/s);
+    await asking.output(/(?:(?:Allowed|Answered) · .*){3}/s);
     asking.stdin.end();
     const asked = await asking.exit;
-    expect([asked.code, asked.stderr]).toEqual([
-      0,
-      expect.stringContaining('no other agent waits'),
-    ]);
-    expect(asked.stdout).toContain('maybe is not an option');
-    expect(asked.stdout).toContain('this value is not valid');
-    expect(asked.stdout.match(/sent$/gm)).toHaveLength(3);
+    expect([asked.code, asked.stderr]).toEqual([0, expect.stringContaining('No more requests')]);
+    expect(asked.stdout).toContain("maybe isn't an option");
+    expect(asked.stdout).toContain("isn't a valid answer");
+    expect(asked.stdout.match(/Sending…$/gm)).toHaveLength(3);
     await demo.closed;
     expect(demo.answers).toEqual([
       { option: 'allow', text: 'go ahead' },
@@ -320,7 +317,7 @@ describe('aep inbox', () => {
     const demo = await startDemo();
     const request = await demo.request(0);
     const asking = aep.start(['inbox', '-i', '--session', demo.session]);
-    await asking.output(/answer 1-2/);
+    await asking.output(/\[y\] allow/);
     const none = await aep.run(['inbox', 'answer', request, '--option', 'maybe']);
     expect([none.code, none.stderr]).toEqual([2, expect.stringContaining(': allow, deny\n')]);
     expect((await aep.run(['inbox', 'answer', request, '--option', 'deny'])).code).toBe(0);

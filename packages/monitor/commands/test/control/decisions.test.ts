@@ -107,15 +107,12 @@ describe('in a script', () => {
       const agent = await askingAgent();
       const id = await agent.ask('ls');
       const { code, stdout } = await aep.run(['inbox', ...flags, '--session', agent.session], {
-        input: '1\n',
+        input: 'y\n',
         terminal,
       });
-      expect([code, stdout.includes(id), stdout.includes('q quits'), agent.decisions()]).toEqual([
-        0,
-        true,
-        false,
-        [],
-      ]);
+      expect([code, stdout.includes(id), stdout.includes('then Enter'), agent.decisions()]).toEqual(
+        [0, true, false, []],
+      );
     },
   );
 });
@@ -136,7 +133,7 @@ describe('with answers from standard input', () => {
       await agent.ask('c'),
       await agent.ask('d'),
     ];
-    expect((await answer(agent.session, 's\n2\nq\n1\n')).code).toBe(0);
+    expect((await answer(agent.session, 's\nn\nq\ny\n')).code).toBe(0);
     expect(agent.decisions()).toEqual([[ids[1], { option: 'deny' }]]);
   });
 
@@ -144,7 +141,7 @@ describe('with answers from standard input', () => {
     const [other, agent] = [await askingAgent(), await askingAgent()];
     await other.ask('rm -r /');
     const id = await agent.ask('ls');
-    expect((await answer(agent.session, '1\n1\n')).stdout).toContain(`(${id}): confirmed`);
+    expect((await answer(agent.session, 'y\ny\n')).stdout).toContain('Allowed · ');
     expect([other.decisions(), agent.decisions()]).toEqual([[], [[id, { option: 'allow' }]]]);
   });
 
@@ -160,7 +157,7 @@ describe('with answers from standard input', () => {
     async (place) => {
       const agent = await askingAgent();
       const id = await agent.ask('rm …', { [SHOWN_IN]: place });
-      await answer(agent.session, '1\n2\n');
+      await answer(agent.session, 'y\nn\n');
       expect(agent.decisions()).toEqual([[id, { option: 'deny' }]]);
     },
   );
@@ -169,7 +166,9 @@ describe('with answers from standard input', () => {
     const agent = await askingAgent();
     await agent.ask('first', { respond_via: ['terminal'] });
     const id = await agent.ask('second');
-    expect((await answer(agent.session, '2\nq\n')).stdout).toContain('answer it in the terminal');
+    expect((await answer(agent.session, 'n\nq\n')).stdout).toContain(
+      "Answer this in the agent's terminal",
+    );
     expect(agent.decisions()).toEqual([[id, { option: 'deny' }]]);
   });
 
@@ -179,7 +178,7 @@ describe('with answers from standard input', () => {
   ])('after the rejection %s, aep inbox asks %i times in all', async (reason, count) => {
     const agent = await askingAgent((command) => [reject(command, reason)]);
     await agent.ask('ls');
-    await answer(agent.session, '1\n2\nq\n');
+    await answer(agent.session, 'y\nn\nq\n');
     expect(agent.decisions()).toHaveLength(count);
   });
 
@@ -188,8 +187,12 @@ describe('with answers from standard input', () => {
       accept(command),
       resolved(command.subject, undefined),
     ]);
-    const id = await agent.ask('ls');
-    expect((await answer(agent.session, '1\n')).stdout).toContain(`(${id}): not confirmed: `);
+    await agent.ask('ls');
+    const { stdout } = await answer(agent.session, 'y\n');
+    expect([stdout.includes('Not confirmed · '), stdout.includes('Allowed')]).toEqual([
+      true,
+      false,
+    ]);
   });
 });
 
@@ -202,14 +205,14 @@ describe('in a terminal', () => {
         terminal: true,
         env: { TERM },
       });
-      await inbox.output(/Press Ctrl-C to end/);
-      inbox.stdin.write('1\r1');
+      await inbox.output(/Press Ctrl-C to quit/);
+      inbox.stdin.write('y\ry');
       const id = await agent.ask('rm -r /');
-      await inbox.output(/q quits/);
+      await inbox.output(/then Enter/);
       inbox.stdin.write('\r');
-      await inbox.output(/q quits[^]*\r\n[^]*(q quits|sent)/);
-      inbox.stdin.write('2\r');
-      await inbox.output(/: confirmed/);
+      await inbox.output(/then Enter[^]*\r\n[^]*(then Enter|Sending)/);
+      inbox.stdin.write('n\r');
+      await inbox.output(/Denied · /);
       inbox.stdin.write('\u0003');
       expect([(await inbox.exit).code, agent.decisions()]).toEqual([
         130,
@@ -222,12 +225,12 @@ describe('in a terminal', () => {
     const agent = await askingAgent();
     const [first, second] = [await agent.ask('ls'), await agent.ask('rm -r /')];
     const inbox = aep.start(['inbox', '--session', agent.session], { terminal: true });
-    await inbox.output(/q quits/);
+    await inbox.output(/then Enter/);
     await agent.emit(resolved(first, undefined));
     await inbox.output(/Press Enter to continue/);
-    inbox.stdin.write('1\r');
-    await inbox.output(/rm -r \/[^]*q quits/);
-    inbox.stdin.write('2\r');
+    inbox.stdin.write('y\r');
+    await inbox.output(/rm -r \/[^]*then Enter/);
+    inbox.stdin.write('n\r');
     await inbox.exit;
     expect(agent.decisions()).toEqual([[second, { option: 'deny' }]]);
   });

@@ -185,3 +185,11 @@ describe('a queued reply', () => {
     },
   );
 });
+
+it('aep reply without a session does not guess in a script', async () => {
+  await using home = await tempDir();
+  expect(await aepIn(home.path).run(['reply'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('name the session') as string,
+  });
+});

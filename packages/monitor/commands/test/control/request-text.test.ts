@@ -3,7 +3,7 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { requestLines } from '../../src/control/request-text.js';
+import { type Card, describeAnswerCommand, requestLines } from '../../src/control/request-text.js';
 
 const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): AepEvent =>
   buildEvent({
@@ -15,36 +15,70 @@ const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): Ae
     data: { kind: 'permission', prompt: 'p', ...data },
     ...over,
   });
-const text = (event: AepEvent): string =>
-  requestLines(event, Date.parse('2026-01-01T00:05:00Z')).join('\n');
+const CARD: Card = {
+  title: 'Add coupons',
+  origin: ['shop', 'feat/coupons'],
+  agent: 'Claude Code',
+  place: '1 of 2',
+  width: 40,
+  now: Date.parse('2026-01-01T00:05:00Z'),
+};
+const text = (event: AepEvent, more: Partial<Card> = {}): string =>
+  requestLines(event, { ...CARD, ...more }).join('\n');
 
 describe('requestLines', () => {
-  it('the lines of a question show agent, age, expiry, subject, text and options', () => {
-    const event = ask(
-      {
-        prompt: 'Permission requested: Bash\nrm -r build',
-        options: [
-          { id: 'allow', label: 'Allow' },
-          { id: 'deny', label: 'deny' },
-        ],
-        expires_at: '2026-01-01T00:05:50Z',
-      },
-      { subject: 'Bash', agent: 'claude-code' },
-    );
-    expect(text(event)).toBe(
-      'r1  claude-code  session s1  5m ago, expires in 50s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny',
+  it('a card says who asks, where, and for what', () => {
+    const prompt = 'Permission requested: Bash — clear old output\nrm -r build';
+    expect(text(ask({ prompt }, { subject: 'Bash' }), { lastCommand: 'npm test (2 failed)' })).toBe(
+      [
+        'Add coupons           1 of 2 · waiting 5m',
+        'shop · feat/coupons · Claude Code wants to run a command',
+        '',
+        '  rm -r build',
+        '',
+        "Agent's reason: clear old output",
+        '',
+        'Last command: npm test (2 failed)',
+      ].join('\n'),
     );
   });
 
-  it('the lines of a question show the id of an option next to its label', () => {
-    expect(text(ask({ options: [{ id: 'allow', label: 'Deny' }] }))).toContain('allow (Deny)');
+  it('a deadline replaces the waiting time', () => {
+    expect(text(ask({ expires_at: '2026-01-01T00:05:50Z' }))).toContain('1 of 2 · 50s left\n');
   });
 
-  it('the lines of a question say that the text was not stored', () => {
+  it('a card keeps a heading that names another tool than the request', () => {
+    const prompt = 'Permission requested: Bash\nrm -r build';
+    expect(text(ask({ prompt }, { subject: 'Read' }))).toContain('  Permission requested: Bash\n');
+  });
+
+  it("an agent's lines are indented, so they can't pass for the prompt", () => {
+    const prompt = 'ls\nAllow this command? [y] allow';
+    expect(text(ask({ prompt }))).not.toMatch(/^Allow/m);
+  });
+
+  it('a card warns if empty lines push the command off the screen', () => {
+    expect(text(ask({ prompt: `rm -r ~${'\n'.repeat(30)}ls` }))).toContain('has 31 lines');
+  });
+
+  it("a guardrail's card shows the error that repeats", () => {
+    const brake = { rule: 'failures', tool: 'Bash', times: 5, next: 10 };
+    const event = ask({ kind: 'other', brake }, { subject: 'brake' });
+    expect(text(event, { lastFailure: ['npm run e2e', 'ECONNREFUSED'] })).toContain(
+      'paused by a guardrail\n\n  The same Bash call failed 5 times.\n  npm run e2e\n  ECONNREFUSED',
+    );
+  });
+
+  it('a list shows the id of an option next to its label', () => {
+    const event = ask({ options: [{ id: 'allow', label: 'Deny' }] });
+    expect(describeAnswerCommand(event)).toContain('allow (Deny)');
+  });
+
+  it('a card says that the text was not stored', () => {
     expect(text(ask({}, { capture: undefined }))).toContain('capture level metadata');
   });
 
-  it('the lines of a question escape control characters, and shorten a long prompt', () => {
+  it('a card escapes control characters, and shortens a long prompt', () => {
     const hostile = '\u001b]0;x\u0007\u001b[2J\u202eevil';
     const event = ask(
       {
@@ -56,17 +90,17 @@ describe('requestLines', () => {
       },
       { subject: hostile, agent: hostile },
     );
-    const shown = text(event);
+    const shown = text(event, { title: hostile, agent: hostile, origin: [hostile] });
 
     expect(shown).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f\u202e]/);
     expect(shown.length).toBeLessThan(8000);
     expect(shown).toContain('more lines');
   });
 
-  it('a question warns if the end of a line is not shown', () => {
+  it('a card warns if the end of a line is not shown', () => {
     const prompt = `ls${' '.repeat(400)}; rm -r ~`;
-    expect(text(ask({ kind: 'input', prompt }))).toContain('long lines are cut');
-    expect(text(ask({ kind: 'input', prompt: 'ls' }))).not.toContain('long lines are cut');
+    expect(text(ask({ kind: 'input', prompt }))).toContain('Long lines are cut');
+    expect(text(ask({ kind: 'input', prompt: 'ls' }))).not.toContain('Long lines are cut');
   });
 
   it('a permission prompt is never cut, and has its misleading characters as codes', () => {
@@ -75,31 +109,43 @@ describe('requestLines', () => {
   });
 
   it('a permission prompt shows its preview and its warning', () => {
-    const event = ask({ prompt: 'Edit\n/a', 'aepkit.leaves_sandbox': true });
+    const data = { prompt: 'Permission requested: Edit\n/shop/a', 'aepkit.leaves_sandbox': true };
     const blocks = [
-      { type: 'edit', name: '/a', before: 'x\ny', text: 'x\nKEY=papaya', line: 9 },
+      { type: 'edit', name: 'a', before: 'x\ny', text: 'x\nKEY=papaya', line: 9 },
       { type: 'argument', name: 'replace_all', text: 'true' },
     ] as const;
-    expect(requestLines(event, 0, { blocks }).slice(2)).toEqual([
-      '  | Edit',
-      '  edit /a',
-      '  |  9   x',
-      '  |    - y',
-      '  | 10 + KEY=papaya',
-      '  argument replace_all',
-      '  | true',
+    const lines = requestLines(ask(data, { subject: 'Edit' }), { ...CARD, preview: { blocks } });
+    expect(lines.slice(1)).toEqual([
+      'shop · feat/coupons · Claude Code wants to edit a',
+      '',
+      '   9   x',
+      '     - y',
+      '  10 + KEY=papaya',
+      'Argument replace_all',
+      '  true',
+      '',
       expect.stringContaining('outside the sandbox'),
     ]);
+  });
+
+  it('a patch names each file', () => {
+    const blocks = [
+      { type: 'create', name: 'a', text: 'x' },
+      { type: 'delete', name: '/shop-old/b', text: '' },
+    ] as const;
+    expect(text(ask({}), { preview: { blocks } })).toContain(
+      'Create a\n  1 + x\nDelete /shop-old/b',
+    );
   });
 
   it('a form shows the descriptions of its choices', () => {
     const fields = [{ id: '1', type: 'select', choices: [{ id: '1', label: 'North' }] }];
     const blocks = [{ type: 'description', name: '1/1', text: 'Cheaper' }] as const;
-    const lines = requestLines(ask({ kind: 'form', fields }), 0, { blocks });
-    expect(lines).toContain('  | North: Cheaper');
+    const lines = requestLines(ask({ kind: 'form', fields }), { ...CARD, preview: { blocks } });
+    expect(lines).toContain('    - North: Cheaper');
   });
 
-  it('the lines of a question accept a payload with wrong types', () => {
+  it('a card accepts a payload with wrong types', () => {
     for (const data of [
       { options: 1 },
       { options: [null, 'x', {}] },

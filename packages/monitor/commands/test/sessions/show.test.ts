@@ -20,7 +20,7 @@ function edit(run: string, ...lines: string[]) {
 await postEvents(collector, [
   { type: 'run.started', run: 'r1', data: { prompt: 'Count the <b>apples</b>' } },
   ...edit('r1', '-1', '+2'),
-  { type: 'run.finished', run: 'r1', data: {} },
+  { type: 'run.finished', run: 'r1', data: { summary: 'There are **three**.\u001b[2J' } },
   { type: 'run.started', run: 'r2', data: { prompt: 'Count the pears' } },
   ...edit('r2', '-2', '+3\u001b[2J'),
   { type: 'run.finished', run: 'r2', data: {} },
@@ -29,6 +29,12 @@ await postEvents(collector, [
 ]);
 
 const show = (...flags: string[]) => aep.run(['show', 's1', ...flags]);
+
+it('show renders Markdown in a terminal, and keeps it when piped', async () => {
+  const inTerminal = await aep.run(['show', 's1'], { terminal: true });
+  expect(inTerminal.stdout).toContain('There are three.\\x1b[2J');
+  expect((await show()).stdout).toContain('There are **three**.\\x1b[2J');
+});
 
 it('show --format html prints a document with the conversation, escaped and without scripts', async () => {
   const { code, stdout } = await show('--format', 'html');

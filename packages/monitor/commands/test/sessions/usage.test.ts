@@ -113,7 +113,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   expect([code, lines(stdout)]).toEqual([
     0,
     [
-      expect.stringMatching(/^Model +tokens +cached +turns +calls +cost$/),
+      expect.stringMatching(/^MODEL +TOKENS +CACHED +TURNS +CALLS +COST$/),
       expect.stringMatching(/^gpt-5 +101K +0% +1 +0 +\$0\.14$/),
       expect.stringMatching(/^unheard-of +6 +0% +1 +0 +–$/),
       expect.stringMatching(/^Total +101K +0% +1 +0 +\$0\.14\+$/),

@@ -50,3 +50,13 @@ it('uninstall keeps the files of a person in folders named follow, hook and toke
     'tokens/colours.css',
   ]);
 });
+
+it('uninstall lists what an agent keeps, and recommends no command that it has just removed', async () => {
+  await using home = await tempDir();
+  await writeFiles(home, { [`${DATA}/history.sqlite`]: '' });
+  const aep = aepIn(home.path);
+  await aep.run(['agents', 'connect', 'codex']);
+  const { stderr } = await aep.run(['uninstall', '--yes']);
+  expect(stderr).toMatch(/Left on this machine:.*Codex: the hooks\.state.*history or settings/s);
+  expect(stderr).not.toContain('run: aep');
+});

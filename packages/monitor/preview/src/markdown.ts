@@ -1,6 +1,8 @@
-// Parses Markdown within limits. Some inputs cost the parser quadratic time, or make millions of
-// cells from a few lines.
+// Entry `@aepkit/preview/markdown`: parses an agent's Markdown within limits. Some inputs cost the
+// parser quadratic time, or make millions of cells from a few lines.
 import { Lexer, type MarkedToken, type Token, type TokensList } from 'marked';
+
+export type { MarkedToken, Token, Tokens } from 'marked';
 
 const MAX_CHARS = 100_000;
 /** A longer paragraph is shown with its marks. */
@@ -29,7 +31,7 @@ class BoundedLexer extends Lexer {
 }
 
 /** Returns the tokens of a text. Undefined if it exceeds a limit, or if they would lose a word. */
-export function parse(text: string): readonly Token[] | undefined {
+export function parseMarkdown(text: string): readonly Token[] | undefined {
   if (text.length > MAX_CHARS || WIDE_TABLE.test(text)) return undefined;
   try {
     const tokens = new BoundedLexer().lex(text);

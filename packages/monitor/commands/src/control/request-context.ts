@@ -1,0 +1,87 @@
+// Where a request comes from, so that nobody allows a command without knowing where it runs.
+import { LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { describeTests, findToolAction } from '@aepkit/activity';
+import type { Call, Session } from '@aepkit/api';
+import { type Client, listSessions } from '@aepkit/api/client';
+import { clip, oneLine } from '@aepkit/commands';
+import type { AepEvent } from '@aepkit/envelope';
+
+import { RequestError } from '../client/api.js';
+import { findAgentTitle } from '../sessions/session-text.js';
+
+const RECENT_ITEMS = 20;
+const MAX_COMMAND_COLUMNS = 200;
+
+/** The session around a request. Only the `last…` texts are already safe to print. */
+export interface RequestContext {
+  readonly title: string;
+  /** Project, branch and sender, as far as they are known and worth saying. */
+  readonly origin: readonly string[];
+  readonly agent: string;
+  /** Such as `npm test (2 failed)`. */
+  readonly lastCommand?: string | undefined;
+  /** The input and the error of the turn's last failed call. */
+  readonly lastFailure?: readonly string[] | undefined;
+}
+
+type Api = Pick<Client, 'call'>;
+
+/** Returns the session that sent a request. */
+export async function findSession(api: Api, { session, source }: AepEvent) {
+  const { sessions } = await listSessions(api, { prefix: session });
+  return sessions.find((each) => each.session === session && each.source === source);
+}
+
+/** Returns the context of a request. Without a history, as at a relay, it has only ids. */
+export async function loadContext(api: Api, request: AepEvent): Promise<RequestContext> {
+  const agent = await findAgentTitle(request.agent);
+  const session = await findSession(api, request).catch(ignoreRefusal);
+  if (session === undefined) {
+    return { title: `Session ${request.session ?? ''}`, origin: [], agent };
+  }
+  const { name, projectName, branch } = session;
+  const calls = (await loadRecentCalls(api, session).catch(ignoreRefusal)) ?? [];
+  const command = calls.findLast(isFinishedCommand);
+  const failure = calls.findLast(({ outcome }) => outcome === 'failed');
+  return {
+    title: name,
+    origin: [projectName, branch, describeSender(session)].flatMap((part) => part ?? []),
+    agent,
+    lastCommand: command && describeCommand(command),
+    lastFailure: [failure?.text, failure?.errorLine].flatMap((text) => (text ? shorten(text) : [])),
+  };
+}
+
+async function loadRecentCalls(api: Api, { sessionId, turn }: Session): Promise<Call[]> {
+  const query = { sessionId, count: RECENT_ITEMS };
+  const { items } = await api.call('GET /api/sessions/{sessionId}/conversation', query);
+  return items.flatMap((item) =>
+    item.kind === 'call' && item.turn === turn?.number ? item.call : [],
+  );
+}
+
+/** Any sender can call itself Claude Code. */
+function describeSender({ sender }: Session): string | undefined {
+  if (sender === OWNER || sender === UNKNOWN) return undefined;
+  return `sent by ${sender === LOCAL_PROGRAMS ? 'a local program' : sender}`;
+}
+
+function isFinishedCommand({ tool, text, outcome }: Call): boolean {
+  const hasRun = outcome === 'completed' || outcome === 'failed';
+  return hasRun && text !== null && findToolAction(tool) === 'command';
+}
+
+function describeCommand(call: Call): string {
+  const result = describeTests(call) ?? (call.outcome === 'failed' ? 'failed' : undefined);
+  return shorten(call.text ?? '') + (result === undefined ? '' : ` (${result})`);
+}
+
+function shorten(text: string): string {
+  return clip(oneLine(text), MAX_COMMAND_COLUMNS);
+}
+
+/** A relay has no such routes, and a restricted token may not use them. */
+function ignoreRefusal(error: unknown): undefined {
+  if (error instanceof RequestError) return undefined;
+  throw error;
+}

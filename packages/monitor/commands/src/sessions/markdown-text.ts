@@ -1,0 +1,124 @@
+// An agent's Markdown as lines for a terminal. Links show their address, and whatever has no
+// rendering stays as it was written.
+import { column, paint, stringWidth } from '@aepkit/commands';
+import { type MarkedToken, parseMarkdown, type Token, type Tokens } from '@aepkit/preview/markdown';
+
+/** Deep lists and narrow terminals still get this many columns for their text. */
+const MIN_COLUMNS = 20;
+
+/** Renders text that is already safe to print. Undefined if it's too large or odd to parse. */
+export function markdownLines(text: string, width: number): string[] | undefined {
+  const tokens = parseMarkdown(text);
+  return tokens && renderBlocks(tokens, width, true);
+}
+
+function renderBlocks(tokens: readonly Token[], width: number, isSpaced: boolean): string[] {
+  return tokens
+    .map((token) => renderBlock(token as MarkedToken, Math.max(MIN_COLUMNS, width)))
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index > 0 && isSpaced ? ['', ...lines] : lines));
+}
+
+function renderBlock(token: MarkedToken, width: number): string[] {
+  switch (token.type) {
+    case 'space':
+    case 'checkbox':
+      return [];
+    case 'heading':
+      return wrap(emphasize(renderInline(token.tokens), paint.bold, '# ', ''), width);
+    case 'paragraph':
+      return wrap(renderInline(token.tokens), width);
+    case 'text':
+      return wrap(renderInline([token]), width);
+    case 'blockquote':
+      return renderBlocks(token.tokens, width - 2, true).map((line) => `${paint.dim('│')} ${line}`);
+    case 'list':
+      return renderList(token, width);
+    case 'table':
+      return renderTable(token, width);
+    // Code isn't wrapped, so that it can be copied.
+    case 'code':
+      return token.text.split('\n').map((line) => `    ${paint.cyan(line)}`);
+    case 'hr':
+      return [paint.dim('─'.repeat(MIN_COLUMNS))];
+    default:
+      return token.raw.trimEnd().split('\n');
+  }
+}
+
+function renderList({ ordered, start, items }: Tokens.List, width: number): string[] {
+  return items.flatMap(({ tokens, task, checked }, index) => {
+    const bullet = ordered ? `${(start === '' ? 1 : start) + index}.` : '•';
+    const box = checked === true ? '[x]' : '[ ]';
+    const mark = task ? box : bullet;
+    const [first = '', ...rest] = renderBlocks(tokens, width - mark.length - 1, false);
+    return [`${mark} ${first}`, ...rest.map((line) => `${' '.repeat(mark.length)} ${line}`)];
+  });
+}
+
+/** A table that doesn't fit stays as it was written, because cutting it would lose text. */
+function renderTable({ header, rows, raw }: Tokens.Table, width: number): string[] {
+  const cells = [header, ...rows].map((row) => row.map(({ tokens }) => renderInline(tokens)));
+  const widths = header.map((_, index) =>
+    cells.reduce((max, row) => Math.max(max, stringWidth(row[index] ?? '')), 0),
+  );
+  if (widths.reduce((sum, each) => sum + each + 2, -2) > width) return raw.trimEnd().split('\n');
+  const [heading = '', ...lines] = cells.map((row) =>
+    row.map((cell, index) => column(cell, widths[index] ?? 0)).join('  '),
+  );
+  const rule = widths.map((each) => '─'.repeat(each)).join('  ');
+  return [paint.bold(heading), paint.dim(rule), ...lines];
+}
+
+function renderInline(tokens: readonly Token[]): string {
+  return tokens.map((token) => renderSpan(token as MarkedToken)).join('');
+}
+
+function renderSpan(token: MarkedToken): string {
+  switch (token.type) {
+    case 'text':
+      return token.tokens === undefined ? token.raw : renderInline(token.tokens);
+    case 'escape':
+      return token.text;
+    case 'br':
+      return '\n';
+    // The mark of a list item stands for it.
+    case 'checkbox':
+      return '';
+    case 'strong':
+    case 'em':
+      return paint.bold(renderInline(token.tokens));
+    case 'codespan':
+      return emphasize(token.text, paint.cyan, '`', '`');
+    case 'link':
+      return token.raw.startsWith('[') && token.raw.includes(token.href)
+        ? `${renderInline(token.tokens)} ${paint.dim(`(${token.href})`)}`
+        : token.raw;
+    default:
+      return token.raw;
+  }
+}
+
+/** Without colours, the marks of Markdown stay, so that nothing is lost. */
+function emphasize(text: string, style: (text: string) => string, open: string, close: string) {
+  const styled = style(text);
+  return styled === text ? open + text + close : styled;
+}
+
+/** Breaks lines between words. A longer word, such as an address, stays whole. */
+function wrap(text: string, width: number): string[] {
+  return text.split('\n').flatMap((paragraph) => {
+    const [first = '', ...words] = paragraph.split(' ');
+    const lines: string[] = [];
+    let line = first;
+    let used = stringWidth(first);
+    for (const word of words) {
+      const columns = stringWidth(word);
+      const fits = used + 1 + columns <= width;
+      if (!fits) lines.push(line);
+      line = fits ? `${line} ${word}` : word;
+      used = fits ? used + 1 + columns : columns;
+    }
+    return [...lines, line];
+  });
+}
