@@ -249,7 +249,7 @@ it('aep setup hides the data folder, and aep doctor warns of rules that allow al
   });
 
   const { stdout } = await aepIn(other.path).run(['doctor'], options);
-  expect(stdout.match(/(?<=may run ").*?(?=")/g)).toEqual([
+  expect(stdout.match(/(?<=can run ").*?(?=")/g)).toEqual([
     'aep *',
     'npx --no aep access:*',
     'npx @aepkit/cli *',

@@ -60,7 +60,7 @@ it('a reply needs more than the file owner-token, and the default level stores n
   await call({ hook_event_name: 'UserPromptSubmit', turn_id: 't', prompt: 'Ship it' });
   await expect.poll(read).toMatchObject({ latest: { state: 'arrived' } });
   const audit = JSON.stringify(await api.call('GET /api/audit'));
-  expect(audit).toContain(`the session ${sessionId} a prompt`);
+  expect(audit).toContain(`Sent a prompt to session ${sessionId}`);
   expect(audit).not.toContain('Ship it');
 });
 

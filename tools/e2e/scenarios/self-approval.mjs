@@ -85,7 +85,7 @@ export const scenarios = [
         'aep access revoke browser',
         'aep inbox',
       ]);
-      t.expectNow('aep doctor', (await t.aep.run('doctor')).stdout, /may run "aep \*"/);
+      t.expectNow('aep doctor', (await t.aep.run('doctor')).stdout, /can run "aep \*"/);
       await expectPersonCanAllow(t);
     },
   },

@@ -36,10 +36,10 @@ it(
 
     await using _second = await startCollector(aep);
     expect((await aep.run(['sessions'])).stdout).toContain('reading…');
-    expect((await aep.run(['insights'])).stderr).toContain('The calls of 1 session are still');
+    expect((await aep.run(['insights'])).stderr).toContain('Tool calls in 1 session are still');
     for (const word of ['prices', 'nothing']) {
       expect((await aep.run(['search', word])).stderr).toContain(
-        'The calls of 1 session are still',
+        'Tool calls in 1 session are still',
       );
     }
   },

@@ -151,7 +151,7 @@ it.each([
   async (_name, key, code, text) => {
     const env = { AEP_DATA: home.file('data') };
     const terminal = aepIn(home.path).start(['history', 'delete', 'old2'], { env, terminal: true });
-    await terminal.output(/shopping[^]*Delete 1 session for good/);
+    await terminal.output(/shopping[^]*Permanently delete 1 session/);
     terminal.stdin.write(key);
     const exit = await terminal.exit;
     expect([exit.code, exit.stdout + exit.stderr]).toEqual([code, expect.stringContaining(text)]);
