@@ -113,7 +113,7 @@ export default {
     'tools/macos': { entry: ['{run,darwin}.mjs'], project: ['*.mjs'] },
     'tools/network': { entry: ['{run,uploader,lossy-proxy}.mjs'], project: ['*.mjs'] },
     'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
-    'tools/reference': workspace({ entry: ['run.mjs'] }),
+    'tools/site': workspace({ entry: ['run.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),
   },
 };

@@ -27,6 +27,7 @@ interface Manifest {
 const SPECIAL: Record<string, TestProjectInlineConfiguration['test']> = {
   // The package manager needs its store in the real home folder.
   packaging: { globalSetup: [join(ROOT, 'tools/packaging/src/global-setup.ts')], setupFiles: [] },
+  site: { setupFiles: [] },
 };
 
 /** Returns the folders of the workspace that contain this file or folder. */

@@ -2,7 +2,7 @@ name: Audit
 
 on:
   pull_request:
-    paths: [pnpm-lock.yaml, packages/quic/release/Cargo.lock, .github/workflows/audit.yml]
+    paths: ['**/pnpm-lock.yaml', packages/quic/release/Cargo.lock, .github/workflows/audit.yml]
   # Advisories also appear for code that hasn't changed.
   schedule:
     - cron: '43 5 * * 1'
@@ -25,6 +25,8 @@ jobs:
         run: npm run -s pnpm -- audit --prod
       - name: Audit the development tools
         run: npm run -s pnpm -- audit --dev --audit-level high
+      - name: Audit the generator of the site
+        run: npm run -s pnpm -- --dir tools/site/vitepress audit --audit-level high
 
   crates:
     runs-on: ubuntu-latest

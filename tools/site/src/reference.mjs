@@ -1,31 +1,33 @@
 // Generates the API reference: a module for each entry of each published package.
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { getPackages } from '@manypkg/get-packages';
 import { Application, Comment, Converter } from 'typedoc';
 import ts from 'typescript';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+import { ROOT } from './pages.mjs';
 
 /**
- * Writes the reference into a folder. The packages must be built. Returns whether that has worked.
+ * Writes the reference into a folder, and returns false if TypeDoc warned, as it does about a
+ * broken link. The packages must be built.
  *
- * @param names packages to describe, such as `@aepkit/hub`. Default: all
+ * @param site the URL of the site that the reference links back to
  */
-export async function writeReference(folder, names = []) {
+export async function writeReference(folder, site) {
   const { packages } = await getPackages(ROOT);
   const entries = packages
     .filter(({ packageJson }) => packageJson.private !== true)
-    .filter(({ packageJson }) => names.length === 0 || names.includes(packageJson.name))
     .flatMap(listEntries);
 
   const app = await Application.bootstrap({
     name: 'aepkit',
-    readme: fileURLToPath(new URL('../index.md', import.meta.url)),
+    readme: join(import.meta.dirname, 'reference.md'),
+    navigationLinks: { Documentation: site.pathname },
     excludePrivate: true,
     excludeExternals: true,
     disableSources: true,
+    // TypeDoc links some types to anchors that this summary lacks.
+    includeHierarchySummary: false,
     categorizeByGroup: false,
     sortEntryPoints: true,
     navigation: { includeFolders: false },
@@ -34,6 +36,7 @@ export async function writeReference(folder, names = []) {
     highlightLanguages: ['typescript', 'javascript', 'json', 'sh'],
   });
   describeModules(app, entries);
+  linkByName(app);
 
   // One program for all packages, so that a type of another package is a link.
   const program = createProgram(entries.map(({ file }) => file));
@@ -46,7 +49,7 @@ export async function writeReference(folder, names = []) {
   );
   app.validate(project);
   await app.generateDocs(project, folder);
-  return !app.logger.hasErrors();
+  return !app.logger.hasErrors() && !app.logger.hasWarnings();
 }
 
 /** Returns name, declaration file and description of each entry. */
@@ -81,5 +84,23 @@ function describeModules(app, entries) {
       const module = project.children?.find((child) => child.name === name);
       if (module !== undefined) module.comment = new Comment([{ kind: 'text', text: description }]);
     }
+  });
+}
+
+/**
+ * A declaration file drops the imports that only a comment uses, so TypeDoc can't follow a link
+ * such as that to an error class of another entry. Its name is enough, if only one export has it.
+ */
+function linkByName(app) {
+  app.converter.addUnknownSymbolResolver(({ symbolReference }, { project }, link) => {
+    // TypeDoc also asks about types in signatures, where an equal name can be a coincidence.
+    if (link === undefined) return undefined;
+    const [name, ...members] = symbolReference?.path?.map(({ path }) => path) ?? [];
+    const exports = project.children
+      .flatMap((module) => module.children ?? [])
+      .filter((child) => child.name === name && !child.isReference());
+    if (exports.length !== 1) return undefined;
+    const target = members.length === 0 ? exports[0] : exports[0].getChildByName(members);
+    return target && { target };
   });
 }
