@@ -43,8 +43,9 @@ export function toRoute(file) {
 /** Returns the file that a link in `page` leads to. A folder stands for its README. */
 function resolveLink(page, path) {
   const target = posix.join(posix.dirname(page), path);
-  if (!existsSync(join(ROOT, target)))
+  if (!existsSync(join(ROOT, target))) {
     throw new Error(`${page} links to ${path}, which is missing`);
+  }
   const readme = posix.join(target, 'README.md');
   return existsSync(join(ROOT, readme)) ? readme : target;
 }
