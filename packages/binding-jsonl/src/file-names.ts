@@ -55,7 +55,7 @@ const HASH_MARK = '%+';
  *   Windows.
  * - A name with capitals ends in `%=` and hex digits that mark them. Each digit covers four
  *   letters, lowest bit first. `Claude` becomes `Claude%=1`.
- * - A name longer than {@link MAX_NAME_LENGTH} is replaced by `%+` and the SHA-256 of the id. The
+ * - A name longer than 160 characters is replaced by `%+` and the SHA-256 of the id. The
  *   Events in the file contain the id.
  *
  * @throws {@link JsonlWriteError} `invalid-name` for an empty id and for half of a surrogate pair

@@ -98,7 +98,7 @@ export class SessionSecrets {
       .map((key) => [key.slice(prefix.length), sessions.get(key)?.values() ?? []]);
   }
 
-  /** Adds the {@link entries} of another thread. */
+  /** Adds the secrets that another thread has found. */
   addAll(
     entries: Iterable<readonly [session: string, secrets: readonly string[]]>,
     stranger?: string,

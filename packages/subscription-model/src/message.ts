@@ -132,7 +132,7 @@ export function isControlType(type: string): boolean {
   return /^(?:session|subscription|capabilities|event)(?:\.|$)/.test(type);
 }
 
-/** Options of {@link parseMessage}. */
+/** Limits for parsing a message. */
 export interface ParseMessageOptions {
   /** Maximum size in bytes. `Infinity` turns the limit off. Default: 1 MiB. */
   readonly maxMessageBytes?: number;

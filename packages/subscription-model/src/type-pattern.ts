@@ -15,7 +15,7 @@ export interface TypePattern {
   matches(type: string): boolean;
 }
 
-/** Options of {@link compilePattern}. */
+/** Limits for compiling a type pattern. */
 export interface PatternOptions {
   /** Maximum number of segments. Default: `Infinity`. */
   readonly maxSegments?: number;

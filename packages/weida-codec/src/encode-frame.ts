@@ -32,7 +32,7 @@ import { filterIssue } from './topic-filter.js';
 export interface EncodeOptions {
   /**
    * Result of {@link negotiate}: the maximum header size of the peer, and whether messages are
-   * numbered. Without it, the limit is {@link DEFAULT_MAX_HEADER_BYTES}, and `sequence` is not
+   * numbered. Without it, the limit is 16,384 bytes, and `sequence` is not
    * checked.
    */
   readonly agreed?: Agreed | undefined;
@@ -46,7 +46,7 @@ const sharedWriter = new CborWriter();
 /**
  * Encodes the start of a stream: the kind of the frame, the length of its header, and the header
  * (weida §3, §5). After DATA, write the payload. After CURSOR, write the records. After all other
- * kinds, end the stream ({@link isHeaderOnly}).
+ * kinds, end the stream.
  *
  * @throws {@link WeidaEncodeError} if the frame is not allowed
  * @example

@@ -35,8 +35,7 @@ export interface FrameReaderOptions {
    */
   readonly stream?: StreamRole | undefined;
   /**
-   * Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default:
-   * {@link DEFAULT_MAX_HEADER_BYTES}.
+   * Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default: 16,384.
    */
   readonly maxHeaderBytes?: number | undefined;
 }

@@ -23,7 +23,7 @@ export const ALPN = 'weida/0';
 
 /** Options of {@link hello}. */
 export interface HelloOptions {
-  /** Maximum size of an accepted header in bytes. Default: {@link DEFAULT_MAX_HEADER_BYTES}. */
+  /** Maximum size of an accepted header in bytes. Default: 16,384. */
   readonly maxHeaderBytes?: Uint | undefined;
   /** Suggested number of concurrent incoming transfers. Default: 1024. */
   readonly maxTransfers?: Uint | undefined;

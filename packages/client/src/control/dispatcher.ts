@@ -22,7 +22,7 @@ import { ControlError } from './errors.js';
 export interface DispatcherOptions extends CommandAuthor {
   /**
    * Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`:
-   * never. Default {@link DEFAULT_ACK_WINDOW_MS}.
+   * never. Default: 10,000.
    */
   readonly ackWindowMs?: number;
 }

@@ -101,7 +101,7 @@ export interface InboxOptions {
    * §4.2).
    */
   readonly accepts: readonly string[];
-  /** Deadline for an ack, in milliseconds. Default {@link DEFAULT_ACK_WINDOW_MS}. */
+  /** Deadline for an ack, in milliseconds. Default: 10,000. */
   readonly ackWindowMs?: number;
   /** Returns whether a session belongs to this target. */
   readonly owns: (session: string) => boolean;

@@ -120,8 +120,7 @@ export interface RecordedEvent extends Omit<
    */
   readonly tool?: Readonly<{ name: string; call?: string; input?: string; command?: string }>;
   /**
-   * Short digests of the answers to a form. They identify a choice without revealing free text. See
-   * {@link answerMarks}.
+   * Short digests of the answers to a form. They identify a choice without revealing free text.
    */
   readonly marks?: JsonObject;
 }

@@ -30,7 +30,7 @@ const CHARS_BEFORE = 60;
  * width do not count. Words in quotes must follow each other.
  */
 export class SearchWords {
-  /** The words, after {@link fold}. */
+  /** The words, normalized so that case, accents and width are ignored. */
   readonly words: readonly string[];
   readonly #any: RegExp;
 

@@ -27,7 +27,7 @@ export interface SessionSummary {
   readonly session: string;
   /** `agent` of its first Event. */
   readonly agent: string;
-  /** Sender to which the session belongs. See {@link StoredEvent.sender}. */
+  /** The sender that owns the session. */
   readonly sender: string;
   readonly firstTime: number;
   /** At most a minute after the arrival of the last Event. */

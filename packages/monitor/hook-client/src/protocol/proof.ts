@@ -26,7 +26,7 @@ export interface HookProofOptions {
    */
   readonly host: string;
   /**
-   * From {@link createProofNonce}, a new one for each proof: an earlier response proves nothing.
+   * A fresh random value for each proof, since an earlier response proves nothing.
    */
   readonly nonce: string;
 }

@@ -38,8 +38,8 @@ export function trustedFolders(env: Environment = process.env): string[] {
 }
 
 /**
- * Returns the `PATH` for programs that aepkit starts: {@link trustedFolders}, then `~/.local/bin`,
- * where installers put agents even if only the user's shell knows about it.
+ * Returns the `PATH` for programs that aepkit starts: the folders that no project can write to,
+ * then `~/.local/bin`, where installers put agents even if only the user's shell knows about it.
  */
 export function cleanPath(env: Environment = process.env): string {
   const PATH = [...pathEntries(env), join(homedir(), '.local', 'bin')].join(delimiter);
