@@ -84,7 +84,7 @@ function describeRemains(
         `${path}: set by one of your environment variables. Delete it if you no longer need it`,
     ),
     ...describeProgram(context),
-    'any lines about aep that you added to your shell profile',
+    'any aepkit lines that you added to your shell profile',
   ];
 }
 
@@ -97,8 +97,9 @@ async function disconnectAgents(context: MonitorContext) {
     if ('file' in removal) {
       context.say(`Removed ${what} from ${removal.file}.`);
       const settings = (await AGENTS.get(agent)?.())?.hookSettings;
-      if (settings?.remains !== undefined)
-        {remains.add(`${settings.title}: ${settings.remains}, if it wrote any`);}
+      if (settings?.remains !== undefined) {
+        remains.add(`${settings.title}: ${settings.remains}, if it wrote any`);
+      }
     } else {
       failures.push(
         `${what} of ${agent}: ${removal.error.message}. Fix that and run this command again`,
