@@ -2,7 +2,7 @@
 // environment of whoever started it, can't show another session, and ends with its agent.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { lstat, open, readdir, rename, rm, symlink } from 'node:fs/promises';
+import { lstat, mkdir, open, readdir, rm, rmdir, symlink } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 
@@ -55,13 +55,15 @@ const SETUP = Object.entries({
 
 /**
  * tmux would expand `#()` in a folder's name, and fall back to the home folder if it's gone. And
- * by now, a link may have replaced the folder that was checked.
+ * by now, a link may have replaced the folder that was checked. `TMUX` has to name the socket's
+ * lasting path: see {@link startHidden}.
  */
 const ENTER_FOLDER =
-  'cd -P "$AEPKIT_FOLDER" && [ "$PWD" = "$AEPKIT_FOLDER" ] && unset AEPKIT_FOLDER && exec "$@"';
+  'cd -P "$AEPKIT_FOLDER" && [ "$PWD" = "$AEPKIT_FOLDER" ] && TMUX="$AEPKIT_SOCKET,$PPID,0" && ' +
+  'unset AEPKIT_FOLDER AEPKIT_SOCKET && exec "$@"';
 
 const FORMAT = [
-  ...['socket_path', '@about', '@session', '@typed', 'pane_tty', 'pane_dead', 'pane_dead_status'],
+  ...['@socket', '@about', '@session', '@typed', 'pane_tty', 'pane_dead', 'pane_dead_status'],
   ...['session_attached', 'session_last_attached', 'session_activity'],
 ].map((name) => `#{${name}}`);
 
@@ -115,19 +117,22 @@ export async function openPrivateTerminal(
 ): Promise<string> {
   makeFolder(terminalFolder(data));
   const socket = join(terminalFolder(data), randomBytes(4).toString('hex'));
-  const runCommands = (...commands: readonly (readonly string[])[]) =>
-    runProgram('tmux', ['-u', '-f', '/dev/null', '-S', socket, ...commands.flatMap(endCommand)], {
-      env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', AEPKIT_FOLDER: purpose.folder },
+  const place = { AEPKIT_FOLDER: purpose.folder, AEPKIT_SOCKET: socket };
+  const runCommands = (path: string, ...commands: readonly (readonly string[])[]) =>
+    runProgram('tmux', ['-u', '-f', '/dev/null', '-S', path, ...commands.flatMap(endCommand)], {
+      env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', ...place },
       keepsEnv: !purpose.isRemote,
       timeoutMs: 4 * TIMEOUT_MS,
     });
 
   const about = Buffer.from(JSON.stringify(purpose)).toString('base64url');
   try {
-    await runCommands(['start-server'], ...SETUP);
-    if (process.platform === 'linux') await hideSocket(socket);
+    const startServer = (path: string) => runCommands(path, ['start-server'], ...SETUP);
+    await (process.platform === 'linux' ? startHidden(socket, startServer) : startServer(socket));
     const size = ['-x', '120', '-y', '40'];
     await runCommands(
+      socket,
+      ['set-option', '-g', '@socket', socket],
       ['set-option', '-g', '@about', about],
       ['set-option', '-g', '@session', session],
       [
@@ -157,20 +162,43 @@ function endCommand(words: readonly string[]): readonly string[] {
 
 /**
  * Whoever reaches the socket can type into the agent, and run any command. A read-only mount
- * doesn't prevent that, so a sandbox that allows the network could. We therefore replace the socket
- * with a link to a descriptor in `/proc`, which doesn't resolve inside a sandbox. An idle client
+ * doesn't prevent that, so a sandbox that allows the network could. The socket is therefore only
+ * a link to a descriptor in `/proc`, which doesn't resolve inside a sandbox. An idle client
  * holds that descriptor until the server ends.
+ *
+ * A sandbox could wait for a new socket, so it must be out of reach from the start. It's created
+ * under a secret name in a folder that can't be listed, and not even tmux is told that name.
  */
-async function hideSocket(socket: string): Promise<void> {
-  await using handle = await open(socket, O_PATH);
-  const holder = startProgram('tmux', ['-S', socket, 'wait-for', 'end'], {
+async function startHidden(socket: string, startServer: (path: string) => Promise<unknown>) {
+  const cover = `${socket}.new`;
+  const secret = join(cover, randomBytes(16).toString('hex'));
+  await mkdir(cover, { mode: 0o300 });
+  try {
+    await mkdir(secret, { mode: 0o700 });
+    await using folder = await open(secret, O_PATH);
+    const path = `/proc/${process.pid}/fd/${folder.fd}/socket`;
+    try {
+      await startServer(path);
+      await linkSocket(path, socket);
+    } catch (error) {
+      await closePrivateTerminal(path);
+      throw error;
+    }
+  } finally {
+    await rm(secret, { recursive: true, force: true });
+    await rmdir(cover);
+  }
+}
+
+async function linkSocket(path: string, link: string): Promise<void> {
+  await using handle = await open(path, O_PATH);
+  const holder = startProgram('tmux', ['-S', '/proc/self/fd/3', 'wait-for', 'end'], {
     stdio: ['ignore', 'ignore', 'ignore', handle.fd],
     detached: true,
   });
   await once(holder, 'spawn');
   holder.unref();
-  await symlink(`/proc/${holder.pid ?? 0}/fd/3`, `${socket}.new`);
-  await rename(`${socket}.new`, socket);
+  await symlink(`/proc/${holder.pid ?? 0}/fd/3`, link);
 }
 
 /** Ends a terminal and its agent. Never rejects. */

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { findProgram } from '@aepkit/installation/programs';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -69,6 +70,20 @@ it('a sandbox that can read every file and use sockets cannot reach it', SLOW, a
   const reaches = (socket: string) =>
     inSandbox('tmux', '-S', socket, 'send-keys', 'y').status === 0;
   expect([reaches(ordinary), reaches(await start(data, shop))]).toEqual([true, false]);
+});
+
+it('a sandbox cannot find the socket while its server is starting', SLOW, async () => {
+  const sandbox = '--ro-bind / / --dev /dev --unshare-user --cap-drop ALL';
+  const hasSandbox = spawnSync('bwrap', [...sandbox.split(' '), 'true']).status === 0;
+  skipUnless(hasSandbox, 'needs bubblewrap. .ci/run installs it');
+  const { home, data, shop, started } = await createHome();
+  const search = `bwrap ${sandbox} find -L '${data}' -type s > ~/found 2> /dev/null`;
+  const real = `'${findProgram('tmux')}' "$@"`;
+  const script = `case "$*" in *start-server*) ${real}; ${search}; exit 0 ;; esac; exec ${real}`;
+  write(join(home, 'bin/tmux'), `#!/bin/sh\n${script}\n`);
+  const socket = await start(data, shop);
+  expect(readFileSync(join(home, 'found'), 'utf8')).toBe('');
+  expect((await started()).env.TMUX?.split(',')[0]).toBe(socket);
 });
 
 it('no agent starts if its folder has become a link at the last moment', SLOW, async () => {
