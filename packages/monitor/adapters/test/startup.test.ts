@@ -45,3 +45,15 @@ it.for([
   const args = codex.askingArgs(() => config);
   expect(args).toEqual(['--sandbox', sandbox, '--ask-for-approval', 'on-request']);
 });
+
+it.for([
+  ['approvals_reviewer = "auto_review"', 'workspace-write'],
+  [undefined, 'read-only'],
+])(
+  'a remote start of Codex with the settings %j asks a person, not a model',
+  ([config, sandbox]) => {
+    expect(codex.askingArgs(() => config).join(' ')).toBe(
+      `--sandbox ${sandbox} --ask-for-approval on-request --config approvals_reviewer=user`,
+    );
+  },
+);

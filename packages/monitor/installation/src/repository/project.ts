@@ -135,6 +135,8 @@ async function findMain(worktree: string, gitDir: string): Promise<string | unde
   const [named] = await readSetting(repository, 'core', 'worktree');
   const checkout = await followLinks(resolveTarget(repository, named ?? '..'));
   const isCheckout = checkout !== undefined && (await findGitDir(checkout)) === repository;
+  // A checkout is no bare repository, even if an agent has put a folder `worktrees` in it.
+  if (!isCheckout && (await findTop(repository)) === repository) return undefined;
   const project = isCheckout ? checkout : repository;
   return (await isShared(project)) ? undefined : project;
 }

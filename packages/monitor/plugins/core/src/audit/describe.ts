@@ -1,6 +1,6 @@
 // The words of the log for calls of the API.
 import type { Principal } from '@aepkit/access';
-import type { Routes } from '@aepkit/api';
+import type { Launch, Routes } from '@aepkit/api';
 import type { Input, Output } from '@aepkit/api/client';
 
 import type { ApiCall } from '../api/index.js';
@@ -59,6 +59,15 @@ export function describeCall({ contract, input, result }: ApiCall): string | und
   // So no route is forgotten. Its input may be a secret.
   const isChange = contract.scope === 'owner' && contract.method !== 'GET';
   return isChange ? `Called ${contract.name}` : undefined;
+}
+
+/** Returns what identifies the start of an agent, even if the call is repeated. Else undefined. */
+export function identifyStart({ contract, result }: ApiCall): string | undefined {
+  const starts: readonly string[] = ['POST /api/launches', 'POST /api/sessions/{sessionId}/launch'];
+  if (!starts.includes(contract.name)) return undefined;
+  // The caller chooses the id, but not the terminal.
+  const { id, attachCommand } = result as Launch;
+  return `${id} ${attachCommand ?? ''}`;
 }
 
 /** Returns a caller in words. */

@@ -9,11 +9,13 @@ import { orMissing, renameWithRetries } from '@aepkit/utils/files';
 
 /**
  * Rejections and the calls of guests have their own files. Otherwise a flood of either could push
- * the owner's changes out of the log.
+ * the owner's changes out of the log. So do the starts of agents, which a stolen phone could
+ * otherwise bury under its own replies.
  */
 const LOGS = {
   owner: { file: 'audit.jsonl', outcome: 'done' },
   guests: { file: 'audit-guests.jsonl', outcome: 'done' },
+  starts: { file: 'audit-starts.jsonl', outcome: 'done' },
   rejected: { file: 'audit-rejected.jsonl', outcome: 'rejected' },
 } as const;
 /** `aep` logs the attempts of agents, in a folder that `AEP_DATA` can move into their project. */
@@ -32,6 +34,8 @@ type AuditLog = (typeof LOGS)[keyof typeof LOGS];
 export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
   /** Whether the caller lacks the scope `owner`. Default false. */
   readonly isGuest?: boolean;
+  /** Whether it has started or resumed an agent. Default false. */
+  readonly isStart?: boolean;
 }
 
 /**
@@ -40,9 +44,10 @@ export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
  */
 export async function appendAudit(
   data: string,
-  { outcome, by, text, isGuest = false }: NewAuditEntry,
+  { outcome, by, text, isGuest = false, isStart = false }: NewAuditEntry,
 ): Promise<void> {
-  const done = isGuest ? LOGS.guests : LOGS.owner;
+  const ofCaller = isGuest ? LOGS.guests : LOGS.owner;
+  const done = isStart ? LOGS.starts : ofCaller;
   const log = outcome === 'done' ? done : LOGS.rejected;
   const file = join(data, log.file);
   const stats = await orMissing(stat(file));
@@ -59,7 +64,7 @@ function toLine({ at, by, text }: Omit<AuditEntry, 'outcome'>): string {
   return `${JSON.stringify({ at, by, text: text.slice(0, MAX_TEXT_CHARS) })}\n`;
 }
 
-/** Returns up to 100 entries each of the owner, of guests and of rejections, the newest first. */
+/** Returns up to 100 entries of each of the files, the newest first. */
 export async function readAudit(data: string): Promise<AuditEntry[]> {
   const logs = await Promise.all(Object.values(LOGS).map((log) => readLatest(data, log)));
   return logs

@@ -2,7 +2,7 @@
 // must be one that the owner has worked in, and not one that an agent has prepared.
 import { stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
-import { dirname, isAbsolute } from 'node:path';
+import { dirname, isAbsolute, relative } from 'node:path';
 
 import {
   expandPath,
@@ -49,10 +49,22 @@ export async function checkFolder(
     return undefined;
   }
   const found = await findProject(folder);
-  if (isOffLimits(data, found.worktree)) return undefined;
-  // A sandboxed agent can create a repository inside its own.
-  const isNested = (await findProject(dirname(found.project))).gitDir !== undefined;
-  return isNested ? undefined : { ...found, folder };
+  if (isOffLimits(data, found.worktree) || holdsSettings(found)) return undefined;
+  return (await isNested(found)) ? undefined : { ...found, folder };
+}
+
+/** A sandboxed agent can create a repository inside its own, or a worktree of another one. */
+async function isNested({ project, worktree }: FoundProject): Promise<boolean> {
+  if ((await findProject(dirname(project))).gitDir !== undefined) return true;
+  const outer = await findProject(dirname(worktree));
+  return outer.gitDir !== undefined && outer.project !== project;
+}
+
+/** Outside of Git, a folder such as `~/.ssh` or `~/.claude` has keys, settings or caches. */
+function holdsSettings({ worktree, gitDir }: FoundProject): boolean {
+  const home = realPath(homedir());
+  const isHidden = isInFolder(worktree, home) && relative(home, worktree).startsWith('.');
+  return isHidden && gitDir === undefined;
 }
 
 /** An agent may write in its folder, and every sandbox may write temporary files. */

@@ -118,13 +118,13 @@ export class Launches {
     const reopened = terminals.find(
       (each) => session !== undefined && each.agent === agent.name && each.session === session,
     );
-    if (reopened !== undefined) {
-      return this.#followers.has(reopened.socket) ? refuse(obstacle('running')) : reopened.socket;
-    }
+    if (reopened !== undefined && this.#followers.has(reopened.socket)) refuse(obstacle('running'));
 
-    const limit = this.checkLimits(terminals);
+    // Using an open terminal counts towards the hour too, or such calls could flood the audit log.
+    const limit = this.checkLimits(reopened === undefined ? terminals : []);
     if (limit !== undefined) refuse(limit);
     this.#startTimes.push(performance.now());
+    if (reopened !== undefined) return reopened.socket;
     const { env } = process;
     return await startAgent(data, agent, { folder, session, continues, env, isRemote: true });
   }

@@ -1,9 +1,14 @@
 // Decides whether a caller may start an agent, and with what. A caller names only ids.
+import { isAbsolute } from 'node:path';
+
 import { type Access, OWNER, type Principal, senderOf } from '@aepkit/access';
 import { isPlainId } from '@aepkit/agents';
 import { isConnected } from '@aepkit/agents/hooks';
+import { findRunningAgent } from '@aepkit/agents/running-agent';
 import type { LaunchObstacle } from '@aepkit/api';
 import type { SessionSummary } from '@aepkit/history';
+import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
+import { checkPath } from '@aepkit/installation/programs';
 
 import type { SessionName } from '../session/session-name.js';
 import { checkTmux, findPrivateTerminal } from '../terminal/private-terminal.js';
@@ -32,6 +37,8 @@ interface NewSession {
 
 export class Planner {
   readonly #deps: PlannerDeps;
+  /** An agent that ran `aep collector` chose our variables, and new agents would inherit them. */
+  readonly #parentAgent = process.argv0 === STARTED_BY_AEPKIT ? undefined : findRunningAgent();
 
   constructor(deps: PlannerDeps) {
     this.#deps = deps;
@@ -49,6 +56,10 @@ export class Planner {
     const refusal = this.checkCaller(caller);
     if (refusal !== undefined) return refusal;
     if (!this.#deps.isOn()) return obstacle('starting-off');
+    if (this.#parentAgent !== undefined) {
+      const message = `aepkit can't start agents because ${this.#parentAgent.title} started the collector. Restart it from your own terminal.`;
+      return { code: 'unsupported', message };
+    }
     const advice = await checkTmux();
     return advice === undefined ? undefined : obstacle('no-tmux', advice);
   }
@@ -104,8 +115,19 @@ export class Planner {
 
 export async function checkAgent(agent: StartableAgent): Promise<LaunchObstacle | undefined> {
   if (agent.file === undefined) return obstacle('not-installed', agent.title);
+  const untrusted = checkSettingsFolder(agent);
+  if (untrusted !== undefined) return untrusted;
   // Without hooks, nobody would see the session, or could answer or stop it.
   return (await isConnected(agent.name)) ? undefined : obstacle('not-connected', agent.title);
+}
+
+/** The hook that started the collector passed on this variable, and a project can set it. */
+function checkSettingsFolder({ title, hookSettings }: StartableAgent): LaunchObstacle | undefined {
+  const { folderVariable = '' } = hookSettings;
+  const folder = process.env[folderVariable] ?? '';
+  if (folder === '' || (isAbsolute(folder) && checkPath(folder) === undefined)) return undefined;
+  const message = `aepkit won't start ${title} because agents can write to the folder in ${folderVariable}. Restart the collector without that variable.`;
+  return { code: 'unsupported', message };
 }
 
 async function findAgent(name: string): Promise<StartableAgent | LaunchObstacle> {
