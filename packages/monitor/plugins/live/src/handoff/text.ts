@@ -15,6 +15,10 @@ const LINE_BREAK = /\r\n|[\v\f\r\u0085\u2028\u2029]/g;
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 /** Agents attach the file that a prompt mentions as `@path`, without asking for permission. */
 const MENTION = /(?<![\w\\])@/g;
+/** They also attach an image whose path ends a pasted line, or comes before another path. */
+const IMAGE = /\.(?=(?:png|jpe?g|gif|webp)\b)/gi;
+/** An absolute path, or a line so long that it's pasted in pieces. Any of those can be a path. */
+const MAY_ATTACH = /(?:^|\s)['"]?\/|^.{300}/m;
 
 const ENDINGS: Partial<Record<Outcome, string>> = {
   limited: ', which hit its usage limit',
@@ -39,9 +43,11 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
   const opening = `You're taking over from ${from}${ENDINGS[activity.outcome ?? 'done'] ?? ''}.`;
   // Secrets go before any cut, which could leave a part that no rule recognizes.
   const clean: Clean = (text) =>
-    visibleText(hideSecrets(text.toWellFormed().replace(LINE_BREAK, '\n').replace(INVISIBLE, '')))
-      .replace(MENTION, '\\@')
-      .trim();
+    escapeAttachments(
+      visibleText(
+        hideSecrets(text.toWellFormed().replace(LINE_BREAK, '\n').replace(INVISIBLE, '')),
+      ),
+    ).trim();
   if (!hasConversation(recap)) {
     return `${opening} Its conversation wasn't saved, so look at the uncommitted changes and the latest commits here, then ask me what to do next.`;
   }
@@ -67,6 +73,11 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
 
 export function hasConversation({ request, messages }: Recap): boolean {
   return request !== undefined || messages.length > 0;
+}
+
+function escapeAttachments(text: string): string {
+  const escaped = text.replace(MENTION, '\\@');
+  return MAY_ATTACH.test(escaped) ? escaped.replace(IMAGE, String.raw`\u002e`) : escaped;
 }
 
 /** Keeps as many of the latest messages as fit. */

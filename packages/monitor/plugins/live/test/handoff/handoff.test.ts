@@ -134,6 +134,14 @@ it('a handoff has no secret, hidden character or file mention, even at the level
   );
 });
 
+it('a handoff cannot make the next agent attach an image', async () => {
+  const { turn, read } = await open();
+  await turn('Replace logo.png', 'See /home/kim/passport.PNG\nand /home/kim/card.jpg /etc');
+  await turn('Go on', `${'x'.repeat(348)}/home/kim/scan.webp`);
+  const { text } = await read();
+  expect(text?.match(/\w+\.(?:png|jpg|webp)/gi)).toEqual(['logo.png']);
+});
+
 it('a huge session fits into 8,000 characters, and no cut exposes part of a secret', async () => {
   const { turn, hook, use, read } = await open();
   await turn(`${'Fix it. '.repeat(247)}${TOKEN} ${'more '.repeat(9000)}`, 'a\n'.repeat(9000));
