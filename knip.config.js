@@ -81,6 +81,8 @@ export default {
     // Browsers load it by its address.
     'apps/console': workspace({
       entry: ['src/public/service-worker.js!', 'src/demo/{main.tsx,node.ts,no-storage.ts}!'],
+      // A style sheet refers to their files.
+      ignoreDependencies: ['@fontsource-variable/geist', '@fontsource-variable/geist-mono'],
     }),
     'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // The packaging tests write this file from the README.

@@ -22,7 +22,6 @@ export { visible };
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 3_600_000;
-export const DAY_MS = 86_400_000;
 
 /** Returns `1,284`. */
 export function formatNumber(value: number): string {

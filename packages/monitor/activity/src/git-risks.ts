@@ -6,7 +6,7 @@ import { followFolders, splitGit } from './git-commands.js';
 import { skipFlags } from './shell-wrappers.js';
 
 /** How a file differs from the last commit. A tracked file can be both staged and unstaged. */
-export type GitChange = 'staged' | 'unstaged' | 'untracked' | 'ignored';
+type GitChange = 'staged' | 'unstaged' | 'untracked' | 'ignored';
 
 /** What one Git command would do to uncommitted changes. */
 export interface GitRisk {

@@ -54,7 +54,7 @@ interface FilterProps {
   readonly children?: ComponentChildren;
 }
 
-export function Filter({ label, value, clear, children }: FilterProps) {
+function Filter({ label, value, clear, children }: FilterProps) {
   const words = (
     <>
       <span class="dim">{label}</span> <span class="cut">{value}</span>
