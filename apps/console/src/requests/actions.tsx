@@ -35,11 +35,14 @@ export function Actions({ step, children }: { step: string; children?: Component
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(arm, [arm, step]);
   // If the button with the focus goes away, the card takes it, so the keyboard keeps its place.
+  // A field that has just appeared may have been quicker, and then keeps it.
   const focused = document.activeElement;
   const hadFocus = box.current?.contains(focused) === true;
   useLayoutEffect(() => {
+    const isTaken = ![focused, document.body, null].includes(document.activeElement);
     const isLost = hadFocus && (focused?.isConnected === false || result !== undefined);
-    if (isLost) box.current?.closest<HTMLElement>('[data-keys]')?.focus({ preventScroll: true });
+    if (isLost && !isTaken)
+      box.current?.closest<HTMLElement>('[data-keys]')?.focus({ preventScroll: true });
   });
 
   return (

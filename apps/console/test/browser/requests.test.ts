@@ -367,7 +367,8 @@ it('title and icon of the tab count questions, and the browser notifies a person
     [expect.any(String), expect.stringMatching(/wants to run a command\nmake news$/)],
   ]);
   await button(page, 'Deny with a note').click();
-  await page.getByLabel('Note for the agent').fill('Not today');
+  await page.getByLabel('Note for the agent').waitFor();
+  await page.keyboard.type('Not today');
   await button(page, 'Deny').click();
   expect(await agent).toContain('Not today');
 

@@ -27,7 +27,8 @@ function dismiss(): void {
 function NextSteps() {
   const { data } = useLoad('GET /api/setup', {}, { revision: sessions.value, pauseMs: RELOAD_MS });
   const problems = data?.agents.flatMap((agent) => (agent.connected ? agent.problems : []));
-  const lines = [...(problems ?? []).map(sentence), ...notes.value];
+  const steps = (problems ?? []).map(sentence);
+  const lines = [...steps, ...notes.value];
   const isDone = problems !== undefined && lines.length === 0;
   useEffect(() => {
     if (isDone) dismiss();
@@ -40,7 +41,7 @@ function NextSteps() {
   );
   return (
     <Banner icon={icons.info} action={action}>
-      <b>Almost there</b> {lines.join('. ')}
+      <b>{steps.length > 0 ? 'Almost there' : 'Connected'}</b> {lines.join('. ')}.
     </Banner>
   );
 }
