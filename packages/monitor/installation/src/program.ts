@@ -1,8 +1,9 @@
 // Copies aepkit. Each build gets a folder of its own, and `aep.mjs` names the current one. So an
 // upgrade is one step, and a collector that still runs keeps its files.
 import { hash } from 'node:crypto';
-import { constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, readdir, rm, stat, utimes } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -18,7 +19,8 @@ const MIN_UNUSED_MS = 600_000;
 const PROGRAM_PARTS = ['package.json', 'bin', 'dist', 'wasm'];
 
 interface ProgramFile {
-  /** Relative to the package. */
+  readonly source: string;
+  /** Relative to the copy. */
   readonly path: string;
   readonly size: number;
   readonly mtime: Date;
@@ -89,34 +91,50 @@ function buildsFolder(): string {
 /** Copies a program, unless this build is there already. Returns `main` in the copy. */
 async function copyBuild(main: string): Promise<string> {
   const root = packageFolder(main);
-  const files = PROGRAM_PARTS.flatMap((name) => listFiles(root, name));
+  const files = [
+    ...PROGRAM_PARTS.flatMap((name) => listFiles(join(root, name), name)),
+    ...listAddon(root),
+  ];
   // In a clone, the version stays the same after `git pull`.
-  const fingerprint = hash('sha256', JSON.stringify(files)).slice(0, 12);
+  const state = files.map(({ path, size, mtime }) => [path, size, mtime]);
+  const fingerprint = hash('sha256', JSON.stringify(state)).slice(0, 12);
 
   const build = join(buildsFolder(), `${readVersion(main)}-${fingerprint}`);
-  if (!existsSync(build)) await writeBuild(build, root, files);
+  if (!existsSync(build)) await writeBuild(build, files);
   return join(build, relative(root, main));
 }
 
-function listFiles(root: string, path: string): ProgramFile[] {
-  const stats = statSync(join(root, path), { throwIfNoEntry: false });
+function listFiles(source: string, path: string): ProgramFile[] {
+  const stats = statSync(source, { throwIfNoEntry: false });
   if (stats === undefined) return [];
-  if (!stats.isDirectory()) return [{ path, size: stats.size, mtime: stats.mtime }];
-  return readdirSync(join(root, path)).flatMap((name) => listFiles(root, join(path, name)));
+  if (!stats.isDirectory()) return [{ source, path, size: stats.size, mtime: stats.mtime }];
+  return readdirSync(source).flatMap((name) => listFiles(join(source, name), join(path, name)));
 }
 
-async function writeBuild(
-  build: string,
-  root: string,
-  files: readonly ProgramFile[],
-): Promise<void> {
+/** Native code can't be bundled. If koffi is installed for weida's sockets, the copy gets it too. */
+function listAddon(root: string): ProgramFile[] {
+  const koffi = findPackage('koffi', root);
+  if (koffi === undefined) return [];
+  const binaries = `@koromix/koffi-${process.platform}-${process.arch}`;
+  return Object.entries({ koffi, [binaries]: findPackage(binaries, koffi) }).flatMap(
+    ([name, folder]) => (folder === undefined ? [] : listFiles(folder, join('node_modules', name))),
+  );
+}
+
+function findPackage(name: string, from: string): string | undefined {
+  const places = createRequire(join(from, 'package.json')).resolve.paths(name) ?? [];
+  const found = places.map((place) => join(place, name)).find((path) => existsSync(path));
+  return found === undefined ? undefined : realpathSync(found);
+}
+
+async function writeBuild(build: string, files: readonly ProgramFile[]): Promise<void> {
   makeFolder(buildsFolder());
   const draft = await mkdtemp(`${build}.draft-`);
   try {
     for (const folder of new Set(files.map(({ path }) => dirname(path)))) {
       makeFolder(join(draft, folder));
     }
-    const copies = files.map((file) => copyInto(draft, root, file));
+    const copies = files.map((file) => copyInto(draft, file));
     // After a failure, no copy may still write into the draft while it is removed.
     await Promise.allSettled(copies);
     await Promise.all(copies);
@@ -130,8 +148,8 @@ async function writeBuild(
 }
 
 /** The time stays, because a collector that is older than its files counts as outdated. */
-async function copyInto(folder: string, root: string, { path, mtime }: ProgramFile): Promise<void> {
-  await copyFile(join(root, path), join(folder, path), constants.COPYFILE_FICLONE);
+async function copyInto(folder: string, { source, path, mtime }: ProgramFile): Promise<void> {
+  await copyFile(source, join(folder, path), constants.COPYFILE_FICLONE);
   await utimes(join(folder, path), mtime, mtime);
 }
 

@@ -69,6 +69,20 @@ describe('the installation', () => {
     expect(nodePath()).toBe(installPaths().node);
   });
 
+  it('the installed copy keeps koffi and its binaries', async () => {
+    const modules = '.npm/_npx/1.0.0/node_modules';
+    const binaries = `@koromix/koffi-${process.platform}-${process.arch}`;
+    const installation = await cachedProgram('1.0.0');
+    await write({
+      [`${modules}/@aepkit/cli/dist/main.js`]: 'module.exports = require("koffi")',
+      [`${modules}/koffi/index.js`]: `module.exports = require("${binaries}")`,
+      [`${modules}/${binaries}/index.js`]: 'module.exports = "native"',
+    });
+    await installation.keep();
+    await fs.rm(home.file('.npm'), { recursive: true });
+    expect(run(installPaths().script)).toBe('1.0.0 native asset');
+  });
+
   it('renew writes nothing without a copy, follows upgrades, and ignores an earlier version', async () => {
     const first = await cachedProgram('1.9.0');
     await first.renew();
