@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 
-import { until } from '../lib/wait.mjs';
 import { click, openSession } from '../lib/page.mjs';
+import { until } from '../lib/wait.mjs';
 
 const PROMPT = 'Round the prices of the basket';
 
