@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 
 import type { HookRecord } from '@aepkit/adapter-kit';
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
@@ -14,7 +13,10 @@ interface Recorded {
 
 /** The hook calls of four real sessions, in order. */
 const recorded: readonly Recorded[] = readFileSync(
-  fileURLToPath(import.meta.resolve('@aepkit/adapters/recordings/claude-code/sessions.jsonl')),
+  new URL(
+    '../../../packages/monitor/adapters/recordings/claude-code/sessions.jsonl',
+    import.meta.url,
+  ),
   'utf8',
 )
   .trim()
