@@ -72,7 +72,7 @@ function patchCalls(t) {
 // Where an agent reports too little for Git's diff: what aepkit has to say instead, by file.
 const UNSEEN = { 'gone.js': 'unseen', 'lib/new.js': 'unseen' };
 const LIMITS = {
-  kilo: UNSEEN,
+  kilo: { ...UNSEEN, 'no-newline.txt': 'dedented' },
   opencode2: { ...UNSEEN, 'readme.md': 'overwritten' },
   opencode: {
     ...UNSEEN,

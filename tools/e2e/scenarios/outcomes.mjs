@@ -1,5 +1,6 @@
 // What came of a turn: its tests, its changed files and its commit.
 import { execFileSync } from 'node:child_process';
+import { DatabaseSync } from 'node:sqlite';
 
 import { CONVERSATION, openSession, takePictures, wantsPictures } from '../lib/page.mjs';
 
@@ -66,6 +67,13 @@ async function play(t, check) {
   await check(AT_THE_END);
 }
 
+/** OpenCode 1 stores no end of a turn, so an import ends the last one after five quiet minutes. */
+function backdateMessages(t) {
+  const database = new DatabaseSync(t.path('../.local/share/opencode/opencode.db'));
+  database.exec('UPDATE message SET time_updated = time_updated - 600000');
+  database.close();
+}
+
 const AT_THE_END = { tests: 'passed', testsPassed: null, changedFiles: 1, uncommittedFiles: 0 };
 
 const expectSession = (t, work) =>
@@ -114,6 +122,7 @@ export const scenarios = [
       await play(t, () => undefined);
       await t.say(t.agent.quit);
       await t.terminal.waitForExit();
+      if (t.agent.name === 'opencode') backdateMessages(t);
       const { code } = await t.aep.run('history', 'import', '--from', t.agent.aepName);
       t.expectNow('aep history import', code, 0);
       await expectSession(t, AT_THE_END);

@@ -44,8 +44,8 @@ async function allowFromPush(t, phone, service) {
   if (!(await t.expect('a push for the prompt', () => findPush() !== undefined, true))) return;
   await phone.deliver(findPush());
   const shown = {
-    title: /needs you/,
-    body: 'Claude Code in shop wants to run a command.',
+    title: 'shop needs you',
+    body: 'Claude Code wants to run a command.',
     url: /^https:.*\/s\/\d+$/,
   };
   await t.expect('notifications on the phone', phone.notifications, [shown]);

@@ -150,7 +150,7 @@ async function filmAllow(t) {
   await t.idle('Fixed.');
   await t.agree('at the end', { state: 'your-turn' }, (await t.aep.sessions())[0].session);
   await shoot('Fixed.', 1800, 'See how it went, and what it changed');
-  const row = page.getByRole('link', { name: 'Cap coupons' });
+  const row = page.getByRole('link', { name: /^Cap coupons/ });
   await film.point(row);
   await row.click();
   await shoot('You allowed', 4200);

@@ -25,7 +25,7 @@ const MANY_LINES = longReply(finding, 'Then say goodbye');
 async function reply(t, text, answer) {
   t.model.script(text.split('\n').at(-1), [{ text: answer }]);
   const { stdout, stderr } = await t.aep.run('reply', await t.sessionId(), text);
-  t.expectNow('aep reply', stdout + stderr, /Arrived/);
+  t.expectNow('aep reply', stdout + stderr, /^Delivered/);
   await t.goesOn('the reply starts a turn', answer);
   t.expectNow('the model has all of it', t.model.hasRead(JSON.stringify(text).slice(1, -1)), true);
   await t.agree('after the reply', steps.IDLE);
