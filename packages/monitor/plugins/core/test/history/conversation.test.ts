@@ -383,3 +383,17 @@ it('a session without text says so', async () => {
   const { sessionId } = await startSession('bare', 'metadata');
   expect(await api.call(CONVERSATION, { sessionId })).toMatchObject({ textState: 'not-stored' });
 });
+
+it('the answer to a guardrail reads like the button that gave it', async () => {
+  const { sessionId, add } = await startSession('guarded');
+  const options = [{ id: 'go-on', label: 'Continue' }];
+  const request = { id: '01ARZ3NDEKTSV4RRFFQ69G5FAV', subject: 'brake' };
+  const link = { subject: request.id, cause: request.id };
+  await add(
+    ['attention.requested', { kind: 'other', prompt: 'Three failures', options }, request],
+    ['attention.answered', { answer: { option: 'go-on' }, via: 'control' }, link],
+    ['attention.resolved', { resolution: 'answered' }, link],
+  );
+  const { items } = await api.call(CONVERSATION, { sessionId });
+  expect(items.at(-1)).toMatchObject({ kind: 'question', questions: [{ answer: 'Continue' }] });
+});

@@ -5,6 +5,8 @@ import {
   findSubagentReport,
   findSubagentTask,
   findToolAction,
+  GUARDRAIL_OPTIONS,
+  GUARDRAIL_SUBJECT,
   pickWork,
   shortenPaths,
   sumLines,
@@ -86,9 +88,10 @@ class ItemReader {
       case 'message':
         return await this.#readMessage(entry.row);
       case 'request': {
-        const { text: question, answer } = entry.row;
+        const { text: question, tool, answer: given } = entry.row;
+        const label = tool === GUARDRAIL_SUBJECT ? GUARDRAIL_OPTIONS.get(given ?? '') : undefined;
         const request = viewRequest(entry.row);
-        return { kind: 'question', questions: [{ question, answer }], request };
+        return { kind: 'question', questions: [{ question, answer: label ?? given }], request };
       }
       case 'commit': {
         const { kind, ref, branch, title } = entry.row;
