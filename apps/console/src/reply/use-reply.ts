@@ -58,7 +58,9 @@ function findPace(state: ReplyState | undefined): number {
 export function useReply({ sessionId, state, turns }: Session, onArrival?: () => void) {
   const pace = useRef(RELOAD_MS);
   const input = isPaired() ? { sessionId } : undefined;
-  const revision = `${state} ${turns} ${state === 'ended' || Math.floor(now.value / pace.current)}`;
+  // A queued reply is given up shortly after its session has ended.
+  const isFinal = state === 'ended' && pace.current === RELOAD_MS;
+  const revision = `${state} ${turns} ${isFinal || Math.floor(now.value / pace.current)}`;
   const { data, error, reload } = useLoad('GET /api/sessions/{sessionId}/replies', input, {
     revision,
   });
