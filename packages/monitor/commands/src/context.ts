@@ -102,3 +102,8 @@ export class MonitorContext extends Context {
     return names.find((name) => this.variable(name));
   }
 }
+
+/** Returns whether a person can see a prompt and answer it. `$(…)` captures only the output. */
+export function hasTerminal({ stdin, stdout }: MonitorContext): boolean {
+  return stdin.isTTY && stdout.isTTY;
+}

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { CliError, escapeText, EXIT } from '@aepkit/commands';
 import * as clack from '@clack/prompts';
 
-import type { MonitorContext } from './context.js';
+import { hasTerminal, type MonitorContext } from './context.js';
 
 /** Answers of a script. All questions share one reader, because it reads ahead. */
 const scripts = new WeakMap<MonitorContext, AsyncIterator<string, undefined>>();
@@ -42,7 +42,7 @@ export async function choose(
 ): Promise<string> {
   const message = escapeText(question);
   const options = Object.entries(labels).map(([value, label]) => ({ value, label }));
-  if (context.stdin.isTTY && context.stdout.isTTY) {
+  if (hasTerminal(context)) {
     return unlessCancelled(
       await clack.select({
         message,

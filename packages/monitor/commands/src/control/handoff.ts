@@ -38,7 +38,10 @@ export async function handOff(
     sessionId,
     agent,
   });
-  if (isPrintOnly) return await context.print(escapeLines(text ?? ''));
+  if (isPrintOnly) {
+    await context.print(escapeLines(text ?? ''));
+    return;
+  }
   if (state === 'working' || state === 'asks-you') {
     throw new CliError(
       `session ${sessionId} is still working. Stop it first: aep stop ${sessionId}`,

@@ -20,7 +20,7 @@ import { shownIn } from '@aepkit/taxonomy';
 import { defined, Wakeup } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 import { terminalWidth } from '../sessions/table.js';
 import { openInput } from './answer-input.js';
 import { askAnswer, type Dialogue, type Shown } from './ask-answer.js';
@@ -56,9 +56,6 @@ const ALL_CLEAR = 'All clear. No agent needs you.';
 const DISPUTED =
   "Two requests have this id, so your answer could go to the wrong one. Answer in the agent's terminal.";
 
-const isTerminal = (context: MonitorContext): boolean =>
-  context.stdin.isTTY && context.stdout.isTTY;
-
 async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> {
   const onlyLists = flags.json ?? flags.list ?? false;
   if (flags.interactive === true && onlyLists) {
@@ -66,7 +63,7 @@ async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> 
   }
   const endpoint = await findEndpoint(context, flags);
   const requests = await openRequests(context, endpoint, flags.session);
-  if (flags.interactive ?? (isTerminal(context) && !onlyLists)) {
+  if (flags.interactive ?? (hasTerminal(context) && !onlyLists)) {
     return answerAll(context, endpoint, requests, flags);
   }
 
@@ -136,7 +133,7 @@ async function answerAll(
       changed.wake();
     },
   });
-  using input = openInput(context, isTerminal(context), changed);
+  using input = openInput(context, hasTerminal(context), changed);
   await requests.load();
 
   /** Returns false if the person quits. */
@@ -171,7 +168,7 @@ async function answerAll(
       requests.isDisputed(event) ? DISPUTED : `${capitalize(requests.explainEnd(event))}.`,
     ]);
     // Input for this request must not answer the next one.
-    if (isTerminal(context)) await input.ask('Press Enter to continue: ');
+    if (hasTerminal(context)) await input.ask('Press Enter to continue: ');
     return true;
   }
 

@@ -7,9 +7,9 @@ import { delay, systemTimers } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 import { askForSession } from '../sessions/named-session.js';
-import { canPick, SESSION_HELP } from '../sessions/pick-session.js';
+import { SESSION_HELP } from '../sessions/pick-session.js';
 
 const REPLIES = 'GET /api/sessions/{sessionId}/replies';
 const POLL_INTERVAL_MS = 300;
@@ -75,7 +75,7 @@ async function reply(
 }
 
 async function readReply(context: MonitorContext, words: readonly string[], isTakingBack: boolean) {
-  if (words.length === 0 && !isTakingBack && canPick(context)) {
+  if (words.length === 0 && !isTakingBack && hasTerminal(context)) {
     const { askText } = await import('../prompts.js');
     return await askText(context, 'Your reply');
   }

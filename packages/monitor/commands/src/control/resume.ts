@@ -14,13 +14,13 @@ import {
 import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { handOff } from './handoff.js';
 import { sendToSession, sessionCommand } from './send-command.js';
-import { attach, hasTerminal, startAndAttach } from './start-agent.js';
+import { attach, startAndAttach } from './start-agent.js';
 
 /** With one of these flags, `aep resume` always unpauses, so a script never ends up in tmux. */
 const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'] as const;

@@ -15,7 +15,7 @@ import {
 } from '@aepkit/plugin-live/launch';
 import { realPath } from '@aepkit/utils/files';
 
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 
 interface Start {
@@ -50,10 +50,6 @@ export async function startAndAttach(context: MonitorContext, start: Start): Pro
   if (typing !== undefined && (await typing) !== 'done') {
     context.say(`${agent.title} didn't get your prompt.`);
   }
-}
-
-export function hasTerminal({ stdin, stdout }: MonitorContext): boolean {
-  return stdin.isTTY === true && stdout.isTTY === true;
 }
 
 /** Shows a tmux pane here. If its agent fails, this prints why and takes its exit code. */

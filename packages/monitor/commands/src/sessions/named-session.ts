@@ -4,9 +4,9 @@ import type { SessionQuery } from '@aepkit/api/client';
 import { CliError, type EndpointFlags, EXIT } from '@aepkit/commands';
 
 import { HistoryClient } from '../client/history-client.js';
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 import { findProjectAround } from './filter.js';
-import { canPick, pickSession } from './pick-session.js';
+import { pickSession } from './pick-session.js';
 
 const MAX_OFFERED = 15;
 
@@ -38,7 +38,7 @@ export async function askForSession(
   { query, problem }: { readonly query?: SessionQuery; readonly problem: string },
 ): Promise<string> {
   const history = new HistoryClient(context, flags);
-  const sessions = canPick(context)
+  const sessions = hasTerminal(context)
     ? await history.sessions({ ...query, limit: MAX_OFFERED }).catch(() => [])
     : [];
   if (sessions.length === 0) throw new CliError(problem, EXIT.usage);

@@ -2,7 +2,7 @@ import { formatWhen } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import { CliError, clip, EXIT, oneLine } from '@aepkit/commands';
 
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 import { formatStatus } from './session-text.js';
 
 /** Help for an argument that names a session. */
@@ -12,18 +12,13 @@ const MAX_CHOICES = 15;
 const MAX_NAMED = 5;
 const TITLE_COLUMNS = 40;
 
-/** Returns whether a person can answer a question. Output may be captured, as by `$(…)`. */
-export function canPick({ stdin, stdout }: MonitorContext): boolean {
-  return stdin.isTTY && stdout.isTTY;
-}
-
 /** Lets a person pick a session. In a script, it throws CliError with the choices. */
 export async function pickSession(
   context: MonitorContext,
   sessions: readonly Session[],
   problem: string,
 ): Promise<Session> {
-  if (!canPick(context)) {
+  if (!hasTerminal(context)) {
     const named = sessions.slice(0, MAX_NAMED).map((each) => `${each.sessionId} (${title(each)})`);
     const more = sessions.length > MAX_NAMED ? ', …' : '';
     throw new CliError(`${problem}. Use a number: ${named.join(', ')}${more}`, EXIT.usage);
