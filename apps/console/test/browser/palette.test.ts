@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { heading, link, press, role } from './support/page.js';
+import { heading, link, press, role, pageTitle } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -26,7 +26,7 @@ it('the empty palette lists what needs you, and opens a request without answerin
   await find(page, '');
   await role(page, 'group', 'Recent sessions').getByText('Tidy up').waitFor();
   await page.keyboard.press('Enter');
-  await heading(page, 'Ship it').waitFor();
+  await pageTitle(page, 'Ship it').waitFor();
   expect((await collector.api.call('GET /api/requests')).requests).toHaveLength(1);
 });
 
@@ -46,7 +46,7 @@ it('Enter waits for the best match, and the palette also finds settings and numb
   await find(page, 'penny');
   await page.keyboard.press('Enter');
   response.resolve(undefined);
-  await heading(page, 'Zebra penny bug').waitFor();
+  await pageTitle(page, 'Zebra penny bug').waitFor();
 
   await find(page, 'retention');
   await page.keyboard.press('Enter');

@@ -67,8 +67,13 @@ it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed w
   await button(page, 'Allow').click();
   await agent;
   await result(page, 'Sending…').waitFor();
-  await page.evaluate('{ const { now } = Date; Date.now = () => now() + 30_000; }');
-  await result(page, 'Not confirmed').waitFor();
+  // An update from the collector corrects the page's clock, and so undoes a jump.
+  const seeOrJump = async (): Promise<boolean> => {
+    if (await result(page, 'Not confirmed').isVisible()) return true;
+    await page.evaluate('{ const { now } = Date; Date.now = () => now() + 30_000; }');
+    return false;
+  };
+  await expect.poll(seeOrJump, { interval: 1500, timeout: 30_000 }).toBe(true);
   expect(await page.getByRole('article').innerText()).not.toContain('Allowed');
   await collector.hook('slow', 'PostToolUse', use);
   await result(page, 'Allowed').waitFor();

@@ -3,7 +3,7 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { button, choose, heading, link, press, role, scrollTo } from './support/page.js';
+import { button, choose, heading, link, press, role, scrollTo, pageTitle } from './support/page.js';
 import { importSample } from './support/sample-work.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -80,7 +80,7 @@ it('a session can be renamed by keyboard alone', async ({ collector, open, page 
   await press(page, 'Enter', role(page, 'textbox', 'Title'));
   await page.keyboard.type('Webhooks');
   await press(page, 'Enter', button(page, 'More actions'));
-  await heading(page, 'Webhooks').waitFor();
+  await pageTitle(page, 'Webhooks').waitFor();
   await link(page, 'Now').click();
   await link(page, 'Webhooks').waitFor();
 });

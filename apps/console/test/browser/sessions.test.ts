@@ -7,7 +7,16 @@ import { expect } from 'vitest';
 
 import { createSampleWork } from '../../scripts/sample-work.mjs';
 import { it } from './support/fixtures.js';
-import { button, heading, link, navigate, press, role, scrollTo } from './support/page.js';
+import {
+  button,
+  heading,
+  link,
+  navigate,
+  press,
+  role,
+  scrollTo,
+  pageTitle,
+} from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -146,7 +155,7 @@ it('the keyboard returns to the row that it opened, and a filter ends a selectio
   await press(page, 'j', link(page, 'One'));
   await press(page, 'j', link(page, 'Two'));
   await page.keyboard.press('Enter');
-  await heading(page, 'Two').waitFor();
+  await pageTitle(page, 'Two').waitFor();
   await press(page, 'Escape', link(page, 'Two'));
 
   await page.keyboard.press('x');

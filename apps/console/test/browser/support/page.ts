@@ -22,6 +22,11 @@ export function heading(scope: Scope, name: string | RegExp): Locator {
   return role(scope, 'heading', name);
 }
 
+/** The heading of the whole view. A session's first prompt can be a heading with the same text. */
+export function pageTitle(page: Page, name: string): Locator {
+  return page.getByRole('heading', { name, exact: true, level: 1 });
+}
+
 /** Chooses an item in the menu of a session. */
 export async function choose(page: Page, item: string | RegExp): Promise<void> {
   await button(page, 'More actions').click();

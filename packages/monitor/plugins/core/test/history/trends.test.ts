@@ -221,7 +221,7 @@ it.each([
   'usage?by=toString',
   'usage?zone=Mars/Base',
   'waits?since=5&until=5',
-  'usage?since=0',
+  'usage?since=1',
   'tools?limit=0',
   'waits?since=8639999999999999&until=8640000000000000',
   'tools?until=9999999999999999',
