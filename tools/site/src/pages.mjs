@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { getPackages } from '@manypkg/get-packages';
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-export const CONTENTS = 'docs/README.md';
+const CONTENTS = 'docs/README.md';
 
 /** Matches code, which must not change, or the relative target of a link or an image. */
 const CODE_OR_LINK =

@@ -4,9 +4,9 @@ import { ApiError, createClient } from '@aepkit/api/client';
 import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
 
-import { aep } from './aep-command.js';
-import { sentence, withQuery } from '../ui/format.js';
 import { ROOT } from '../shell/route.js';
+import { sentence, withQuery } from '../ui/format.js';
+import { aep } from './aep-command.js';
 
 /** Scripts can use the private part of a browser key, but not read it. */
 interface BrowserKey {

@@ -9,9 +9,9 @@ import type {
 import type { ApiError, Input } from '@aepkit/api/client';
 import { computed, effect, signal, untracked } from '@preact/signals';
 
-import { api, asErrorResponse, getSource } from './source.js';
 import { MINUTE_MS, visible } from '../ui/format.js';
 import { noticeSenders } from './senders.js';
+import { api, asErrorResponse, getSource } from './source.js';
 
 /** Whether the page is up to date. */
 export interface Connection {

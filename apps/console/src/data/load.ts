@@ -33,7 +33,7 @@ export function useLoad<Name extends keyof Routes>(
   refresh?: Refresh,
 ): Loaded<Output<Name>> {
   const key = input && JSON.stringify([name, input]);
-  return useResource(key, () => api.call(name, input as Input<Name>), refresh);
+  return useResource(key, () => api.call(name, (input ?? {}) as Input<Name>), refresh);
 }
 
 /**

@@ -17,7 +17,7 @@ const LOST = 'aepkit lost track of this agent. Check Now before you start it aga
 /** By id. */
 export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
 
-export function isUnderway(launch: Launch | undefined): boolean {
+function isUnderway(launch: Launch | undefined): boolean {
   return launch?.state === 'starting' || launch?.state === 'waiting';
 }
 

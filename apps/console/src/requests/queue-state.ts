@@ -16,7 +16,7 @@ const RESULT_MS = 2000;
 /** The place of one request. */
 export interface Slot {
   readonly key: string;
-  /** The request as it was last seen waiting, so that its card doesn't change once it's answered. */
+  /** The request as it was last seen waiting, so that an answer doesn't change its card. */
   readonly question: Question;
   /** Undefined while the request waits. Otherwise, what became of it. */
   readonly result: string | undefined;

@@ -2,7 +2,7 @@
 export async function copy(text: string | Promise<string>): Promise<boolean> {
   if (!isSecureContext) return false;
   try {
-    // Safari allows this only during the click, so it gets the promise of text that's still loading.
+    // Safari allows this only during the click, so it gets the text as a promise.
     await navigator.clipboard.write([new ClipboardItem({ 'text/plain': text })]);
     return true;
   } catch {

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { heading, link, press, role, pageTitle } from './support/page.js';
+import { heading, link, pageTitle, press, role } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 

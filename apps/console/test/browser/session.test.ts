@@ -3,7 +3,7 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
-import { button, choose, heading, link, press, role, scrollTo, pageTitle } from './support/page.js';
+import { button, choose, heading, link, pageTitle, press, role, scrollTo } from './support/page.js';
 import { importSample } from './support/sample-work.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);

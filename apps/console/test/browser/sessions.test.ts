@@ -12,10 +12,10 @@ import {
   heading,
   link,
   navigate,
+  pageTitle,
   press,
   role,
   scrollTo,
-  pageTitle,
 } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);

@@ -79,17 +79,22 @@ function Parts({ call, input, error, output, missing }: Details) {
       {message !== null && (
         <Part title={`Error${exit}`} text={message.replace(/^Exit code \d+\n/, '')} />
       )}
-      {output !== null && output.text !== '' && <Part title="Output" text={output.text} />}
-      {output?.text === '' && <p class="dim">No output</p>}
-      {output?.next !== undefined && (
-        <p class="dim">The output is longer than the page can show.</p>
-      )}
+      {output !== null && <OutputPart {...output} />}
       {missing.length > 0 && (
         <p class="dim">
           The {missing.join(' and ')} of this call {missing.length > 1 ? 'weren’t' : 'wasn’t'}{' '}
           saved.
         </p>
       )}
+    </>
+  );
+}
+
+function OutputPart({ text, next }: NonNullable<Details['output']>) {
+  return (
+    <>
+      {text === '' ? <p class="dim">No output</p> : <Part title="Output" text={text} />}
+      {next !== undefined && <p class="dim">The output is longer than the page can show.</p>}
     </>
   );
 }

@@ -39,7 +39,10 @@ export function Appearance() {
       <Switch
         label="Single-key shortcuts"
         isOn={keys}
-        onChange={(isOn) => Promise.resolve(changePreferences({ keys: isOn }))}
+        onChange={(isOn) => {
+          changePreferences({ keys: isOn });
+          return Promise.resolve();
+        }}
       >
         Letters and digits act as shortcuts outside text boxes.
       </Switch>
@@ -88,16 +91,17 @@ export function General() {
 function KeepRunning() {
   const service = useLoad('GET /api/setup/service', {});
   if (service.isStale && service.error === undefined) return null;
-  const isOn = findSetting('autostart')?.value === true || service.data?.installed === true;
-  const hasService = service.data?.installed === true || service.data?.text !== undefined;
+  const isInstalled = service.data?.installed === true;
+  const isOn = findSetting('autostart')?.value === true || isInstalled;
+  const hasService = isInstalled || service.data?.text !== undefined;
   // The service comes first: it's the likelier one to fail, and the switch then stays as it was.
   const change = async (wanted: boolean): Promise<void> => {
-    if (hasService && service.data?.installed !== wanted) {
+    if (hasService && isInstalled !== wanted) {
       await api.call(`${wanted ? 'PUT' : 'DELETE'} /api/setup/service`).then(service.reload);
     }
     await saveSettings({ autostart: wanted });
   };
-  const atLogin = hasService && (service.data?.installed || !isOn) ? 'when you log in, and ' : '';
+  const atLogin = hasService && (isInstalled || !isOn) ? 'when you log in, and ' : '';
   return (
     <Switch
       label="Keep aepkit running"

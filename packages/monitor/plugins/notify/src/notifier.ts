@@ -183,7 +183,7 @@ export class Notifier {
     if (message.outcome !== 'limited') return message;
     const alternative = await this.#deps
       .findAlternative(sessionId)
-      .catch((error: unknown) => void this.#logError(error));
+      .catch((error: unknown) => this.#logError(error));
     return alternative ? offerAlternative(message, sessionId, alternative) : message;
   }
 

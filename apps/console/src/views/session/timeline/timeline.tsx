@@ -94,6 +94,12 @@ interface TurnRowsProps {
   readonly onStep: (count: number) => void;
 }
 
+/** Returns where the time axis ends. While the agent waits for a decision, the bars stand still. */
+function findEnd(sessionId: number, { startedAt, endedAt }: Turn): number {
+  const askedAt = questions.value.findLast((each) => each.sessionId === sessionId)?.askedAt;
+  return endedAt ?? Math.max(startedAt, askedAt ?? now.value);
+}
+
 function TurnRows({ session, turn, call, seekTime, visibleSpan, onStep }: TurnRowsProps) {
   const { sessionId } = session;
   const filter = readChoice('only', FILTERS);
@@ -114,9 +120,7 @@ function TurnRows({ session, turn, call, seekTime, visibleSpan, onStep }: TurnRo
   const newCount = useNewCount(turn.calls ?? 0, isFollowing);
   useKeys({ e: () => void goToFailure(selection, call) });
 
-  // While the agent waits for a decision, the bars stand still.
-  const askedAt = questions.value.findLast((each) => each.sessionId === sessionId)?.askedAt;
-  const end = turn.endedAt ?? Math.max(turn.startedAt, askedAt ?? now.value);
+  const end = findEnd(sessionId, turn);
   const onVisibleRange = (first: number, last: number): void => {
     rows.setVisibleRange(first, last);
     const span: Span = [rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end];

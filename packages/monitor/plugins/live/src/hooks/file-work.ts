@@ -17,7 +17,7 @@ export function findFileWork(events: readonly HookEvent[]): FileWork | undefined
     return undefined;
   }
   const { name, input } = tool;
-  const diffs = findFileDiffs(name, input, own(data, 'result') as JsonValue | undefined);
+  const diffs = findFileDiffs(name, input, own(data, 'result'));
   const paths = diffs.map(({ path }) => path);
   if (paths.length > 0) return { type: type === 'tool.requested' ? 'will-edit' : 'edited', paths };
 

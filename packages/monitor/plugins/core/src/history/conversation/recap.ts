@@ -19,7 +19,7 @@ const MAX_TEXT_CHARS = 20_000;
 const MAX_FILES = 1000;
 
 /** A prompt of the person, or a message of the agent. */
-export interface RecapMessage {
+interface RecapMessage {
   readonly kind: 'prompt' | 'text';
   readonly text: string;
 }
