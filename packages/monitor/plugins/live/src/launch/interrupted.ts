@@ -16,8 +16,10 @@ const KEEP_MS = 7 * 86_400_000;
 const MAX_SESSIONS = 50;
 
 const SAVED = Type.Object({
-  /** When the last collector started, or stopped if it got that far. */
+  /** A time at which the last collector ran. */
   ranAt: Type.Number(),
+  /** Whether it stopped at that time. After a power cut, it may have run for days more. */
+  hasStopped: Type.Optional(Type.Boolean()),
   sessions: Type.Array(
     Type.Object({
       agent: Type.String(),
@@ -53,11 +55,11 @@ export class Interrupted {
   async load(): Promise<void> {
     const { state, history, sessions } = this.#deps;
     const now = Date.now();
-    const { ranAt = now, sessions: earlier = [] } = state.value ?? {};
+    const { ranAt = now, hasStopped = false, sessions: earlier = [] } = state.value ?? {};
     const isRebooted = now - uptime() * 1000 > ranAt;
     const lost = sessions.all().filter(({ running }) => running?.observe().state === 'gone');
     // An orderly shutdown lets the agents report their end, as if the person had quit them.
-    const latest = isRebooted ? await history.sessions({ senders: [OWNER] }) : [];
+    const latest = isRebooted && hasStopped ? await history.sessions({ senders: [OWNER] }) : [];
     const shutDown = latest.filter(
       ({ activity }) => (activity?.endedAt ?? 0) > ranAt - SHUTDOWN_MS,
     );
@@ -88,15 +90,13 @@ export class Interrupted {
   /** Stops offering one session, or all. */
   dismiss(name?: SessionName): Promise<void> {
     const isKept = (entry: SessionName) => name && toSessionKey(entry) !== toSessionKey(name);
-    return this.#save(this.#deps.state.value?.sessions.filter(isKept) ?? []);
+    const sessions = this.#deps.state.value?.sessions.filter(isKept) ?? [];
+    return this.#deps.state.save({ ranAt: Date.now(), sessions });
   }
 
   stop(): Promise<void> {
-    return this.#save(this.#deps.state.value?.sessions ?? []);
-  }
-
-  #save(sessions: Saved['sessions']): Promise<void> {
-    return this.#deps.state.save({ ranAt: Date.now(), sessions });
+    const sessions = this.#deps.state.value?.sessions ?? [];
+    return this.#deps.state.save({ ranAt: Date.now(), hasStopped: true, sessions });
   }
 
   /** An agent that was quit while no collector ran has reported that since, with a reason. */

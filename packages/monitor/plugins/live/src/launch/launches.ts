@@ -103,7 +103,7 @@ export class Launches {
     update({});
     const follower = this.#follow(socket, plan, update).catch((error: unknown) => {
       this.#deps.log.warn({ err: error, agent: agent.name }, 'cannot follow a starting agent');
-      update(failed(`${agent.title} may not have got your prompt. Check its terminal.`));
+      update(failed(`${agent.title} may not have received your prompt. Check its terminal.`));
     });
     this.#followers.set(
       socket,
