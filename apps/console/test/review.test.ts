@@ -31,11 +31,11 @@ it('a review lists its comments in the order of the diff, each with its path and
   expect(formatReview('/clear ', comments).split('\n\n')).toEqual([
     REVIEW_HEADING,
     '/clear',
-    '1. a.ts, lines 7-9:\n>   a\n> - b\n> + c\n> + d',
+    '1. a.ts, lines 7-9:\n>       a\n>     - b\n>     + c\n>     + d',
     'Why?',
-    '2. a.ts, removed line 8:\n> - b',
+    '2. a.ts, removed line 8:\n>     - b',
     'Why?',
-    '3. b.ts:\n> + e',
+    '3. b.ts:\n>     + e',
     'Why?',
   ]);
 });
@@ -50,7 +50,7 @@ it.each([
   ['\t``` größe 🙂', undefined],
 ])('the quoted line %j stays harmless text', (code, quoted = code) => {
   const text = formatReview('', [comment('a.ts', diff(1, `+${code}`), 0)]);
-  expect(text).toBe(`${REVIEW_HEADING}\n\n1. a.ts, line 1:\n> + ${quoted}\n\nWhy?`);
+  expect(text).toBe(`${REVIEW_HEADING}\n\n1. a.ts, line 1:\n>     + ${quoted}\n\nWhy?`);
 });
 
 it("a file's name can't add a line, or words of its own", () => {
@@ -63,7 +63,7 @@ it('a long quote is shortened, and the comment is not', () => {
   const words = 'word '.repeat(1000).trim();
   const text = formatReview('', [{ ...comment('a.ts', lines, 0, 49), text: words }]);
   expect(text).toContain('lines 1-50');
-  expect(text).toContain('x…\n> … 30 more lines\n');
+  expect(text).toContain('x…\n>     … 30 more lines\n');
   expect(text.endsWith(words)).toBe(true);
 });
 

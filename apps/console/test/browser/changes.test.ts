@@ -90,7 +90,7 @@ it('comments by mouse and keyboard survive a reload and an edit, and arrive as o
   await button(page, 'Preview').click();
   const preview = await role(page, 'region', 'Text of the reply').textContent();
   expect(preview).toMatch(
-    /Nearly there\.\n\n1\. src\/cart\.ts, line 1:[^]*> \+ {3}return net;\n\nRound/,
+    /Nearly there\.\n\n1\. src\/cart\.ts, line 1:[^]*> {5}\+ {3}return net;\n\nRound/,
   );
   await button(page, 'Cancel').click();
   await button(page, 'Send 2 comments').click({ trial: true });

@@ -32,6 +32,8 @@ const MAX_QUOTED_LINES = 21;
 const MAX_LINE_CHARS = 300;
 /** A shorter quote, such as `}`, could be any line. */
 const DISTINCT_CHARS = 12;
+/** Indented, a quote is code in Markdown. Otherwise both `+` and `-` would become a bullet. */
+const QUOTE = '>     ';
 const SIGNS = { added: '+', removed: '-', same: ' ', hunk: '…' };
 
 /** A terminal obeys control characters, and invisible ones could hide an instruction. */
@@ -99,10 +101,10 @@ export function formatReview(message: string, comments: readonly Comment[]): str
 
 /** The agent wrote these lines, and they arrive as the person's prompt. So each stays one line. */
 export function formatQuote({ lines }: Quote): string {
-  const all = lines.map(({ type, text }) => `> ${SIGNS[type]} ${escapeCode(text)}`.trimEnd());
+  const all = lines.map(({ type, text }) => `${QUOTE}${SIGNS[type]} ${escapeCode(text)}`.trimEnd());
   if (all.length <= MAX_QUOTED_LINES) return all.join('\n');
   const half = (MAX_QUOTED_LINES - 1) / 2;
-  const gap = `> … ${all.length - 2 * half} more lines`;
+  const gap = `${QUOTE}… ${all.length - 2 * half} more lines`;
   return [...all.slice(0, half), gap, ...all.slice(-half)].join('\n');
 }
 
