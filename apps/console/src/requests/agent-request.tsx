@@ -1,5 +1,6 @@
 // What an agent asks, and the answers that are safe to offer. Nobody may allow what they haven't
 // seen in full.
+import { isGeneralPrompt } from '@aepkit/activity';
 import {
   ALWAYS_ALLOW,
   type Block,
@@ -159,7 +160,8 @@ function Prompt({ question, parts, hasForm }: PromptProps) {
   const text = parts.flatMap(({ shown }) => shown.map((line) => line.text)).join('\n');
   // The form shows its labels, and the same words needn't appear twice.
   const labels = readItems(question.question?.fields).map(({ label }) => label);
-  if (text === '' || (hasForm && text === labels[0])) return null;
+  const addsNothing = text === labels[0] || isGeneralPrompt(text, question.agent);
+  if (text === '' || (hasForm && labels.length > 0 && addsNothing)) return null;
   return (
     <p class="request-prompt">
       <Text text={withAgentName(text, question.agent)} />

@@ -321,6 +321,15 @@ describe('Always allow', () => {
 describe('a form', () => {
   const choices = ['a', 'b', 'c'].map((id) => ({ id, label: id }));
 
+  it.for([
+    ['claude-code asks 1 question', false],
+    ['claude-code needs these to deploy', true],
+  ] as const)('the prompt "%s" is shown above it: %s', async ([prompt, isShown]) => {
+    const question = { prompt, fields: [{ id: 'db', label: 'Which database?', choices }] };
+    await ask({ agent: 'claude-code', kind: 'form', command: null, question });
+    expect(pageText().includes(prompt.replace('claude-code ', ''))).toBe(isShown);
+  });
+
   it('a form asks one question at a time, sends checkboxes as booleans and lists, and leaves out empty fields', async ({
     collector,
   }) => {

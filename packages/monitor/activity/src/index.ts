@@ -41,7 +41,7 @@ export {
 } from './format-time.js';
 export { describeWant, nameDecision, phraseWant } from './wants.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
-export { readPermission, readRequestText } from './requests.js';
+export { isGeneralPrompt, readPermission, readRequestText } from './requests.js';
 export {
   toOverview,
   QUIET_AFTER_MS,

@@ -54,6 +54,12 @@ export function startRequest(step: Step): void {
   }
 }
 
+/** Returns whether a prompt only says that the agent asks, as in `claude-code asks 1 question`. */
+export function isGeneralPrompt(prompt: string, agent: string, subject = ''): boolean {
+  const words = prompt.slice(agent.length + 1).replace(`: ${subject}`, '');
+  return prompt.startsWith(`${agent} `) && GENERAL_PROMPT.test(words);
+}
+
 /**
  * Returns the beginning of the command or the question of `attention.requested`. If the prompt only
  * says that the agent asks, it returns the first question of its form. Returns null if the subject
@@ -62,9 +68,7 @@ export function startRequest(step: Step): void {
 export function readRequestText({ agent, subject, data }: AepEvent): string | null {
   const prompt = stringAt(data, 'prompt');
   if (prompt === null) return null;
-  const words = prompt.slice(agent.length + 1).replace(`: ${subject ?? ''}`, '');
-  const isGeneral = prompt.startsWith(`${agent} `) && GENERAL_PROMPT.test(words);
-  if (!isGeneral) return readPermission(prompt).what;
+  if (!isGeneralPrompt(prompt, agent, subject)) return readPermission(prompt).what;
 
   const [first, ...others] = elementsOf(data?.fields);
   const label = stringAt(first, 'label');
@@ -72,7 +76,7 @@ export function readRequestText({ agent, subject, data }: AepEvent): string | nu
   if (label !== null && label !== stringAt(first, 'id')) {
     return others.length === 0 ? label : `${label} (and ${others.length} more)`;
   }
-  return subject === undefined ? `The agent ${words}` : null;
+  return subject === undefined ? `The agent ${prompt.slice(agent.length + 1)}` : null;
 }
 
 /**

@@ -6,7 +6,7 @@ import {
   phraseWant,
   readGuardrailReason,
   readPermission,
-  readRequestText,
+  isGeneralPrompt,
 } from '@aepkit/activity';
 import { clip, column, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
@@ -102,9 +102,7 @@ function inputLines(event: AepEvent, card: Card): string[] {
   const { agent, data, subject } = event;
   const prompt = ownString(data, 'prompt') ?? '';
   if (data?.kind === 'permission') return permissionLines(prompt, subject, card);
-  // "claude-code asks 1 question" adds nothing to the form below it.
-  const isGeneral = prompt.startsWith(`${agent} `) && readRequestText(event) !== prompt;
-  if (data?.kind === 'form' && isGeneral) return [];
+  if (data?.kind === 'form' && isGeneralPrompt(prompt, agent, subject)) return [];
   const guardrail = data?.kind === 'other' ? readGuardrailReason(data) : undefined;
   if (guardrail === undefined) return prompt === '' ? [] : promptLines(prompt);
   const failure = guardrail.rule === 'failures' ? (card.lastFailure ?? []) : [];
