@@ -135,7 +135,10 @@ it('a field says what is wrong with a value, and saves a right one', async ({
   await open('/settings?tab=privacy');
   await page.getByLabel('Keep sessions for').fill('soon');
   await page.keyboard.press('Enter');
-  await page.getByRole('alert').getByText('must be a whole number').waitFor();
+  await page
+    .getByRole('alert')
+    .getByText(/^This must be a whole number/)
+    .waitFor();
   await page.getByLabel('Keep sessions for').fill('90');
   await page.keyboard.press('Enter');
   await button(page, 'Delete old sessions…').waitFor();

@@ -185,7 +185,14 @@ export function SettingField({
     event.preventDefault();
     if (draft === undefined) return;
     saving.save(() =>
-      saveSettings({ [setting]: parseValue(draft, state) }).finally(() => setDraft(undefined)),
+      saveSettings({ [setting]: parseValue(draft, state) })
+        .catch((error: unknown) => {
+          // The collector names a setting by its key, which this row doesn't show.
+          if (error instanceof Error)
+            error.message = error.message.replace(`${setting} must`, 'this must');
+          throw error;
+        })
+        .finally(() => setDraft(undefined)),
     );
   };
   const control = (names: Names) => (

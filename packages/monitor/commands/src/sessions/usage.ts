@@ -84,7 +84,7 @@ export function usageLines(usage: UsageReport, writeNotes = summary): string[] {
   const names = rows.map((row) => oneLine(nameRow(row, usage)));
   const width = Math.min(
     MAX_NAME_COLUMNS,
-    Math.max('Total'.length, ...names.map((name) => stringWidth(name))),
+    Math.max('Total'.length, by.length, ...names.map((name) => stringWidth(name))),
   );
   const line = (name: string, cells: readonly string[]): string =>
     `${column(name, width)}  ${alignCells(cells)}`.trimEnd();
