@@ -63,6 +63,18 @@ const lazyImports = {
   },
 };
 
+/** Our libraries try these optional packages. Node would look for them in every parent folder. */
+const unusedPackages = {
+  name: 'unused-packages',
+  setup({ onResolve, onLoad }) {
+    const filter = /^(?:kerberos|pg-native|supports-color)$/;
+    onResolve({ filter }, ({ path }) => ({ path, namespace: 'unused' }));
+    onLoad({ filter, namespace: 'unused' }, ({ path }) => ({
+      contents: `throw Object.assign(new Error('no ${path}'), { code: 'MODULE_NOT_FOUND' });`,
+    }));
+  },
+};
+
 /**
  * Escapes all characters outside ASCII. With a single one, Node needs twice as long to read a
  * bundle and to find it in the compile cache. esbuild leaves them in comments and patterns.
@@ -89,8 +101,8 @@ const { metafile, outputFiles } = await build({
   supported: { 'dynamic-import': false, 'template-literal': false },
   platform: 'node',
   mainFields: ['module', 'main'],
-  // Optional native addons.
-  external: ['koffi', 'pg-native'],
+  // An optional native addon, for weida over Unix sockets.
+  external: ['koffi'],
   banner: { js: `${BANNER}\n${HIDE_SQLITE_WARNING}` },
   define: {
     'import.meta.url': 'importMetaUrl',
@@ -98,7 +110,7 @@ const { metafile, outputFiles } = await build({
     'process.env.WS_NO_BUFFER_UTIL': 'true',
     'process.env.WS_NO_UTF_8_VALIDATE': 'true',
   },
-  plugins: [lazyImports],
+  plugins: [lazyImports, unusedPackages],
   metafile: true,
   write: false,
 });
