@@ -12,12 +12,16 @@ import { write } from './files.mjs';
 import { findFreePort } from './ports.mjs';
 import { AGENT_PATIENCE_MS, poll } from './wait.mjs';
 
-const AEP = fileURLToPath(new URL('bin/aep.js', import.meta.resolve('@aepkit/cli/package.json')));
+/** The folder of the package `@aepkit/cli`. */
+export const CLI_PACKAGE = fileURLToPath(
+  new URL('.', import.meta.resolve('@aepkit/cli/package.json')),
+);
 const COMMAND_MS = 60_000;
 
 /** Creates the collector and the `aep` command of a case. They share `env` with the agent. */
 export function createAepkit({ env, cwd, log }) {
   const data = join(env.HOME, '.local/share/aepkit');
+  let program = [process.execPath, join(CLI_PACKAGE, 'bin/aep.js')];
   let collector;
   let client;
   let port;
@@ -26,7 +30,8 @@ export function createAepkit({ env, cwd, log }) {
   const run = (...words) =>
     new Promise((resolve) => {
       const options = { env, cwd, timeout: COMMAND_MS };
-      execFile(process.execPath, [AEP, ...words], options, (error, stdout, stderr) => {
+      const [file, ...args] = aep.command(...words);
+      execFile(file, args, options, (error, stdout, stderr) => {
         resolve({ code: error ? (error.code ?? 1) : 0, stdout, stderr });
       }).stdin.end();
     });
@@ -46,7 +51,12 @@ export function createAepkit({ env, cwd, log }) {
     rows,
 
     /** Returns the program and arguments of a command. */
-    command: (...words) => [process.execPath, AEP, ...words],
+    command: (...words) => [...program, ...words],
+
+    /** Runs later commands and collectors with another program than the workspace's. */
+    use(...words) {
+      program = words;
+    },
 
     /** Calls a route as the owner. That is far cheaper than a command, so use it for polling. */
     call: (route, input) => client.call(route, input),
@@ -88,8 +98,15 @@ export function createAepkit({ env, cwd, log }) {
     async start(...flags) {
       // After a restart, an open page has to find the collector again.
       port ??= String(await findFreePort());
-      const words = [AEP, 'collector', '--port', port, '--capture', 'redacted', ...flags];
-      const child = spawn(process.execPath, words, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+      const [file, ...args] = aep.command(
+        'collector',
+        '--port',
+        port,
+        '--capture',
+        'redacted',
+        ...flags,
+      );
+      const child = spawn(file, args, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
       collector = { child, exited: once(child, 'exit') };
       let output = '';
       for (const stream of [child.stdout, child.stderr]) {
