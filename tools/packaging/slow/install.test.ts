@@ -98,7 +98,7 @@ it(
       JSON.stringify({ ...manifest, version: '99.0.0' }),
     );
     const tarball = await succeed('npm', ['pack', '--ignore-scripts', '--silent', newer], options);
-    const { stop } = await startCollector(`file:${tarball.trim()}`);
+    const { stop } = await startCollector(`file:${join(home, tarball.trim())}`);
 
     const aep = (...args: string[]) => succeed(join(home, '.local/lib/aepkit/aep'), args, options);
     await expect.poll(() => aep('--version'), { timeout: 30_000 }).toBe('99.0.0\n');

@@ -41,8 +41,9 @@ export function Actions({ step, children }: { step: string; children?: Component
   useLayoutEffect(() => {
     const isTaken = ![focused, document.body, null].includes(document.activeElement);
     const isLost = hadFocus && (focused?.isConnected === false || result !== undefined);
-    if (isLost && !isTaken)
+    if (isLost && !isTaken) {
       box.current?.closest<HTMLElement>('[data-keys]')?.focus({ preventScroll: true });
+    }
   });
 
   return (

@@ -16,7 +16,7 @@ it('the Event that the empty view suggests is accepted, and appears without a re
   await open('/inspect');
   await heading(page, 'No Events yet').waitFor();
   const [, url = '', body] =
-    /^curl (\S+)[^]*-d '(.*)'$/.exec(await page.getByText(/^curl /).innerText()) ?? [];
+    /^curl (\S+)[^]*-d '(.*)'$/.exec(await page.locator('pre').innerText()) ?? [];
   expect(url).toBe(`${collector.url}/events`);
   const headers = { 'aep-version': '0.1', 'content-type': 'application/json' };
   expect((await fetch(url, { method: 'POST', headers, body: body ?? '' })).ok).toBe(true);

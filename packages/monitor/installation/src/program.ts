@@ -111,7 +111,7 @@ function listFiles(source: string, path: string): ProgramFile[] {
   return readdirSync(source).flatMap((name) => listFiles(join(source, name), join(path, name)));
 }
 
-/** Native code can't be bundled. If koffi is installed for weida's sockets, the copy gets it too. */
+/** Native code can't be bundled. If koffi is there for weida's sockets, the copy gets it too. */
 function listAddon(root: string): ProgramFile[] {
   const koffi = findPackage('koffi', root);
   if (koffi === undefined) return [];
