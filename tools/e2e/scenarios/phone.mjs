@@ -43,9 +43,10 @@ async function allowFromPush(t, phone, service) {
   const findPush = () => service.pushes.find(({ text }) => text.includes('needs you'));
   if (!(await t.expect('a push for the prompt', () => findPush() !== undefined, true))) return;
   await phone.deliver(findPush());
+  // The agent may or may not have named its session by now.
   const shown = {
-    title: 'shop needs you',
-    body: 'Claude Code wants to run a command.',
+    title: /^(?:shop|Some work) needs you$/,
+    body: /^Claude Code (?:in shop )?wants to run a command\.$/,
     url: /^https:.*\/s\/\d+$/,
   };
   await t.expect('notifications on the phone', phone.notifications, [shown]);
