@@ -188,8 +188,9 @@ export function SettingField({
       saveSettings({ [setting]: parseValue(draft, state) })
         .catch((error: unknown) => {
           // The collector names a setting by its key, which this row doesn't show.
-          if (error instanceof Error)
+          if (error instanceof Error) {
             error.message = error.message.replace(`${setting} must`, 'this must');
+          }
           throw error;
         })
         .finally(() => setDraft(undefined)),

@@ -3,10 +3,10 @@
 import {
   describeGuardrailReason,
   formatAge,
+  isGeneralPrompt,
   phraseWant,
   readGuardrailReason,
   readPermission,
-  isGeneralPrompt,
 } from '@aepkit/activity';
 import { clip, column, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
