@@ -28,7 +28,9 @@ export function Modal({ label, class: name, onClose, children }: ModalProps) {
     element?.showModal();
     return () => {
       isRemoved.current = true;
-      element?.close();
+      // After Escape, the browser has returned the focus, and it may have moved on since.
+      if (element?.open !== true) return;
+      element.close();
       opener?.focus({ preventScroll: true });
     };
   }, []);

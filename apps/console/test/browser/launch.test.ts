@@ -140,3 +140,20 @@ it('Resume and Reopen give the focus back when they close', async ({ collector, 
     await page.keyboard.press('Escape');
   }
 });
+
+it('leaves the focus where it moved after a dialog closed', async ({ collector, open, page }) => {
+  const interrupted = [await work(collector, 'crashed', 'crashed')];
+  await standIn(page, () => ({ interrupted }));
+  await open();
+  await button(page, 'Reopen…').press('Enter');
+  await button(page, 'Reopen 1 session').waitFor();
+
+  // As with Escape, the browser closes the dialog first, and tells the page a little later.
+  await page.evaluate(`
+    document.querySelector('dialog').close();
+    document.querySelector('main a').focus();
+  `);
+  await page.locator('dialog').waitFor({ state: 'detached' });
+
+  expect(await page.locator('main a:focus').count()).toBe(1);
+});
