@@ -69,7 +69,9 @@ async function play(t, check) {
 
 /** OpenCode 1 stores no end of a turn, so an import ends the last one after five quiet minutes. */
 function backdateMessages(t) {
-  const database = new DatabaseSync(t.path('../.local/share/opencode/opencode.db'));
+  const path = t.path('../.local/share/opencode/opencode.db');
+  // OpenCode may still hold a lock while it exits.
+  const database = new DatabaseSync(path, { timeout: 30_000 });
   database.exec('UPDATE message SET time_updated = time_updated - 600000');
   database.close();
 }
