@@ -343,3 +343,14 @@ describe('validateEvent', () => {
     });
   });
 });
+
+it.each([
+  [{}, '$.aep', 'id, type, time, source, agent, session, seq'],
+  [{ aep: '0.1', type: 'agent.idle' }, '$.id', 'time, source, agent'],
+  [{ aep: '0.1', type: 'control.cancel' }, '$.id', 'time, source, agent, session'],
+  [{ aep: '0.1', id: 1, type: 'run.started', seq: 0 }, '$.id', 'time, source, agent, session'],
+  [{ aep: '0.2' }, '$.aep', undefined],
+])('the issue with %j lists every other attribute that its type needs', (event, path, others) => {
+  const issue = validateEvent(event);
+  expect([issue?.path, issue?.message.split('. Also missing: ')[1]]).toEqual([path, others]);
+});
