@@ -1,6 +1,7 @@
 import {
   AEP_VERSION,
   type AepEvent,
+  CAPTURES,
   createId,
   EnvelopeError,
   isAgentScoped,
@@ -33,6 +34,12 @@ export function emitCommand(context: Context) {
     .option('--run <run>', 'Id of its turn')
     .addOption(new Option('--severity <level>', 'Its severity').choices(SEVERITIES))
     .option('--data <json>', 'Its payload, a JSON object')
+    .addOption(
+      new Option(
+        '--capture <level>',
+        'The capture level to declare (default: full if the payload has content, or else metadata)',
+      ).choices(CAPTURES),
+    )
     .option('--seq <n>', 'Its number in the session (default: 0)', nonNegative)
     .option(
       '--epoch <n>',
@@ -48,7 +55,7 @@ export function emitCommand(context: Context) {
     .option(...WEIDA_KEY_FLAG)
     .addHelpText(
       'after',
-      '\nExamples: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'\n          my-agent | aep emit -',
+      '\nExamples: aep emit --type progress.status --session s1 --data \'{"message":"Hello"}\'\n          my-agent | aep emit -',
     );
   command.action((file, flags) => emit(context, file, flags));
   return command;
@@ -152,9 +159,10 @@ function createEvent(
     run,
     ...position,
     severity,
+    capture: flags.capture,
     data,
   };
-  const wire = checkEvent(defined(members));
+  const wire = checkEvent(withCapture(defined(members)));
 
   const unknown = unknownMembers(wire.event).map(
     (path) => `unknown-member at ${path}: the schema of ${type} does not list it`,
@@ -165,6 +173,12 @@ function createEvent(
   }
   for (const text of problems) context.say(`aep: warning: ${text}`);
   return wire;
+}
+
+/** Content is sent exactly as it was typed, so it counts as `full`, never as `redacted`. */
+function withCapture(event: AepEvent): AepEvent {
+  const hasContent = checkEmission(event).some(({ code }) => code === 'above-capture');
+  return hasContent && event.capture === undefined ? { ...event, capture: 'full' } : event;
 }
 
 /**

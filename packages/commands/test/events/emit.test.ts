@@ -241,3 +241,17 @@ describe('emit --dry-run', () => {
     expect([event.seq, event.epoch, event.session]).toEqual([undefined, undefined, undefined]);
   });
 });
+
+it('aep emit declares a message as full, unless a level is given that allows it', async () => {
+  await using home = await tempDir();
+  const args = 'emit --type progress.status --session s --data {"message":"Hi"} --dry-run'.split(
+    ' ',
+  );
+  const emit = (...more: string[]) => aepIn(home.path).run([...args, ...more]);
+  expect(JSON.parse((await emit()).stdout)).toMatchObject({
+    capture: 'full',
+    data: { message: 'Hi' },
+  });
+  expect((await emit('--capture', 'redacted')).stdout).toContain('"capture":"redacted"');
+  expect(await emit('--capture', 'metadata')).toMatchObject({ code: 2, stdout: '' });
+});
