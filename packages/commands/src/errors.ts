@@ -24,7 +24,7 @@ const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> 
   AccessConfigError: {
     'token-required': {
       message:
-        'other machines can reach this host, so it needs a token: run aep access create-token, or set AEP_TOKEN or token-file',
+        'other machines can reach this host, so it needs a token: run `aep access create-token`, or set AEP_TOKEN or token-file',
     },
     'tls-required': {
       message:

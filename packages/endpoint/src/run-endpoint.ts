@@ -8,6 +8,7 @@ import { type Configuration, loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
 import { errorMessage } from './errors.js';
 import { type Endpoint, RELOADED_SETTINGS, startConfigured } from './start-endpoint.js';
+import { formatForTerminal } from './terminal-log.js';
 
 /** Exit code of a program that Ctrl-C has ended. */
 const INTERRUPTED = 130;
@@ -17,16 +18,18 @@ export interface RunOptions extends Omit<EndpointOptions, 'log'> {
   /** Extra text for the startup message, after the URL. */
   readonly description?: string;
   /**
-   * Returns a greeting that replaces the start message if standard error is a terminal. It never
-   * goes to a log, so it may contain a secret. With a greeting, the default log level is `warn`.
+   * Returns a greeting, which follows the start message. If standard error is a terminal, it
+   * replaces that message, and the default log level is `warn`. Only then may it contain a secret,
+   * since any other output can end up in a log.
    */
   readonly greet?: (endpoint: Endpoint) => string | Promise<string>;
 }
 
 /**
  * Runs an endpoint until SIGINT, SIGTERM or a `POST /stop` from the owner, and resolves with the
- * exit code. A second signal ends the process immediately. Messages and the log (JSON lines) go to
- * standard error. SIGHUP reloads the settings, and streams stay open.
+ * exit code. A second signal ends the process immediately. Messages and the log go to standard
+ * error: the log as plain text on a terminal, and as JSON lines anywhere else. SIGHUP reloads the
+ * settings, and streams stay open.
  *
  * The global `Request` and `Response` become the lighter ones of `@hono/node-server`.
  *
@@ -37,11 +40,9 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   const plugins = [...options.plugins, createStopPlugin(() => stopRequest.resolve(undefined))];
   const configuration = await loadConfiguration({ ...options, plugins });
   const { role, settings, sources } = configuration;
-  const greet = process.stderr.isTTY ? options.greet : undefined;
+  const isQuiet = process.stderr.isTTY && options.greet !== undefined;
   const chooseLevel = ({ values, origins }: Resolved<Settings>): string =>
-    greet !== undefined && origins['log-level'] === 'default'
-      ? 'warn'
-      : String(values['log-level']);
+    isQuiet && origins['log-level'] === 'default' ? 'warn' : String(values['log-level']);
   const report = (text: string): void => {
     process.stderr.write(`${role} ${text}\n`);
   };
@@ -50,7 +51,9 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   const { default: pino } = await import('pino');
   const log = pino(
     { level: chooseLevel(configuration), base: null },
-    pino.destination({ dest: 2, sync: true }),
+    process.stderr.isTTY
+      ? { write: (line) => process.stderr.write(formatForTerminal(line)) }
+      : pino.destination({ dest: 2, sync: true }),
   );
   for (const warning of configuration.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
@@ -82,8 +85,9 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   if (endpoint === undefined) return 0;
 
   const summary = [`ready at ${endpoint.url}`, ...endpoint.describe(), options.description];
-  if (greet === undefined) report(summary.filter(Boolean).join(', '));
-  else process.stderr.write(await greet(endpoint));
+  const greeting = await options.greet?.(endpoint);
+  if (!isQuiet) report(summary.filter(Boolean).join(', '));
+  if (greeting !== undefined) process.stderr.write(greeting);
 
   await stopped;
   try {

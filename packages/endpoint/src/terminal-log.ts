@@ -1,0 +1,33 @@
+import { ownString } from '@aepkit/utils';
+
+/** By pino's number for each level. */
+const LEVELS: Readonly<Record<number, string>> = {
+  10: 'trace',
+  20: 'debug',
+  30: 'info',
+  40: 'warning',
+  50: 'error',
+  60: 'fatal',
+};
+
+interface LogRecord {
+  readonly level: number;
+  readonly time: number;
+  readonly msg?: string;
+  readonly err?: unknown;
+}
+
+/** Turns a JSON line of the log into `09:30:00 warning: a request was rejected (status=400)`. */
+export function formatForTerminal(json: string): string {
+  const { level, time, msg, err, ...fields } = JSON.parse(json) as LogRecord;
+  const cause = err === undefined ? undefined : (ownString(err, 'message') ?? formatValue(err));
+  const text = [LEVELS[level], msg, cause].filter(Boolean).join(': ');
+  const details = Object.entries(fields).map(([name, value]) => `${name}=${formatValue(value)}`);
+  const line = details.length === 0 ? text : `${text} (${details.join(', ')})`;
+  // A peer can choose part of a message, and a terminal obeys control characters.
+  return `${new Date(time).toTimeString().slice(0, 8)} ${line.replace(/[\p{Cc}\p{Cf}]/gu, ' ')}\n`;
+}
+
+function formatValue(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
