@@ -59,7 +59,7 @@ const BROWSER_KEYS: StateDefinition<readonly BrowserKey[]> = {
       }),
     ),
   ),
-  ifLost: 'Pair your browsers and phones again with: aep access pair',
+  ifLost: 'To pair your browsers and phones again, run: aep access pair',
 };
 
 /** Rights and limits of a code. */

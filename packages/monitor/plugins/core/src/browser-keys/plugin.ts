@@ -76,7 +76,7 @@ export const browserKeysPlugin = definePlugin({
       await host.notices.add({
         id: 'foreign-worker',
         text: "Another program seems to have used the page's address while aepkit was off, so the browsers on this machine were signed out.",
-        remedy: 'Pair them again with: aep access pair',
+        remedy: 'To pair them again, run: aep access pair',
       });
     });
 
@@ -122,16 +122,28 @@ class PageOrigins {
 
     const origin = c.req.header('origin') ?? '';
     if (this.has(origin)) return origin;
-    throw new RouteError(
-      403,
-      'wrong-address',
-      `open the page at ${this.#addresses.join(' or ')}, or add its address to public-url`,
-    );
+    const advice =
+      adviseOnTunnel(URL.parse(origin), new URL(this.#ownUrl)) ??
+      `open the page at ${this.#addresses.join(' or ')}, or add its address to public-url`;
+    throw new RouteError(403, 'wrong-address', advice);
   }
 
   get #addresses(): readonly string[] {
     return this.#ownUrl === undefined ? this.publicUrls : [...this.publicUrls, this.#ownUrl];
   }
+}
+
+/**
+ * A loopback origin with another port is usually an SSH tunnel. It can't get a key, because any
+ * site that is later served on that port could sign with it while the collector runs.
+ */
+function adviseOnTunnel(given: URL | null, own: URL): string | undefined {
+  if (!given?.port || given.port === own.port || !isLoopbackHost(given.hostname)) return undefined;
+  const tunnel = (port: string): string => `ssh -L ${port}:${own.hostname}:${port} HOST`;
+  return (
+    `pairing needs the same port on both ends. Connect with "${tunnel(own.port)}" and open the link unchanged. ` +
+    `If that port is taken, start aepkit with --port ${given.port} and use "${tunnel(given.port)}"`
+  );
 }
 
 /** Returns the id of the browser key of a caller, if it is a browser. */

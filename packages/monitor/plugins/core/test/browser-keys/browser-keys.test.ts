@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
@@ -6,7 +9,7 @@ import { stateFile } from '@aepkit/plugin/state-files';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 
 import { auditPlugin, browserKeysPlugin, pageAddress } from '../../src/index.js';
 import { startHistory } from '../support.js';
@@ -147,4 +150,26 @@ it('a phone that the owner lets in can read, but is not the owner, even if a pro
     (await call(url, 'GET', 'browser-keys', { token })).status,
   ]).toEqual([200, 403]);
   await collector.close();
+});
+
+it('a browser on another forwarded port gets the right ssh command, and its code stays valid', async () => {
+  await using dir = await tempDir();
+  await using collector = await startCollector({ port: 0, data: dir.path });
+  const { url, port } = collector;
+  const code = await codeOf(url, await ownerOf(dir.path));
+  const tunnel = createServer((socket) =>
+    pipeline(socket, connect(port, '127.0.0.1'), socket, () => undefined),
+  );
+  await once(tunnel.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void tunnel.close());
+
+  const origin = `http://127.0.0.1:${(tunnel.address() as AddressInfo).port}`;
+  const response = await fetch(`${origin}/api/browser-keys`, {
+    method: 'POST',
+    headers: { origin, 'content-type': 'application/json' },
+    body: JSON.stringify({ code, name: 'Firefox', publicKey: 'AA==' }),
+  });
+  expect(response.status).toBe(403);
+  expect(await response.text()).toContain(`ssh -L ${port}:127.0.0.1:${port} `);
+  expect((await createBrowser(url, code)).status).toBe(201);
 });
