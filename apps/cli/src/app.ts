@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 
 import type { App } from '@aepkit/monitor-commands';
 
-import { isOpenCommand } from './agent-guard/allowlist.js';
+import { findAgent } from './agent-guard/agent.js';
+import { isAllowlisted, isOpenCommand } from './agent-guard/allowlist.js';
 
 const load = createRequire(import.meta.url);
 
@@ -20,4 +21,5 @@ export const app: App = {
   // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
   errorCodes: () => load('../dist/codes.json') as ReturnType<App['errorCodes']>,
   isOpenCommand,
+  mayRun: (words) => isAllowlisted(words) || findAgent() === undefined,
 };

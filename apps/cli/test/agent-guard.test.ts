@@ -192,7 +192,7 @@ it('neither unsetting its variable, nor a terminal, nor the background hides an 
     `${hidden} script -qec "$AEP access pair; $AEP collector" /dev/null & wait`,
     AGENT,
   );
-  expect(stdout).toMatch(/run-by-agent.*aepkit runs already/s);
+  expect(stdout).toMatch(/run-by-agent.*aepkit is already running/s);
   expect(stdout).not.toContain('#code=');
 });
 

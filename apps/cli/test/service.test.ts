@@ -77,7 +77,7 @@ it(
       await utimes(`${data}/owner-token`, 0, 0);
       expect(await aep.run(['collector'], { env })).toMatchObject({
         code: 0,
-        stderr: expect.stringContaining('aepkit runs already') as string,
+        stderr: expect.stringContaining('aepkit is already running') as string,
       });
       const pid = Number(await readFile(home.file('bin/pid'), 'utf8'));
       expect(pid).not.toBe(old?.pid);

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
+import { quoteWord } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
 import { aepIn, SETTINGS } from './support.js';
@@ -57,7 +58,7 @@ it(
     const args = ['collector', '--data', home.file('my history')];
     const collector = aep.start([...args, '--port', '0'], { npm_command: 'start' });
     const [advice, AEP_DATA = ''] = await collector.output(
-      /with a key, run: AEP_DATA="(.+)" npx --no aep access pair\n/,
+      /a browser, run: AEP_DATA='(.+)' npx --no-install aep access pair\n/,
     );
     expect((await aep.call(['access', 'pair'], { env: { AEP_DATA } })).stdout).toContain('#code=');
     const second = await aep.run(args, { env: { npm_command: 'start' } });
@@ -79,8 +80,8 @@ it(
     const collector = aepIn(home.path).start(['collector'], {
       AEP_CONFIG: home.file('other.toml'),
     });
-    const [advice] = await collector.output(/with a key, run: .*\n/);
+    const [advice] = await collector.output(/a browser, run: .*\n/);
     await collector.stop();
-    expect(advice).toContain(`AEP_DATA="${home.file('history')}"`);
+    expect(advice).toContain(`AEP_DATA=${quoteWord(home.file('history'))}`);
   },
 );

@@ -79,7 +79,7 @@ it(
       // Another start finds the one that runs.
       expect(await aep.run(['collector'], { env })).toMatchObject({
         code: 0,
-        stderr: expect.stringContaining('aepkit runs already') as string,
+        stderr: expect.stringContaining('aepkit is already running') as string,
       });
       expect(await aep.run(['collector', '--port', env.AEP_PORT, '--buffer', '5'])).toMatchObject({
         code: 1,

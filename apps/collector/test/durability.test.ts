@@ -95,7 +95,7 @@ describe('restart', () => {
   it('only one collector can use a data folder', async () => {
     await using dir = await tempDir();
     const first = await launchCollector({ data: dir.path });
-    await expect(launchCollector({ data: dir.path })).rejects.toThrow(/aepkit runs already/);
+    await expect(launchCollector({ data: dir.path })).rejects.toThrow(/aepkit is already running/);
     await first.process.stop();
   });
 });

@@ -23,6 +23,15 @@ const LOGGED_COMMANDS = [
   ...['collector start', 'collector stop', 'collector autostart on', 'collector autostart off'],
 ];
 
+/** What an agent can do instead of a refused command. */
+const ALTERNATIVES = new Map([
+  ['collector start', 'run aep collector in the background'],
+  [
+    'collector stop',
+    'stop a collector that you started with the kill command that it printed, or else ask your user',
+  ],
+]);
+
 /** Call it before a command runs. Throws CliError if an agent runs it, and may not. */
 export async function rejectAgent(
   context: MonitorContext,
@@ -39,7 +48,7 @@ export async function rejectAgent(
   await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
   throw new CliError(
     `run-by-agent: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
-      "If you're the agent, ask your user. If you're the user, open a terminal outside the agent",
+      `If you're the agent, ${ALTERNATIVES.get(name) ?? 'ask your user'}. If you're the user, open a terminal outside the agent`,
     EXIT.rejected,
   );
 }

@@ -25,9 +25,23 @@ export function findListState({
 export const UNSEEN_RESULT_MS: number = 7 * 24 * 3_600_000;
 
 /** The groups of Now and of `aep status`. */
-export type Group = 'needs-you' | 'your-turn' | 'working';
+export type Group = 'needs-you' | 'your-turn' | 'working' | 'programs';
 
-type Grouped = Pick<SessionOverview, 'state' | 'outcome' | 'lastAt'> & {
+/** The names of the coding agents that aepkit has an adapter for. */
+type CodingAgents = Pick<ReadonlySet<string>, 'has'>;
+
+/**
+ * Returns whether a session is just a program's Events. Nothing suggests that it takes prompts: it
+ * has had no turn, and doesn't come from a coding agent.
+ */
+export function isPlainSession(
+  { agent, turn }: Pick<Grouped, 'agent' | 'turn'>,
+  codingAgents: CodingAgents,
+): boolean {
+  return turn === null && !codingAgents.has(agent);
+}
+
+type Grouped = Pick<SessionOverview, 'agent' | 'state' | 'outcome' | 'lastAt'> & {
   readonly seenAt: number;
   readonly turn: { readonly endedAt: number | null } | null;
 };
@@ -37,8 +51,13 @@ type Grouped = Pick<SessionOverview, 'state' | 'outcome' | 'lastAt'> & {
  * seen it, even if the agent is gone. Other sessions leave when they end, or after 30 idle minutes.
  *
  * @param now milliseconds since 1970
+ * @param codingAgents decides which group a session without turns is in, but not whether it's listed
  */
-export function findGroup(session: Grouped, now: number): Group | undefined {
+export function findGroup(
+  session: Grouped,
+  now: number,
+  codingAgents: CodingAgents = new Set(),
+): Group | undefined {
   const { state, outcome, lastAt, seenAt, turn } = session;
   if (state === 'asks-you') return 'needs-you';
   if (state === 'working') return 'working';
@@ -46,5 +65,6 @@ export function findGroup(session: Grouped, now: number): Group | undefined {
   // Whoever stops a turn knows how it ended.
   const isUnseen = outcome !== null && outcome !== 'stopped' && seenAt < (turn?.endedAt ?? 0);
   if (isUnseen) return now - lastAt < UNSEEN_RESULT_MS ? 'your-turn' : undefined;
-  return state !== 'ended' && now - lastAt < QUIET_AFTER_MS ? 'your-turn' : undefined;
+  if (state === 'ended' || now - lastAt >= QUIET_AFTER_MS) return undefined;
+  return isPlainSession(session, codingAgents) ? 'programs' : 'your-turn';
 }

@@ -6,6 +6,7 @@ export { addCost, sumCosts } from './costs.js';
 export {
   findGroup,
   findListState,
+  isPlainSession,
   type Group,
   LIST_STATE_NAMES,
   type ListState,

@@ -7,12 +7,14 @@ type Session = Parameters<typeof findGroup>[0];
 const MINUTE_MS = 60_000;
 const DAY = 24 * 60;
 const DONE: Session = {
+  agent: 'script',
   state: 'your-turn',
   outcome: 'done',
   lastAt: 1000,
   seenAt: 0,
   turn: { endedAt: 1000 },
 };
+const NEW = { outcome: null, turn: null };
 
 it.each<[string, Partial<Session>, number, Group | undefined]>([
   ['a request stays for days', { state: 'asks-you' }, 9 * DAY, 'needs-you'],
@@ -22,6 +24,10 @@ it.each<[string, Partial<Session>, number, Group | undefined]>([
   ['a stopped turn is no news', { state: 'ended', outcome: 'stopped' }, 1, undefined],
   ['an idle session stays for 30 minutes', { seenAt: 1000 }, 29, 'your-turn'],
   ['an idle session leaves after 30 minutes', { seenAt: 1000 }, 31, undefined],
+  ['a coding agent waits for its first prompt', { ...NEW, agent: 'codex' }, 1, 'your-turn'],
+  ['another program without turns waits for nobody', NEW, 1, 'programs'],
+  ['a program that asks needs you', { ...NEW, state: 'asks-you' }, 1, 'needs-you'],
+  ['a silent program leaves after 30 minutes', NEW, 31, undefined],
 ])('%s', (_title, given, minutes, expected) => {
-  expect(findGroup({ ...DONE, ...given }, minutes * MINUTE_MS)).toBe(expected);
+  expect(findGroup({ ...DONE, ...given }, minutes * MINUTE_MS, new Set(['codex']))).toBe(expected);
 });

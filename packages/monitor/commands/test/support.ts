@@ -37,6 +37,7 @@ const APP: App = {
   openBrowser: () => Promise.resolve(),
   errorCodes: () => [],
   isOpenCommand: () => false,
+  mayRun: () => true,
 };
 
 export const createContext = (host: Host) => new MonitorContext(host, APP, findLocalCollector);

@@ -84,7 +84,7 @@ export class Installation {
     if (this.origin === 'cache') return 'npx @aepkit/cli';
     if (this.origin === 'copy') return withTilde(installPaths().script);
     // npm sets this variable for `npm start` and `npx`.
-    return process.env.npm_command === undefined ? 'aep' : 'npx --no aep';
+    return process.env.npm_command === undefined ? 'aep' : 'npx --no-install aep';
   }
 
   /**

@@ -94,6 +94,13 @@ export function killCommand(pid: number): string {
   return process.platform === 'win32' ? `taskkill /F /PID ${pid}` : `kill -9 ${pid}`;
 }
 
+/** Returns how to stop this process. A script or an agent has no Ctrl-C to press. */
+export function describeStop(isInteractive: boolean): string {
+  if (isInteractive) return 'Press Ctrl-C to stop it.';
+  const command = process.platform === 'win32' ? killCommand(process.pid) : `kill ${process.pid}`;
+  return `To stop it, run: ${command}`;
+}
+
 /** Asks the collector to stop. Returns whether it has agreed. */
 async function requestStop(data: string): Promise<boolean> {
   const owner = await proveOwner(ownerTokenFile(data));

@@ -2,7 +2,7 @@ import { URL_FLAG } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
-import type { MonitorContext } from '../context.js';
+import { type MonitorContext, printAddress } from '../context.js';
 import { findToRead } from '../sessions/named-session.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 import { createPageAddress } from './pair.js';
@@ -21,7 +21,7 @@ export function openCommand(context: MonitorContext) {
       // The page's address has a code in its query and fragment, and its path goes before them.
       const address =
         session === undefined ? home : home.replace(/\/?(?=[?#]|$)/, `/s/${session.sessionId}`);
-      await context.print(address);
+      await printAddress(context, address);
       await context.app.openBrowser(address);
     });
 }

@@ -5,7 +5,7 @@ import { resolveBelow } from '@aepkit/utils/http';
 import { Command } from '@commander-js/extra-typings';
 
 import { connect, RequestError } from '../client/api.js';
-import type { MonitorContext } from '../context.js';
+import { type MonitorContext, printAddress } from '../context.js';
 
 /** `aep access pair`. */
 export function pairCommand(context: MonitorContext) {
@@ -20,7 +20,7 @@ export function pairCommand(context: MonitorContext) {
     .action(async (flags) => {
       const address = await createPageAddress(context, flags);
       if (flags.phone === true) await printQrCode(context, address);
-      await context.print(address);
+      await printAddress(context, address);
     });
 }
 

@@ -33,9 +33,18 @@ export async function limitEvents(context: MonitorContext, url: string) {
     return all.some(({ folder }) => folder !== null) ? 'outside' : 'unplaced';
   }
 
+  function withoutText(wire: WireEvent): WireEvent {
+    if (wire.event.capture === 'redacted' || wire.event.capture === 'full') {
+      context.sayOnce(
+        'Text from outside this project is hidden from agents. To read it, ask your user to run: aep tail --from-start',
+      );
+    }
+    return gate(wire, 'metadata');
+  }
+
   return async (wire: WireEvent): Promise<WireEvent | undefined> => {
     const { session } = wire.event;
-    if (session === undefined) return gate(wire, 'metadata');
+    if (session === undefined) return withoutText(wire);
     let entry = known.get(session);
     if (entry === undefined || performance.now() > entry.until) {
       const place = await findPlace(session);
@@ -44,6 +53,6 @@ export async function limitEvents(context: MonitorContext, url: string) {
     }
     if (entry.place === 'inside') return wire;
     context.sayOnce(`Showing ${description}.`);
-    return entry.place === 'unplaced' ? gate(wire, 'metadata') : undefined;
+    return entry.place === 'unplaced' ? withoutText(wire) : undefined;
   };
 }

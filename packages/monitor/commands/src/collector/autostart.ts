@@ -66,19 +66,25 @@ async function show(
 ): Promise<void> {
   if (!installed) {
     return context.print(
-      "The service isn't installed. To start aepkit when you log in, run: aep collector autostart on",
+      context.advise(
+        "The service isn't installed. To start aepkit when you log in, run: aep collector autostart on",
+      ),
     );
   }
   await context.print(
     running
       ? 'The service is running, and starts when you log in.'
-      : "The service is installed but isn't running. To start it, run: aep collector autostart on",
+      : context.advise(
+          "The service is installed but isn't running. To start it, run: aep collector autostart on",
+        ),
   );
   await context.print(escapeText(`  file  ${file}`));
   await context.print(escapeText(`  log   ${log}`));
   if (!current) {
     await context.print(
-      'It belongs to another copy of aepkit. To use this one, run: aep collector autostart on',
+      context.advise(
+        'It belongs to another copy of aepkit. To use this one, run: aep collector autostart on',
+      ),
     );
   }
 }

@@ -1,6 +1,6 @@
 import { escapeText, EXIT, paint } from '@aepkit/commands';
 import type { Finding } from '@aepkit/plugin';
-import { formatCount } from '@aepkit/utils';
+import { defined, formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -21,7 +21,8 @@ export function doctorCommand(context: MonitorContext) {
     )
     .action(async ({ json }) => {
       const findings: (Finding & { readonly topic: string })[] = [];
-      for await (const [topic, finding] of checkAll(context)) {
+      for await (const [topic, found] of checkAll(context)) {
+        const finding = adaptFinding(context, found);
         findings.push({ topic, ...finding });
         if (json !== true) await context.print(findingLines(topic, finding));
       }
@@ -35,6 +36,10 @@ export function doctorCommand(context: MonitorContext) {
       );
       if (problems > 0) context.exitCode = EXIT.failure;
     });
+}
+
+function adaptFinding(context: MonitorContext, { level, text, remedy }: Finding): Finding {
+  return defined({ level, text: context.advise(text), remedy: remedy && context.advise(remedy) });
 }
 
 function findingLines(topic: string, { level, text, remedy }: Finding): string[] {

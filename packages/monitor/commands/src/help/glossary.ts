@@ -37,7 +37,7 @@ export const WORDS: Readonly<Record<string, string>> = {
   history:
     'All stored Events, in one SQLite file in your data folder. To back it up, run: aep history backup FILE',
   transcript:
-    'The file where an agent saves a session. aepkit reads token counts and past sessions from it: aep history import --from all',
+    'The file where an agent saves a session. aepkit reads token counts and past sessions from it. To import those, run: aep history import --from all',
   spool:
     "The folder where hook calls are queued while the collector isn't running. They're delivered later, in order.",
   'capture-level':

@@ -66,7 +66,7 @@ async function explain(
 
   const found = await findEntries(context, wanted);
   for (const [word, meanings] of Map.groupBy(found, (entry) => entry.word)) {
-    await context.print([word, ...meanings.map(({ text }) => `  ${text}`), '']);
+    await context.print([word, ...meanings.map(({ text }) => `  ${context.advise(text)}`), '']);
   }
 
   // A word can also be a command, as `spool` is. Without words, this is the help of `aep`.

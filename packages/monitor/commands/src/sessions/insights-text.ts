@@ -39,7 +39,7 @@ export function insightLines(insights: Insights, { width, isFiltered, filter }: 
   if (sections.length === 0) {
     const advice = isFiltered
       ? 'Nothing to report for these sessions. Try a longer period or fewer filters.'
-      : 'Not enough history yet. Import earlier sessions with: aep history import --from all';
+      : 'Not enough history yet. To import earlier sessions, run: aep history import --from all';
     return notes.length > 0 ? notes : [advice];
   }
 
@@ -245,7 +245,7 @@ function describeIncomplete({ incomplete }: Insights): string[] {
   if (reason === 'key') return [`To see ${missing}, use a token that can read conversations.`];
   return [
     `${missing.replace(/^./, (letter) => letter.toUpperCase())} leave out ${formatCount(sessions, 'session')} stored without text.`,
-    'To save conversations, run: aep setup. For past ones: aep history import --from all --capture',
+    'To save conversations, run: aep setup. For past ones, run: aep history import --from all --capture',
   ];
 }
 

@@ -6,14 +6,17 @@ import {
   formatAge,
   formatReset,
   type Group,
+  isPlainSession,
   nameTool,
   shortenPaths,
   type ToolAction,
 } from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
 import type { Limits, Session } from '@aepkit/api';
 import { oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
+import type { MonitorContext } from '../context.js';
 import { findFullestLimit } from './limit-text.js';
 import {
   formatChanges,
@@ -22,12 +25,13 @@ import {
   paintStatus,
   teamColumns,
 } from './session-text.js';
-import { type Column, layOut, type Squeeze } from './table.js';
+import { type Column, layOut, type Squeeze, terminalWidth } from './table.js';
 
 const HEADINGS: Readonly<Record<Group, string>> = {
   'needs-you': 'Needs you',
   'your-turn': 'Your turn',
   working: 'Working',
+  programs: 'Other programs',
 };
 
 const DOING: Partial<Record<ToolAction, string>> = {
@@ -61,8 +65,9 @@ export type Groups = ReadonlyMap<Group, readonly Session[]>;
 export function toGroups(sessions: readonly Session[], now: number): Groups {
   const groups = new Map<Group, Session[]>();
   for (const group of Object.keys(HEADINGS) as Group[]) {
-    const members = sessions.filter((session) => findGroup(session, now) === group);
-    members.sort((a, b) => findStart(a) - findStart(b));
+    const members = sessions.filter((session) => findGroup(session, now, AGENTS) === group);
+    const startOf = group === 'programs' ? ({ startedAt }: Session) => startedAt : findStart;
+    members.sort((a, b) => startOf(a) - startOf(b));
     if (members.length > 0) groups.set(group, group === 'your-turn' ? members.reverse() : members);
   }
   return groups;
@@ -70,8 +75,9 @@ export function toGroups(sessions: readonly Session[], now: number): Groups {
 
 /** Returns each group under its heading, with the columns in line across all of them. */
 export function groupLines(
+  context: MonitorContext,
   groups: Groups,
-  { now, limits, width }: { readonly now: number; readonly limits: Limits; readonly width: number },
+  { now, limits }: { readonly now: number; readonly limits: Limits },
 ): string[] {
   if (groups.size === 0) return ['All clear'];
   const hidden = new Set(groups.get('your-turn')?.slice(MAX_RESULTS));
@@ -89,14 +95,15 @@ export function groupLines(
     },
     { heading: 'AGE', text: (session) => formatAge(now - findStart(session)), alignRight: true },
   ];
-  const { lines } = layOut(shown, columns, { width: width - INDENT.length, squeezes: SQUEEZES });
+  const width = terminalWidth(context) - INDENT.length;
+  const { lines } = layOut(shown, columns, { width, squeezes: SQUEEZES });
 
-  const more = paint.dim(`… and ${hidden.size} more. To clear them, run: aep status --seen`);
+  const more = context.advise(`… and ${hidden.size} more. To clear them, run: aep status --seen`);
   return [...groups].flatMap(([group, members]) => {
     const rows = members
       .filter((session) => !hidden.has(session))
       .flatMap((session) => [lines[shown.indexOf(session)] ?? '', ...conflictLines(session)]);
-    if (group === 'your-turn' && hidden.size > 0) rows.push(more);
+    if (group === 'your-turn' && hidden.size > 0) rows.push(paint.dim(more));
     return [paint.bold(HEADINGS[group]), ...rows.map((row) => INDENT + row)];
   });
 }
@@ -118,6 +125,7 @@ function findStart({ state, since, phase, turn }: Session): number {
 function describe(session: Session, now: number, limits: Limits): string {
   if (session.state === 'asks-you') return describeRequest(session);
   if (session.state === 'working') return describeProgress(session, now);
+  if (isPlainSession(session, AGENTS)) return `${session.agent} sent ${session.lastType}`;
   if (session.outcome === null) return 'Waiting for the first prompt';
   return [formatStatus(session), ...describeResult(session, now, limits)].join(' · ');
 }

@@ -4,10 +4,11 @@ import type { AddressInfo } from 'node:net';
 
 import { createApp } from '@aepkit/endpoint';
 import { DEMO_PATHS, serveDemo } from '@aepkit/plugin-core';
+import { describeStop } from '@aepkit/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 import { getRequestListener } from '@hono/node-server';
 
-import type { MonitorContext } from '../context.js';
+import { type MonitorContext, printAddress } from '../context.js';
 
 /** `aep demo`. */
 export function demoCommand(context: MonitorContext) {
@@ -37,8 +38,8 @@ async function runDemo(context: MonitorContext): Promise<void> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/demo/`;
-    await context.print(address);
-    context.say('The demo is running. Press Ctrl-C to stop it.');
+    await printAddress(context, address);
+    context.say(`The demo is running. ${describeStop(context.stderr.isTTY)}`);
     await context.app.openBrowser(address);
     await ended.promise;
     context.say(farewell);

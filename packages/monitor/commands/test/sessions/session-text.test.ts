@@ -23,6 +23,7 @@ function session(name: string): Session {
     ...toOverview(buildActivity(event.source, event.session ?? '', [event]), NOW),
     sessionId: 1,
     sender: 'owner',
+    lastType: 'run.finished',
     pinned: false,
     seenAt: 0,
     name,

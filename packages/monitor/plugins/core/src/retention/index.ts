@@ -74,7 +74,8 @@ export const retentionPlugin = definePlugin({
         await notices.add({
           id: NOTICE_ID,
           text: `The date has jumped from ${toDate(trusted)} to ${toDate(now)}, so aepkit is holding off on deleting old sessions.`,
-          remedy: 'If the date is right, delete them now with: aep history prune --trust-clock',
+          remedy:
+            'If the date is right and you want to delete them now, run: aep history prune --trust-clock',
         });
       }
       return days === 0 ? undefined : trusted - keepMs;

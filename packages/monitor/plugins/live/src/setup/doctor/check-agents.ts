@@ -43,7 +43,7 @@ export async function* checkAgents(
       yield warning(`${user.title} is not connected`, `Run: aep agents connect ${agent}`);
     }
   }
-  if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
+  if (!isConnected) yield warning('no agent is connected', 'Run: aep setup');
 }
 
 /** Returns a client for the collector that hooks send to, if there is one. */

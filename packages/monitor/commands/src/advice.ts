@@ -1,0 +1,24 @@
+// Messages recommend a command as "run: aep …", whichever package they come from. This adapts them
+// to the caller, so that none of them leads to "command not found" or to a refusal.
+
+/** "Ask its owner to run" is already addressed to somebody else. */
+const RECOMMENDATION = /(?<!\bto )\b([Rr])un(?=(?:: | `)aep (.+?)(?:[.,] |[`)]|\.?$))/g;
+const COMMAND = /(?<=: |\b[Rr]un `?)(?<!may run )aep(?= [a-z])/g;
+
+/** Who reads a message. */
+export interface Caller {
+  /** What they type for `aep`, such as `npx @aepkit/cli`. */
+  readonly commandName: string;
+  /** Returns whether they may run `aep` with these words. */
+  readonly mayRun: (words: string) => boolean;
+}
+
+/** Returns a message whose commands work for this caller, or are left to their user. */
+export function adaptAdvice(text: string, { commandName, mayRun }: Caller): string {
+  return text
+    .replace(RECOMMENDATION, (verb, initial: string, words: string) => {
+      if (mayRun(words)) return verb;
+      return initial === 'R' ? 'Ask your user to run' : 'ask your user to run';
+    })
+    .replace(COMMAND, () => commandName);
+}
