@@ -1,3 +1,7 @@
+import { execSync } from 'node:child_process';
+
+import { firstEventCommand } from '@aepkit/api/client';
+
 import { CARD, click, CONVERSATION, openSession } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
@@ -30,6 +34,20 @@ export const scenarios = [
       await t.shows('the lasting record', CONVERSATION, [/sh deploy\.sh\s+You allowed/]);
       const listed = / Claude Code +Done [^]*^1 session in shop/m;
       t.expectNow('aep sessions', (await t.aep.run('sessions')).stdout, listed);
+    },
+  },
+  {
+    name: 'beside-a-first-event',
+    agents: ['claude'],
+    expects:
+      "An agent's session appears beside the first Event, and only the agent awaits a prompt.",
+    async run(t) {
+      await t.openPage();
+      execSync(`${firstEventCommand(`${t.aep.url}/`)} --noproxy '*'`);
+      await t.shows('the groups', GROUPS, [/^Your turn/, /^Other programs/]);
+      await t.shows('the rows', '.summary', [/^Waiting for the first prompt/, /^curl sent /]);
+      const both = /^Your turn\n.* first prompt .*\nOther programs\n.* curl sent /;
+      t.expectNow('aep status', (await t.aep.run('status')).stdout, both);
     },
   },
   {

@@ -1,4 +1,5 @@
 // The sessions and requests of Now, as signals. stream.ts keeps them up to date.
+import { isPlainSession } from '@aepkit/activity';
 import type {
   Changes,
   KnownAgent,
@@ -71,6 +72,11 @@ export function onChange(listener: () => Promise<void>): void {
 /** Returns why nothing can be sent to an agent from here. Undefined if it can. */
 export function findOfflineReason(): string | undefined {
   return connection.value.live ? undefined : 'You’re offline. Reconnect to do this.';
+}
+
+/** Returns whether a session is just a program's Events, with no prompts to wait for. */
+export function isPlain(session: Session): boolean {
+  return hasLoaded.value && isPlainSession(session, agents.value);
 }
 
 /** Returns the name of an agent for people. */

@@ -47,7 +47,7 @@ function isKeyless(sender: string): boolean {
 export function nameSender(sender: string): string {
   if (isKeyless(sender)) {
     const deliverer = findDeliverer(sender);
-    return deliverer === sender ? 'no key' : `no key at ${deliverer}`;
+    return deliverer === sender ? ANONYMOUS : `${ANONYMOUS} at ${deliverer}`;
   }
   return (
     NAMES.get(sender) ?? senders.value.find((each) => each.sender === sender)?.person ?? sender
@@ -60,7 +60,7 @@ export function nameSender(sender: string): string {
 export function describeSender(sender: string): string | undefined {
   const name = labelSender(sender);
   if (name === undefined) return undefined;
-  if (isKeyless(sender)) return `sent with ${name}`;
+  if (isKeyless(sender)) return `sent ${name.replace(ANONYMOUS, 'anonymously')}`;
   return name === sender || NAMES.has(sender) ? `sent by ${name}` : `sent by ${name} (${sender})`;
 }
 

@@ -4,8 +4,9 @@ import './pairing.css';
 import { useState } from 'preact/hooks';
 
 import { aep } from '../data/aep-command.js';
-import { isCodeWaiting } from '../data/browser-key.js';
+import { codeError, isCodeWaiting } from '../data/browser-key.js';
 import { Logo } from '../shell/logo.js';
+import { TryDemo } from '../shell/try-demo.js';
 import { withValues } from '../ui/action.js';
 import { Button, CopyButton } from '../ui/button.js';
 
@@ -58,6 +59,9 @@ function EnterCode() {
     setWrong(code === undefined);
     if (code !== undefined) tradeHere(code);
   });
+  const problem = isWrong
+    ? 'That link has no code. Copy the whole link and try again.'
+    : codeError.value;
   return (
     <>
       <h1>Pair this browser</h1>
@@ -75,11 +79,14 @@ function EnterCode() {
         />
         <Button type="submit">Pair</Button>
       </form>
-      {isWrong && (
+      {problem && (
         <p class="bad" role="alert">
-          That link has no code. Copy the whole link and try again.
+          {problem}
         </p>
       )}
+      <p>
+        <TryDemo />
+      </p>
     </>
   );
 }

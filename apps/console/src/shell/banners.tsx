@@ -12,6 +12,7 @@ import { Button } from '../ui/button.js';
 import { formatTime, sentence } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
+import { TryDemo } from './try-demo.js';
 
 /** One more banner, from a script that loads on demand. */
 export const extraBanner = signal<VNode>();
@@ -68,15 +69,16 @@ function ViewOnly() {
   if (isPaired()) return null;
   if (codeError.value !== undefined) {
     return (
-      <Banner icon={icons.warning} role="alert">
+      <Banner icon={icons.warning} role="alert" action={<TryDemo variant="ghost" />}>
         {codeError.value}
       </Banner>
     );
   }
   if (!hasLoaded.value) return null;
   return (
-    <Banner icon={icons.eye}>
-      This browser is view-only. Run <code>{aep.value} open</code> to pair it.
+    <Banner icon={icons.eye} action={<TryDemo variant="ghost" />}>
+      This browser is view-only. To read all text and answer agents, run{' '}
+      <code>{aep.value} open</code>.
     </Banner>
   );
 }

@@ -10,12 +10,13 @@ export const STATE_NAMES = {
   ...LIST_STATE_NAMES,
   paused: 'Paused',
   idle: 'Idle',
+  ended: 'Ended',
 } as const;
 export type State = keyof typeof STATE_NAMES;
 
-/** Returns the state of a session as people see it. `idle` means that it has had no turn yet. */
+/** Returns the state of a session as people see it. Without a turn, it's `idle` or `ended`. */
 export function findState(session: Session): State {
-  const state = findListState(session) ?? 'idle';
+  const state = findListState(session) ?? (session.state === 'ended' ? 'ended' : 'idle');
   return state === 'working' && session.phase?.name === 'paused' ? 'paused' : state;
 }
 
@@ -46,6 +47,7 @@ const SHAPES: Readonly<Record<State, readonly VNode[]>> = {
   limited: [RING, <path d="M5.2 8h5.6" />],
   interrupted: [DASHED],
   idle: [RING],
+  ended: [RING],
 };
 
 /** Pass `isDecorative` if the name of the state stands beside it. */

@@ -1,6 +1,7 @@
-import { buildEvent } from '@aepkit/testkit';
+import { firstEventCommand } from '@aepkit/api/client';
+import { buildEvent, launch } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
+import { needsCurl, skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
@@ -8,20 +9,54 @@ import { button, heading, link, role } from './support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
+const runInShell = (line: string) =>
+  launch('sh', { args: ['-c', line], env: { no_proxy: '*' } }).exit;
+
 it('the Event that the empty view suggests is accepted, and appears without a reload', async ({
+  open,
+  page,
+}) => {
+  needsCurl();
+  await open('/inspect');
+  await heading(page, 'No Events yet').waitFor();
+  await runInShell(await page.locator('pre').innerText());
+  await button(page, /progress\.status phase: hello/).click();
+  await page.getByText('"aep:curl"').waitFor();
+});
+
+it('the welcome screen reports the first Event, whose session then shows it', async ({
   collector,
   open,
   page,
 }) => {
-  await open('/inspect');
-  await heading(page, 'No Events yet').waitFor();
-  const [, url = '', body] =
-    /^curl (\S+)[^]*-d '(.*)'$/.exec(await page.locator('pre').innerText()) ?? [];
-  expect(url).toBe(`${collector.url}/events`);
-  const headers = { 'aep-version': '0.1', 'content-type': 'application/json' };
-  expect((await fetch(url, { method: 'POST', headers, body: body ?? '' })).ok).toBe(true);
-  await button(page, /session\.started hello/).click();
-  await page.getByText('"aep://localhost/agent/hello"').waitFor();
+  needsCurl();
+  await open();
+  await button(page, 'Skip for now').waitFor();
+  await runInShell(firstEventCommand(`${collector.url}/`));
+  await link(page, 'View session').click();
+  await button(page, /progress\.status phase: hello/).waitFor();
+
+  // Sending an Event doesn't cost a newcomer the chance to connect their agents.
+  await open();
+  await button(page, 'Skip for now').click();
+  await role(page, 'region', 'Other programs').getByText('curl sent progress.status').waitFor();
+});
+
+it("a program's message is hidden until the browser is paired, and the demo is offered", async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'progress.status', { message: 'Hi there' }, { agent: 'script' });
+  const path = `/s/${await collector.idOf('first')}`;
+  await page.goto(collector.url + path);
+  await page.getByText('hidden until you pair this browser').waitFor();
+  expect(await page.getByText('Hi there').count()).toBe(0);
+  await link(page, 'Try the demo').click();
+  await page.waitForURL(`${collector.url}/demo/`);
+
+  await open(path);
+  await button(page, /message: Hi there/).waitFor();
 });
 
 it('a filter is checked as it is typed, applies only if it is valid, and is copied safely', async ({

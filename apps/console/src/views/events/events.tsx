@@ -1,11 +1,15 @@
 // A live list of raw Events from all senders, for people who use the protocol directly.
 import './events.css';
 
+import type { Session } from '@aepkit/api';
+import { firstEventCommand } from '@aepkit/api/client';
 import { parseFilter } from '@aepkit/attr-match';
+import type { AepEvent } from '@aepkit/envelope';
 import { useId, useRef, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
 import { minute } from '../../data/live.js';
+import { isPaired } from '../../data/source.js';
 import { CodeBlock } from '../../markdown/code-block.js';
 import { PageHeader } from '../../shell/page.js';
 import { IS_DEMO, readQuery, ROOT, setQuery } from '../../shell/route.js';
@@ -27,6 +31,7 @@ import { Await, Empty } from '../../ui/states.js';
 import { type Entry, type Feed, useFeed, withGaps } from './feed.js';
 
 const SEVERE = ['error', 'critical'];
+const MAX_SUMMARY_CHARS = 200;
 
 function findProblem(filter: string): string | undefined {
   try {
@@ -94,11 +99,7 @@ export function Events() {
                       <Row key={entry.key} entry={entry} />
                     ))}
                   </ol>
-                  {hasOlder && !IS_DEMO && (
-                    <p class="older dim">
-                      For older Events, run <code>{aep.value} history export</code>.
-                    </p>
-                  )}
+                  {hasOlder && !IS_DEMO && <Older />}
                 </>
               );
             }}
@@ -106,6 +107,36 @@ export function Events() {
         </div>
       </div>
     </>
+  );
+}
+
+/** A session's Events, oldest first, for a program that has no conversation to show. */
+export function SessionEvents({ session: { source, session } }: { session: Session }) {
+  const feed = useFeed(JSON.stringify({ source, session }), false);
+  return (
+    <Await what="Events" loaded={feed}>
+      {({ key, entries, hasOlder }) => (
+        <>
+          <ol key={key} class="events of-session card" aria-label="Events" data-list>
+            {entries.toReversed().map((entry) => (
+              <Row key={entry.key} entry={entry} />
+            ))}
+          </ol>
+          {hasOlder && <Older />}
+          {!isPaired() && (
+            <p class="aside">Text in these Events may be hidden until you pair this browser.</p>
+          )}
+        </>
+      )}
+    </Await>
+  );
+}
+
+function Older() {
+  return (
+    <p class="older dim">
+      For older Events, run <code>{aep.value} history export</code>.
+    </p>
   );
 }
 
@@ -164,6 +195,14 @@ function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | u
   );
 }
 
+/** Returns the subject, or else the simple members of the payload. */
+function summarize({ subject, data = {} }: AepEvent): string {
+  const members = Object.entries(data).flatMap(([name, value]) =>
+    typeof value === 'object' ? [] : `${name}: ${value}`,
+  );
+  return subject ?? members.join(' · ').slice(0, MAX_SUMMARY_CHARS);
+}
+
 function Row({ entry }: { entry: Entry }) {
   const [isOpen, setOpen] = useState(false);
   if ('gap' in entry) {
@@ -174,7 +213,7 @@ function Row({ entry }: { entry: Entry }) {
       </li>
     );
   }
-  const { time, type, subject = '', agent, session, severity = 'info' } = entry.event;
+  const { time, type, agent, session, severity = 'info' } = entry.event;
   const at = Date.parse(time);
   const isToday = startOfDay(at) === startOfDay(minute.value);
   return (
@@ -185,7 +224,7 @@ function Row({ entry }: { entry: Entry }) {
           {formatSeconds(at)}
         </time>{' '}
         <span class="cut">
-          <code>{visible(type)}</code> <span class="dim">{visible(subject)}</span>
+          <code>{visible(type)}</code> <span class="dim">{visible(summarize(entry.event))}</span>
         </span>{' '}
         <span class="inline not-phone">
           <Agent agent={agent} isDecorative />
@@ -204,7 +243,6 @@ function Row({ entry }: { entry: Entry }) {
 }
 
 function NoEvents({ isFiltered, hasOlder }: Record<'isFiltered' | 'hasOlder', boolean>) {
-  const [time] = useState(() => new Date().toISOString());
   if (isFiltered) {
     return (
       <Empty
@@ -215,20 +253,9 @@ function NoEvents({ isFiltered, hasOlder }: Record<'isFiltered' | 'hasOlder', bo
       </Empty>
     );
   }
-  const event = {
-    aep: '0.1',
-    id: `hello-${Date.parse(time)}`,
-    type: 'session.started',
-    time,
-    source: 'aep://localhost/agent/hello',
-    agent: 'hello',
-    session: 'hello',
-    seq: 0,
-  };
-  const command = `curl ${ROOT}events \\\n  -H 'AEP-Version: 0.1' -H 'Content-Type: application/json' \\\n  -d ${quote(JSON.stringify(event))}`;
   const example = (
     <div class="markdown first-event">
-      <CodeBlock code={command} info="bash" />
+      <CodeBlock code={firstEventCommand(ROOT)} info="bash" />
     </div>
   );
   return (

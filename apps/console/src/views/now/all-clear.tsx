@@ -1,5 +1,6 @@
 import { useEffect } from 'preact/hooks';
 
+import { isPlain } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api, isPaired } from '../../data/source.js';
@@ -7,14 +8,17 @@ import { NewSessionButton } from '../../launch/entry.js';
 import { go } from '../../shell/route.js';
 import { Empty } from '../../ui/states.js';
 
-/** Nothing is going on. If nothing ever has, the owner is taken to the first run. */
-export function AllClear() {
+/** A newcomer may have sent a few Events by hand before opening the page. */
+const MAX_TRIAL_SESSIONS = 10;
+
+/** No agent is doing anything. If none ever has, the owner is taken to the first run. */
+export function AllClear({ isEmpty }: { isEmpty: boolean }) {
   const mayBeNew = isPaired() && !preferences.value.isWelcomed && preferences.value.person === '';
   const { data: isNew, error } = useResource(mayBeNew ? 'new' : undefined, checkIfNew);
   useEffect(() => {
     if (isNew) go('welcome', { replace: true });
   }, [isNew]);
-  if (mayBeNew && isNew !== false && error === undefined) return null;
+  if (!isEmpty || (mayBeNew && isNew !== false && error === undefined)) return null;
   return (
     <Empty title="All clear" action={<NewSessionButton />}>
       Start an agent in any terminal and it shows up here.
@@ -23,6 +27,7 @@ export function AllClear() {
 }
 
 async function checkIfNew(): Promise<boolean> {
-  if ((await api.call('GET /api/sessions', { limit: 1 })).sessions.length > 0) return false;
+  const { sessions, next } = await api.call('GET /api/sessions', { limit: MAX_TRIAL_SESSIONS });
+  if (next !== undefined || !sessions.every(isPlain)) return false;
   return !(await api.call('GET /api/setup')).agents.some(({ connected }) => connected);
 }

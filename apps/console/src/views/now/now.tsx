@@ -8,7 +8,7 @@ import { useId, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
 import { limits } from '../../data/limits.js';
-import { hasLoaded, lostCalls, minute, questions, sessions } from '../../data/live.js';
+import { agents, hasLoaded, lostCalls, minute, questions, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { NewSessionButton } from '../../launch/entry.js';
 import { useSlots } from '../../requests/queue-state.js';
@@ -34,7 +34,7 @@ export function Now() {
   const slots = useSlots();
   const { isInUse, handlers } = useInUse();
   const asking = new Set(slots.map(({ question }) => question.sessionId));
-  const { yourTurn, working } = useGroups(asking, isInUse);
+  const { yourTurn, working, programs } = useGroups(asking, isInUse);
   const isClear = slots.length + yourTurn.length + working.length === 0;
 
   return (
@@ -54,9 +54,10 @@ export function Now() {
           <div {...handlers}>
             <Rows name="Your turn" rows={yourTurn} />
             <Rows name="Working" rows={working} />
+            <Rows name="Other programs" rows={programs} />
           </div>
           {!hasLoaded.value && <Loading />}
-          {hasLoaded.value && isClear && <AllClear />}
+          {hasLoaded.value && isClear && <AllClear isEmpty={programs.length === 0} />}
         </div>
       </div>
     </>
@@ -67,7 +68,7 @@ export function Now() {
 function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
   // `minute` is rounded up, so that no session stays longer than it should.
   const groups = Map.groupBy(sessions.value.values(), (session) => {
-    const group = findGroup(session, minute.value + MINUTE_MS);
+    const group = findGroup(session, minute.value + MINUTE_MS, agents.value);
     // A request loads a moment after its session, and the row shouldn't vanish in between.
     return group === 'needs-you' ? 'working' : group;
   });
@@ -76,10 +77,15 @@ function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
   const latest = {
     yourTurn: (groups.get('your-turn') ?? []).sort((a, b) => endOf(b) - endOf(a)),
     working: (groups.get('working') ?? []).sort((a, b) => startOf(a) - startOf(b)),
+    programs: (groups.get('programs') ?? []).sort((a, b) => a.startedAt - b.startedAt),
   };
 
   const held = useHeld(latest, isHeld);
-  const placed = new Set([...held.yourTurn, ...held.working].map(({ sessionId }) => sessionId));
+  const placed = new Set(
+    Object.values(held)
+      .flat()
+      .map(({ sessionId }) => sessionId),
+  );
   const update = (group: keyof typeof latest): Session[] => {
     const kept = held[group].flatMap((before) => {
       const session = sessions.value.get(before.sessionId) ?? before;
@@ -89,7 +95,7 @@ function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
     const added = latest[group].filter(({ sessionId }) => !placed.has(sessionId));
     return [...kept, ...added].filter(({ sessionId }) => !asking.has(sessionId));
   };
-  return { yourTurn: update('yourTurn'), working: update('working') };
+  return { yourTurn: update('yourTurn'), working: update('working'), programs: update('programs') };
 }
 
 function Group(props: { name: string; count: number; children: ComponentChildren }) {

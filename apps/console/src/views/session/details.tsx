@@ -89,7 +89,7 @@ function Facts({ session }: { session: Session }) {
         {agentName(agent)}
       </>
     ),
-    Person: team.value?.labelSender(session.sender),
+    Sender: team.value?.labelSender(session.sender),
     Model: model && <span title={visible(model)}>{nameModel(model)}</span>,
     Branch: branch && (
       <>

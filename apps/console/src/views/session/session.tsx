@@ -1,10 +1,10 @@
 // One session. The URL says which tab is open, and at which turn, call or file.
 import './session.css';
 
-import type { SessionDetails, Turn } from '@aepkit/api';
+import type { Session, SessionDetails, Turn } from '@aepkit/api';
 import { useEffect } from 'preact/hooks';
 
-import { deletions, now, sessions } from '../../data/live.js';
+import { deletions, isPlain, now, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
 import { HandoffBanner } from '../../launch/session-actions.js';
@@ -76,19 +76,26 @@ function useMarkSeen(sessionId: number): void {
   }, [sessionId, mayMark]);
 }
 
+/** Timeline shows turns, which a plain session doesn't have. */
+function listTabs(session: Session): readonly Tab[] {
+  if (!isPlain(session)) return TABS;
+  return session.changedFiles ? ['conversation', 'changes'] : ['conversation'];
+}
+
 /** Without a tab in the URL, a session that has no text opens on Timeline. */
-function findTab(turns: readonly Turn[]): Tab {
+function findTab(tabs: readonly Tab[], turns: readonly Turn[]): Tab {
   const hasText = turns.some(({ prompt, answer }) => (prompt ?? answer) !== null);
   const fallback = hasText || turns.length === 0 ? 'conversation' : 'timeline';
-  return TABS.find((tab) => tab === readQuery('tab')) ?? fallback;
+  return tabs.find((tab) => tab === readQuery('tab')) ?? fallback;
 }
 
 function SessionView({ details, reload }: { details: SessionDetails; reload: () => unknown }) {
   const { session, turns } = details;
   const { sessionId } = session;
-  const tab = findTab(turns);
+  const tabs = listTabs(session);
+  const tab = findTab(tabs, turns);
   const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
-  useKeys({ v: () => go(toHref(TABS[TABS.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
+  useKeys({ v: () => go(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 
   // The session's own counts are sums of edits. The tab shows the net change, as its content does.
   const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = session;
@@ -98,7 +105,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
     { revision: [changedFiles, linesAdded, linesRemoved, uncommittedFiles, session.state].join() },
   );
   const contents = {
-    conversation: 'Conversation',
+    conversation: isPlain(session) ? 'Activity' : 'Conversation',
     changes: (
       <>
         Changes <span class="small">{files.data && <LineCounts {...files.data} />}</span>
@@ -113,7 +120,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
       <Header {...details} files={files} onChange={reload} />
       <Tabs
         label="Session"
-        tabs={TABS.map((id) => ({ id, href: toHref(id), content: contents[id] }))}
+        tabs={tabs.map((id) => ({ id, href: toHref(id), content: contents[id] }))}
         current={tab}
       />
       <HandoffBanner session={session} />

@@ -14,7 +14,7 @@ import { describeCommit, LineCounts, Tests } from '../../ui/work.js';
 import type { Selection } from './selection.js';
 
 /** These states need no word beside their mark. */
-const ORDINARY: readonly State[] = ['needs-you', 'working', 'done', 'idle'];
+const ORDINARY: readonly State[] = ['needs-you', 'working', 'done', 'idle', 'ended'];
 
 /** The columns between the title and the time. A cell is false if its session has no such fact. */
 const CELLS = {

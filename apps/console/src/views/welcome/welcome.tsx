@@ -13,9 +13,10 @@ import { Banners } from '../../shell/banners.js';
 import { Logo } from '../../shell/logo.js';
 import { usePageTitle } from '../../shell/page.js';
 import { go } from '../../shell/route.js';
+import { TryDemo } from '../../shell/try-demo.js';
 import { useAction, withValues } from '../../ui/action.js';
 import { announce } from '../../ui/announce.js';
-import { Button, LinkButton } from '../../ui/button.js';
+import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { FilePath } from '../../ui/diff.js';
 import { visible } from '../../ui/format.js';
@@ -25,6 +26,7 @@ import { Agent } from '../../ui/labels.js';
 import { Await } from '../../ui/states.js';
 import { FileChangeView, withTilde } from '../settings/change-dialog.js';
 import { saveSettings } from '../settings/values.js';
+import { FirstEvent } from './first-event.js';
 import { remindOfNextSteps } from './next-steps.js';
 import {
   addLines,
@@ -58,6 +60,7 @@ export function Welcome() {
             Runs locally. No account needed.
           </p>
         </div>
+        <FirstEvent isOffered={plan.data?.agents.length === 0} />
         <Await what="your agents" loaded={plan}>
           {(data) =>
             data.agents.length === 0 ? (
@@ -76,14 +79,6 @@ export function Welcome() {
 function leave(): void {
   changePreferences({ isWelcomed: true });
   go('./', { replace: true });
-}
-
-function TryDemo({ variant }: { variant?: 'primary' }) {
-  return (
-    <LinkButton variant={variant} href="demo/" target="_self">
-      Try the demo
-    </LinkButton>
-  );
 }
 
 function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
