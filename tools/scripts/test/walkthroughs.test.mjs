@@ -3,7 +3,7 @@ import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, needsCurl } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -24,6 +24,8 @@ function findSteps(page) {
     return { command, output: output.join('\n') };
   });
 }
+
+const isCurl = ({ command }) => command.startsWith('curl ');
 
 /** In the output shown, `…` stands for any text, and a clock time for any time. */
 function toPattern(output) {
@@ -68,7 +70,7 @@ async function follow(steps, { folder, variables }) {
       ports.set(port, /127\.0\.0\.1:(\d+)/.exec(greeting)?.[1]);
       expect(greeting, command).toMatch(new RegExp(`^${toPattern(withPorts(output))}$`));
     } else {
-      const { code, stdout } = await run(command).exit;
+      const { code, stdout } = await run(withPorts(command)).exit;
       // On a slow machine, a client says that it's still connecting.
       const printed = stdout.replace(/^waiting for .*\n/m, '').trimEnd();
       expect.soft(printed, command).toMatch(new RegExp(`^${toPattern(output)}$`));
@@ -90,9 +92,28 @@ it.each([
     await writeFile(join(workspace.folder, file), programs[index]);
   }
 
-  const steps = findSteps(page);
+  const steps = findSteps(page).filter((step) => !isCurl(step));
   expect(steps).not.toEqual([]);
   await follow(steps, workspace);
+});
+
+it('the README sends, filters and resumes Events on a collector with default settings', async () => {
+  needsCurl();
+  const steps = findSteps(await readPage('README.md')).filter(isCurl);
+  expect(steps).toHaveLength(3);
+  const start = { command: 'aep collector --port 8787 &', output: 'collector ready at …' };
+  await follow([start, ...steps], { ...(await createWorkspace()), folder: ROOT });
+});
+
+it("the tour's first lines provide the clone's aep and the sample Events", async () => {
+  const [setup] = codeBlocks(await readPage('docs/kit/tour.md'), 'sh');
+  const { folder } = await createWorkspace();
+  const { stdout } = await launch('sh', {
+    args: ['-ec', `${setup}aep validate events.jsonl 2>&1`],
+    cwd: ROOT,
+    env: { PATH: `/usr/bin:/bin:${dirname(process.execPath)}`, TMPDIR: folder },
+  }).exit;
+  expect(stdout).toContain('3 Events, 0 errors');
 });
 
 it.each([
