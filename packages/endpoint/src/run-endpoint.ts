@@ -49,11 +49,12 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
 
   // Loaded late, because programs that only read a history import this package, too.
   const { default: pino } = await import('pino');
+  const writeToTerminal = (line: string): void => {
+    process.stderr.write(formatForTerminal(line, { withStack: log.isLevelEnabled('debug') }));
+  };
   const log = pino(
     { level: chooseLevel(configuration), base: null },
-    process.stderr.isTTY
-      ? { write: (line) => process.stderr.write(formatForTerminal(line)) }
-      : pino.destination({ dest: 2, sync: true }),
+    process.stderr.isTTY ? { write: writeToTerminal } : pino.destination({ dest: 2, sync: true }),
   );
   for (const warning of configuration.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');

@@ -18,9 +18,15 @@ interface LogRecord {
 }
 
 /** Turns a JSON line of the log into `09:30:00 warning: a request was rejected (status=400)`. */
-export function formatForTerminal(json: string): string {
+export function formatForTerminal(
+  json: string,
+  { withStack = false }: { readonly withStack?: boolean } = {},
+): string {
   const { level, time, msg, err, ...fields } = JSON.parse(json) as LogRecord;
-  const cause = err === undefined ? undefined : (ownString(err, 'message') ?? formatValue(err));
+  const cause =
+    err === undefined
+      ? undefined
+      : (ownString(err, withStack ? 'stack' : 'message') ?? formatValue(err));
   const text = [LEVELS[level], msg, cause].filter(Boolean).join(': ');
   const details = Object.entries(fields).map(([name, value]) => `${name}=${formatValue(value)}`);
   const line = details.length === 0 ? text : `${text} (${details.join(', ')})`;

@@ -16,3 +16,8 @@ it.each([
 ])('a terminal gets %j as one harmless line', (record, expected) => {
   expect(formatForTerminal(JSON.stringify({ time, ...record }))).toBe(`09:30:00 ${expected}\n`);
 });
+
+it('a terminal gets the stack of an error on request', () => {
+  const json = JSON.stringify({ time, level: 50, err: { message: 'no', stack: 'no\nat save' } });
+  expect(formatForTerminal(json, { withStack: true })).toContain('at save');
+});

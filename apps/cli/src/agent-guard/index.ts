@@ -89,7 +89,7 @@ async function checkRule(
   // A server leaves the flags that it doesn't know among its arguments, for plugins.
   for (const [index, value] of command.args.entries()) {
     const kind = kinds[index] ?? kinds.at(-1);
-    if (kind === undefined) return `give aep ${fullName(command)} such an argument`;
+    if (kind === undefined) return `pass ${value.replace(/=.*/s, '')} to aep ${fullName(command)}`;
     const problem = checkArgument(context, kind, value);
     if (problem !== undefined) return problem;
   }

@@ -51,9 +51,10 @@ export function Button(props: ButtonProps) {
 export function LinkButton({
   href,
   target,
+  onClick,
   ...look
-}: Look & { readonly href: string; readonly target?: '_self' }) {
-  return <a href={href} target={target} {...toAttributes(look)} />;
+}: Look & { readonly href: string; readonly target?: '_self'; readonly onClick?: () => void }) {
+  return <a href={href} target={target} onClick={onClick} {...toAttributes(look)} />;
 }
 
 /** Copies a string, and says so for two seconds. */

@@ -33,13 +33,15 @@ it('the welcome screen reports the first Event, whose session then shows it', as
   await open();
   await button(page, 'Skip for now').waitFor();
   await runInShell(firstEventCommand(`${collector.url}/`));
-  await link(page, 'View session').click();
-  await button(page, /progress\.status phase: hello/).waitFor();
+  await page.getByText('Event received').waitFor();
 
   // Sending an Event doesn't cost a newcomer the chance to connect their agents.
   await open();
   await button(page, 'Skip for now').click();
   await role(page, 'region', 'Other programs').getByText('curl sent progress.status').waitFor();
+  await open('/welcome');
+  await link(page, 'View session').click();
+  await button(page, /progress\.status phase: hello/).waitFor();
 });
 
 it("a program's message is hidden until the browser is paired, and the demo is offered", async ({
@@ -124,4 +126,17 @@ it('new Events arrive through the shared stream, even without a session, unless 
   expect(await button(page, /attention\.requested/).count()).toBe(0);
   await button(page, 'Resume').click();
   await button(page, /attention\.requested/).waitFor();
+});
+
+it("a program's turn without a conversation opens on its own Events, whatever its session is called", async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('a*', 'run.started', {}, { capture: 'metadata' });
+  await collector.send('a*', 'progress.status', { message: 'Mine' });
+  await collector.send('b', 'progress.status', { message: 'Theirs' });
+  await open(`/s/${await collector.idOf('a*')}`);
+  await button(page, /message: Mine/).waitFor();
+  expect(await page.getByText('Theirs').count()).toBe(0);
 });

@@ -55,7 +55,7 @@ export function emitCommand(context: Context) {
     .option(...WEIDA_KEY_FLAG)
     .addHelpText(
       'after',
-      '\nExamples: aep emit --type progress.status --session s1 --data \'{"message":"Hello"}\'\n          my-agent | aep emit -',
+      '\nExamples: aep emit --type progress.status --session example --data \'{"message":"Hello"}\'\n          my-agent | aep emit -',
     );
   command.action((file, flags) => emit(context, file, flags));
   return command;

@@ -112,17 +112,22 @@ export function Events() {
 
 /** A session's Events, oldest first, for a program that has no conversation to show. */
 export function SessionEvents({ session: { source, session } }: { session: Session }) {
-  const feed = useFeed(JSON.stringify({ source, session }), false);
+  // A filter has no way to express a literal `*`.
+  const feed = useFeed(session.includes('*') ? undefined : JSON.stringify({ session }), false);
+  const entries = (feed.data?.entries ?? [])
+    .filter((entry) => 'event' in entry)
+    .filter(({ event }) => event.source === source && event.session === session)
+    .reverse();
   return (
     <Await what="Events" loaded={feed}>
-      {({ key, entries, hasOlder }) => (
+      {({ key, hasOlder }) => (
         <>
           <ol key={key} class="events of-session card" aria-label="Events" data-list>
-            {entries.toReversed().map((entry) => (
+            {entries.map((entry) => (
               <Row key={entry.key} entry={entry} />
             ))}
           </ol>
-          {hasOlder && <Older />}
+          {hasOlder && entries[0]?.event.seq !== 0 && <Older />}
           {!isPaired() && (
             <p class="aside">Text in these Events may be hidden until you pair this browser.</p>
           )}
@@ -195,12 +200,12 @@ function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | u
   );
 }
 
-/** Returns the subject, or else the simple members of the payload. */
+/** Returns the subject and the simple members of the payload. */
 function summarize({ subject, data = {} }: AepEvent): string {
   const members = Object.entries(data).flatMap(([name, value]) =>
     typeof value === 'object' ? [] : `${name}: ${value}`,
   );
-  return subject ?? members.join(' · ').slice(0, MAX_SUMMARY_CHARS);
+  return [subject, ...members].filter(Boolean).join(' · ').slice(0, MAX_SUMMARY_CHARS);
 }
 
 function Row({ entry }: { entry: Entry }) {

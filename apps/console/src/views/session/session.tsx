@@ -1,10 +1,10 @@
 // One session. The URL says which tab is open, and at which turn, call or file.
 import './session.css';
 
-import type { Session, SessionDetails, Turn } from '@aepkit/api';
+import type { Session, SessionDetails } from '@aepkit/api';
 import { useEffect } from 'preact/hooks';
 
-import { deletions, isPlain, now, sessions } from '../../data/live.js';
+import { agents, deletions, isPlain, now, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
 import { HandoffBanner } from '../../launch/session-actions.js';
@@ -83,9 +83,10 @@ function listTabs(session: Session): readonly Tab[] {
 }
 
 /** Without a tab in the URL, a session that has no text opens on Timeline. */
-function findTab(tabs: readonly Tab[], turns: readonly Turn[]): Tab {
+function findTab(tabs: readonly Tab[], { session, turns }: SessionDetails): Tab {
   const hasText = turns.some(({ prompt, answer }) => (prompt ?? answer) !== null);
-  const fallback = hasText || turns.length === 0 ? 'conversation' : 'timeline';
+  const hasOnlyEvents = session.calls === 0 && !agents.value.has(session.agent);
+  const fallback = hasText || hasOnlyEvents || turns.length === 0 ? 'conversation' : 'timeline';
   return tabs.find((tab) => tab === readQuery('tab')) ?? fallback;
 }
 
@@ -93,7 +94,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
   const { session, turns } = details;
   const { sessionId } = session;
   const tabs = listTabs(session);
-  const tab = findTab(tabs, turns);
+  const tab = findTab(tabs, details);
   const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
   useKeys({ v: () => go(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 

@@ -2,6 +2,7 @@ import { firstEventCommand } from '@aepkit/api/client';
 
 import { sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
+import { changePreferences } from '../../data/preferences.js';
 import { ROOT, sessionHref } from '../../shell/route.js';
 import { CopyButton, LinkButton } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
@@ -11,21 +12,25 @@ import { LatestEvent } from '../now/session-row.js';
 const RELOAD_MS = 500;
 
 /** Reports the first Event. Until then, someone without agents is offered a way to send one. */
-export function FirstEvent({ isOffered }: { isOffered: boolean }) {
+export function FirstEvent({ hasNoAgents }: { hasNoAgents: boolean }) {
   const refresh = { revision: sessions.value, pauseMs: RELOAD_MS };
   const session = useLoad('GET /api/sessions', { limit: 1 }, refresh).data?.sessions[0];
-  if (!session && !isOffered) return null;
+  if (!session && !hasNoAgents) return null;
+  // With no agent to connect, there's no reason to come back to this screen.
+  const leave = (): void => changePreferences({ isWelcomed: hasNoAgents });
   return (
     <div class="arrival card" aria-live="polite">
       <StateMark state={session ? 'done' : 'idle'} isDecorative />
       <p>
-        <b>{session ? 'Your first Event arrived' : 'No Events yet'}</b>
+        <b>{session ? 'Event received' : 'No Events yet'}</b>
         <span class="dim">
           {session ? <LatestEvent session={session} /> : 'Any program can send one.'}
         </span>
       </p>
       {session ? (
-        <LinkButton href={sessionHref(session.sessionId)}>View session</LinkButton>
+        <LinkButton href={sessionHref(session.sessionId)} onClick={leave}>
+          View session
+        </LinkButton>
       ) : (
         <CopyButton icon={icons.copy} text={firstEventCommand(ROOT)}>
           Copy curl

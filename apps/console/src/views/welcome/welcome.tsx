@@ -60,7 +60,7 @@ export function Welcome() {
             Runs locally. No account needed.
           </p>
         </div>
-        <FirstEvent isOffered={plan.data?.agents.length === 0} />
+        <FirstEvent hasNoAgents={plan.data?.agents.length === 0} />
         <Await what="your agents" loaded={plan}>
           {(data) =>
             data.agents.length === 0 ? (

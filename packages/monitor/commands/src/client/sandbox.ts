@@ -7,9 +7,9 @@ import { errorCode } from '@aepkit/utils/files';
 
 import type { MonitorContext } from '../context.js';
 
-/** Takes the place of the advice to start the collector. */
+/** If a collector is running after all, `aep collector` only says so. */
 export const SANDBOX_ADVICE =
-  'A sandbox may be hiding the collector from this command. To check, run aep doctor in your own terminal';
+  "A sandbox may be hiding the collector, or it isn't running. To start it or find out, run this outside any sandbox: aep collector";
 
 /** Returns whether this process may be in a sandbox. */
 export function mayBeSandboxed(context: MonitorContext): boolean {

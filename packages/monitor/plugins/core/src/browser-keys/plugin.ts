@@ -142,7 +142,7 @@ function adviseOnTunnel(given: URL | null, own: URL): string | undefined {
   const tunnel = (port: string): string => `ssh -L ${port}:${own.hostname}:${port} HOST`;
   return (
     `pairing needs the same port on both ends. Connect with "${tunnel(own.port)}" and open the link unchanged. ` +
-    `If that port is taken, start aepkit with --port ${given.port} and use "${tunnel(given.port)}"`
+    `If that port is taken, start aepkit with AEP_PORT=${given.port} and use "${tunnel(given.port)}"`
   );
 }
 
