@@ -74,7 +74,10 @@ it('a session is deleted after a confirmation', async ({ collector, open, page }
 
 it('a session can be renamed by keyboard alone', async ({ collector, open, page }) => {
   await open(await importSample(collector, 'b2'));
-  await button(page, 'More actions').focus();
+  // Until the stream has connected, the items are disabled and can't take the focus.
+  await button(page, 'More actions').press('Enter');
+  await page.getByRole('menuitem', { name: 'Rename', disabled: false }).waitFor();
+  await press(page, 'Escape', button(page, 'More actions'));
   await press(page, 'Enter', page.getByRole('menuitem').first());
   await press(page, 'r', role(page, 'menuitem', 'Rename'));
   await press(page, 'Enter', role(page, 'textbox', 'Title'));
