@@ -262,8 +262,8 @@ it.each(['status', 'tail --no-follow', 'agents list', 'doctor'])(
     await using other = await tempDir();
     const env = { ...AGENT, AEP_PORT: '1', PATH: '' };
     const { stdout, stderr } = await aepIn(other.path).call(command.split(' '), { env });
-    expect(stdout + stderr).toContain('sandbox may be hiding');
-    expect(stdout + stderr).not.toMatch(/isn't running|not running|aep collector(?! autostart)/i);
+    expect(stdout + stderr).toMatch(/sandbox may be hiding.* If you aren't in one, start it/);
+    expect(stdout + stderr).not.toMatch(/isn't running|not running/i);
   },
 );
 

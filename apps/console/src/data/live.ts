@@ -74,6 +74,11 @@ export function findOfflineReason(): string | undefined {
   return connection.value.live ? undefined : 'You’re offline. Reconnect to do this.';
 }
 
+/** Returns whether a session comes from a program that isn't one of the known coding agents. */
+export function isOtherProgram({ agent }: Session): boolean {
+  return hasLoaded.value && !agents.value.has(agent);
+}
+
 /** Returns whether a session is just a program's Events, with no prompts to wait for. */
 export function isPlain(session: Session): boolean {
   return hasLoaded.value && isPlainSession(session, agents.value);

@@ -180,7 +180,7 @@ it('the page shows changes in a full page of rows, and ignores a slow answer for
       ? slow.resolve(route)
       : route.fulfill({ json: answer(failed) }),
   );
-  await open(`/s/${await collector.idOf('full')}`);
+  await open(`/s/${await collector.idOf('full')}?tab=timeline`);
   await button(page, 'Failed 1').click();
   const route = await slow.promise;
   failed = 2;

@@ -4,7 +4,7 @@ import './session.css';
 import type { Session, SessionDetails } from '@aepkit/api';
 import { useEffect } from 'preact/hooks';
 
-import { agents, deletions, isPlain, now, sessions } from '../../data/live.js';
+import { deletions, isOtherProgram, isPlain, now, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
 import { HandoffBanner } from '../../launch/session-actions.js';
@@ -85,7 +85,7 @@ function listTabs(session: Session): readonly Tab[] {
 /** Without a tab in the URL, a session that has no text opens on Timeline. */
 function findTab(tabs: readonly Tab[], { session, turns }: SessionDetails): Tab {
   const hasText = turns.some(({ prompt, answer }) => (prompt ?? answer) !== null);
-  const hasOnlyEvents = session.calls === 0 && !agents.value.has(session.agent);
+  const hasOnlyEvents = session.calls === 0 && isOtherProgram(session);
   const fallback = hasText || hasOnlyEvents || turns.length === 0 ? 'conversation' : 'timeline';
   return tabs.find((tab) => tab === readQuery('tab')) ?? fallback;
 }

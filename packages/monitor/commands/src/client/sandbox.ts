@@ -7,9 +7,9 @@ import { errorCode } from '@aepkit/utils/files';
 
 import type { MonitorContext } from '../context.js';
 
-/** If a collector is running after all, `aep collector` only says so. */
+/** Takes the place of the claim that the collector isn't running. */
 export const SANDBOX_ADVICE =
-  "A sandbox may be hiding the collector, or it isn't running. To start it or find out, run this outside any sandbox: aep collector";
+  "A sandbox may be hiding the collector from this command. If you aren't in one, start it with: aep collector";
 
 /** Returns whether this process may be in a sandbox. */
 export function mayBeSandboxed(context: MonitorContext): boolean {

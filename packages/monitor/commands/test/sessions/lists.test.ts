@@ -54,7 +54,7 @@ const run = (line: string, env = {}) =>
 
 it('aep sessions --project . lists the repository, with a total', async () => {
   const [heading, row, footer] = lines((await run('sessions --project . --since 2d')).stdout);
-  expect(heading).toMatch(/^ID +TITLE +PERSON +BRANCH +AGENT +STATUS +CHANGES +COST +WHEN$/);
+  expect(heading).toMatch(/^ID +TITLE +SENDER +BRANCH +AGENT +STATUS +CHANGES +COST +WHEN$/);
   expect(row).toMatch(
     /^3 +Add fixed.* feat\/coupons +Claude Code +Done +\+2 −0\* +\$1\.50 +\d\d:\d\d$/,
   );
