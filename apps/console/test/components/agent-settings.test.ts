@@ -1,7 +1,5 @@
 // @vitest-environment happy-dom
 import type { AgentSetup, Insights } from '@aepkit/api';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { screen } from '@testing-library/dom';
 import { describe, expect, onTestFinished } from 'vitest';
 
@@ -19,8 +17,6 @@ import {
   pageText,
   show,
 } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const AGENT = '/api/setup/agents/{agent}';
 const ADD_ON = `${AGENT}/add-ons/{addOn}`;

@@ -1,7 +1,5 @@
 // @vitest-environment happy-dom
 import type { Changes, Session } from '@aepkit/api';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
 import {
@@ -14,8 +12,6 @@ import {
 } from '../../src/data/live.js';
 import { buildSession, NOW } from './support/builders.js';
 import { type FakeCollector, it, settle } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 type Request = Pick<Question, 'sessionId' | 'event'>;
 

@@ -1,7 +1,5 @@
 // @vitest-environment happy-dom
 import type { Reply, ReplyObstacle, ReplyState } from '@aepkit/api';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect, vi } from 'vitest';
 
@@ -22,8 +20,6 @@ import {
   show,
   type,
 } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const READ = 'GET /api/sessions/{sessionId}/replies';
 const SEND = 'POST /api/sessions/{sessionId}/replies';

@@ -10,8 +10,6 @@ import {
   type Rule,
 } from '@aepkit/preview';
 import { SHOWN_IN } from '@aepkit/taxonomy';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { screen } from '@testing-library/dom';
 import { h } from 'preact';
 import { describe, expect, vi } from 'vitest';
@@ -33,8 +31,6 @@ import {
   show,
   type,
 } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const DECIDE = 'POST /api/sessions/{sessionId}/requests/{event}/decision';
 const PREVIEW = 'GET /api/preview';

@@ -1,7 +1,5 @@
 // @vitest-environment happy-dom
 import type { Session } from '@aepkit/api';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { expect } from 'vitest';
 
@@ -17,8 +15,6 @@ import {
   show,
   type,
 } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const MARKS = 'PUT /api/sessions/{sessionId}/marks';
 

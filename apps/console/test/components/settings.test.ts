@@ -1,7 +1,5 @@
 // @vitest-environment happy-dom
 import type { SettingState } from '@aepkit/api';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
@@ -22,8 +20,6 @@ import {
   show,
   type,
 } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const SAVE = 'PUT /api/settings';
 

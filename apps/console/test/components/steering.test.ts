@@ -1,8 +1,6 @@
 // @vitest-environment happy-dom
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { screen, within } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
@@ -25,8 +23,6 @@ import {
   settle,
   show,
 } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const COMMANDS = 'POST /api/sessions/{sessionId}/commands';
 const ABILITIES = 'GET /api/sessions/{sessionId}/commands';

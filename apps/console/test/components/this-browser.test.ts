@@ -1,6 +1,4 @@
 // @vitest-environment happy-dom
-import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { skipUnless } from '@aepkit/testkit/system';
 import { screen } from '@testing-library/dom';
 import { expect, vi } from 'vitest';
 
@@ -8,8 +6,6 @@ import { preferences } from '../../src/data/preferences.js';
 import { vapidKey } from '../../src/pairing/push.js';
 import { BrowserNotifications } from '../../src/views/settings/notifications.js';
 import { alertText, click, it, show } from './support/fixtures.js';
-
-skipUnless(hasChromium, NO_CHROMIUM);
 
 const SUBSCRIPTION = { endpoint: 'https://push.example/1', keys: { p256dh: 'p', auth: 'a' } };
 
