@@ -5,7 +5,7 @@ import { connect } from '@aepkit/client';
 import { runEndpoint } from '@aepkit/endpoint';
 import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { RELAY, startRelay } from '../src/index.js';
 import { launchRelay, post, seqs, stream } from './support.js';
@@ -222,6 +222,9 @@ describe('relay program', () => {
   });
 
   it('program rejects unknown settings and suggests the right name', async () => {
+    // The program's signal handlers would outlive the test, and report the end of this worker.
+    const on = vi.spyOn(process, 'on').mockReturnThis();
+    onTestFinished(() => on.mockRestore());
     await expect(
       runEndpoint({ ...RELAY, sources: { flags: { upsteam: 'http://127.0.0.1:1' } } }),
     ).rejects.toMatchObject({ code: 'unknown-key', suggestion: 'upstream' });
