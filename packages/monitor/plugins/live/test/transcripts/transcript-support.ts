@@ -30,6 +30,21 @@ const ANYBODY: Ingress = {
   via: 'adapter',
 };
 
+/** Runs the reader in this thread. Like a real thread, it closes its files when it's stopped. */
+function createFakeThread(): ImportDeps['thread'] {
+  const tasks = createReadTasks();
+  const opened: number[] = [];
+  return {
+    call(task, ...values) {
+      if (task === 'open') opened.push(values[0] as number);
+      return Reflect.apply(tasks[task], tasks, values) as never;
+    },
+    async stop() {
+      await Promise.all(opened.splice(0).map((id) => tasks.close(id)));
+    },
+  };
+}
+
 export function findRecordings(agent: string): string {
   return fileURLToPath(
     new URL(
@@ -86,15 +101,11 @@ export function createDeps({
   hookIngest,
   ceiling = 'metadata',
 }: PartOptions): TranscriptDeps & ImportDeps {
-  const tasks = createReadTasks();
   return {
     createAdapter: () => adapter.create({ host: 'box', ceiling, namedRuns: true }),
     readStep: ({ payload, time, events }, reader, options) =>
       Promise.resolve(reader.read(payload, { ...options, time, events })),
-    thread: {
-      call: (task, ...values) => Reflect.apply(tasks[task], tasks, values) as never,
-      stop: () => Promise.resolve(),
-    },
+    thread: createFakeThread(),
     planCapture: (capture) => ({
       levels: { ceiling: capture ?? ceiling, ceilings: {} },
       redaction: {},
