@@ -9,7 +9,7 @@ const PROGRAMS = [
   'src/**/*-thread.ts!',
   'src/main.ts!',
   'test/**/*.mjs',
-  'slow/*.test.{mjs,ts}',
+  '{slow,smoke}/*.test.{mjs,ts}',
   'test/**/{example,*-program}.ts',
   '{bench,scripts}/*.mjs',
   'examples/*.ts',
@@ -20,7 +20,7 @@ function workspace({ entry = [], ...others } = {}) {
     entry: [...PROGRAMS, ...entry],
     project: [
       '{bin,src}/**/*.{js,mjs,ts,tsx}!',
-      '{bench,examples,lib,scripts,slow,test}/**/*.{mjs,ts}',
+      '{bench,examples,lib,scripts,slow,smoke,test}/**/*.{mjs,ts}',
     ],
     ...others,
   };

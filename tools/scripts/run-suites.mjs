@@ -28,6 +28,7 @@ process.exitCode = total.failed > 0 ? 1 : 0;
 
 async function runSuite(suite) {
   const [script, ...words] = suite.split(' ');
+  const start = performance.now();
   const child = spawn('npm', ['run', script, '--', ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -42,7 +43,8 @@ async function runSuite(suite) {
   // A suite can fail without a failed test, as when the build fails.
   counts ??= { passed: 0, failed: 1, skipped: 0 };
   if (code !== 0) counts.failed ||= 1;
-  console.log(`suite ${script}: ${describe(counts)}`);
+  const seconds = Math.round((performance.now() - start) / 1000);
+  console.log(`suite ${script}: ${describe(counts)} (${seconds} s)`);
   return counts;
 }
 

@@ -13,6 +13,9 @@ const GOGC = '400';
 /** Blank lines and turbo's banner, whose list of packages alone fills a screen. */
 const NOISE = /^\s*(?:$|• (?:turbo|Packages in scope|Remote caching))/;
 
+// In CI, Prettier would write color codes to the log.
+if (!process.stdout.isTTY && !process.env.FORCE_COLOR) process.env.NO_COLOR = '1';
+
 const turbo = spawn(process.execPath, [TURBO, ...process.argv.slice(2)], {
   stdio: ['inherit', 'pipe', 'inherit'],
   env: { ...process.env, GOGC, TURBO_TELEMETRY_DISABLED: '1', DO_NOT_TRACK: '1' },

@@ -6,7 +6,7 @@ import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 const scripts = {
-  quick: 'echo "tests: 3 passed, 0 failed"',
+  quick: 'echo "tests: 3 passed, 0 failed" && echo "what to run next"',
   slow: 'echo "tests: 2 passed, 0 failed, 1 skipped"',
   crashes: 'echo "tests: 1 passed, 0 failed" && exit 1',
   silent: 'true',
@@ -24,5 +24,6 @@ it.each([
   const { status, stdout } = spawnSync(process.execPath, [program, ...suites], options);
   await dir.remove();
   expect(status).toBe(code);
+  expect(stdout).toMatch(/^suite quick: 3 passed, 0 failed \(\d+ s\)$/m);
   expect(stdout.slice(stdout.search(/^tests: /m))).toBe(`${sum}\n`);
 });

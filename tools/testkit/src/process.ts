@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 
 import { Watcher } from './waiting.js';
 
@@ -85,7 +85,8 @@ export type TempDir = Awaited<ReturnType<typeof tempDir>>;
 
 /** Creates an empty folder. `await using` or `remove()` removes it. */
 export async function tempDir() {
-  const path = await mkdtemp(join(tmpdir(), 'aepkit-'));
+  // No prefix, to leave room for the path of a socket.
+  const path = await mkdtemp(tmpdir() + sep);
   const remove = (): Promise<void> => rm(path, { recursive: true, force: true });
   return {
     path,
