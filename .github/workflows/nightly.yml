@@ -1,4 +1,5 @@
-# Pull requests run only the core of the real-agent cases. This runs them all.
+# Adds what pull requests leave out: most real-agent cases, the imitations of macOS and Windows, and
+# the network suite.
 name: Nightly
 
 on:
@@ -10,15 +11,7 @@ permissions:
   contents: read
 
 jobs:
-  agents:
-    runs-on: ubuntu-latest
-    container:
-      image: node:20-bookworm
-      # See test.yml.
-      options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
-        with:
-          persist-credentials: false
-      - run: .ci/run --all test:agents
+  test:
+    uses: ./.github/workflows/test.yml
+    with:
+      all: true

@@ -2,8 +2,13 @@ name: Test
 
 on:
   pull_request:
-  # The release runs these tests first.
+  # The nightly job and the release run everything.
   workflow_call:
+    inputs:
+      all:
+        description: Run every suite and every real-agent case
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -18,7 +23,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [check, test, 'test:slow', 'test:macos', 'test:network', 'test:agents']
+        suite: >-
+          ${{ fromJSON(format('["check", "test", "test:integration", "test:slow",
+          "test:agents"{0}]', inputs.all && ', "test:macos", "test:smoke", "test:network"' || ''))
+          }}
     runs-on: ubuntu-latest
     # The oldest Node that `npm test` supports. In a container, the script can install what it needs.
     container:
@@ -26,12 +34,12 @@ jobs:
       # Tests kill processes, and an init process must reap them. The sandbox of Codex needs
       # namespaces, which Docker forbids by default.
       options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
-    timeout-minutes: 30
+    timeout-minutes: ${{ inputs.all && 60 || 30 }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-      - run: .ci/run ${{ matrix.suite }}
+      - run: .ci/run ${{ inputs.all && '--all' || '' }} ${{ matrix.suite }}
 
   # As a new contributor: only Node 20 and npm, in a folder with a space.
   systems:
@@ -57,9 +65,11 @@ jobs:
         with:
           node-version: 20
       - run: npm test
+      - run: npm run test:integration
+        if: ${{ !cancelled() }}
       - name: Use the packed command for a day
         if: ${{ !cancelled() && runner.os != 'Linux' }}
-        run: npm run test:slow -- tools/packaging/slow/smoke.test.ts
+        run: npm run test:smoke
       - name: Install the service twice, stop it, and remove it
         if: ${{ !cancelled() && runner.os != 'Linux' }}
         run: |
