@@ -1,5 +1,5 @@
 // Component tests render one part of the page in a simulated DOM, with a fake API and a fake clock.
-// They check what a click sends. Anything that depends on layout or focus belongs in ../../browser.
+// They check what a click sends. Anything that depends on layout or focus belongs in a browser.
 import type { Routes } from '@aepkit/api';
 import { ApiError } from '@aepkit/api/client';
 import { signal } from '@preact/signals';

@@ -25,7 +25,7 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   // These refuse every token themselves, before they look at anything else.
   'GET /api/launches/{id}': ['owner'],
   'DELETE /api/launch-options/interrupted': ['owner'],
-  // These do that once their body is valid: see launch/refusals.test.ts.
+  // These do that once their body is valid: see integration/launch/refusals.test.ts.
   'POST /api/launches': ['control'],
   'POST /api/sessions/{sessionId}/launch': ['control'],
   'GET /api/sessions/{sessionId}/handoff': ['control'],

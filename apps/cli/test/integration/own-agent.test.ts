@@ -1,0 +1,118 @@
+// Runs the programs of docs/kit/own-agent.md as they are.
+import { spawnSync } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+
+import { launch, type Launched, tempDir } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
+import { skipUnless } from '@aepkit/testkit/system';
+import { afterAll, expect, it, vi } from 'vitest';
+
+import { aepIn, startCollector } from '../support.js';
+
+const PATIENT = { timeout: 60_000, interval: 200 };
+const hasPython = spawnSync('python3', ['--version']).status === 0;
+
+const page = await readFile(new URL('../../../../docs/kit/own-agent.md', import.meta.url), 'utf8');
+const [asking = '', working = '', aiSdk = '', python = ''] =
+  page.match(/(?<=^```(?:js|python)\n)[^]*?(?=^```$)/gm) ?? [];
+
+const home = await tempDir();
+const aep = aepIn(home.path);
+const collector = await startCollector(aep);
+afterAll(async () => {
+  await collector.process.stop();
+  await home.remove();
+});
+
+function run(program: string, folder = home.path): Launched {
+  return launch(process.execPath, {
+    args: ['--input-type=module', '-e', program],
+    cwd: import.meta.dirname,
+    env: cleanEnv(folder),
+  });
+}
+
+/** Waits for an Event of a type. */
+function waitFor(type: string, agent = 'night-shift'): Promise<{ id: string; session: string }> {
+  return vi.waitFor(async () => {
+    const filter = encodeURIComponent(JSON.stringify({ type, agent }));
+    const response = await fetch(`${collector.url}/stream?from=all&live=0&filter=${filter}`);
+    const json = /^data: (.*)/m.exec(await response.text())?.[1] ?? '';
+    return JSON.parse(json) as { id: string; session: string };
+  }, PATIENT);
+}
+
+it('the program that asks gets the answer of a person, without a token or an address', async () => {
+  const program = run(asking);
+  const { id } = await waitFor('attention.requested');
+  expect(await aep.call(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
+  expect(await program.exit).toMatchObject({ code: 0, stdout: 'Deleting them.\n', stderr: '' });
+});
+
+it('the program that works ends its turn and its session after aep stop', async () => {
+  // It must not finish first on a busy machine.
+  const program = run(working.replace('setTimeout(1000', 'setTimeout(100_000'));
+  const { session } = await waitFor('tool.requested');
+  expect(await aep.run(['stop', session, '--wait', '60'])).toMatchObject({ code: 0 });
+  expect(await program.exit).toMatchObject({ code: 0, stderr: '' });
+  expect(await waitFor('run.cancelled')).toMatchObject({ session });
+});
+
+/** The model and tools that the guide leaves to the reader. The stream never ends. */
+const MOCKS = `
+  import { jsonSchema, tool } from 'ai';
+  import { MockLanguageModelV4 } from 'ai/test';
+  const usage = { inputTokens: { total: 50000 }, outputTokens: { total: 1000 } };
+  const respond = (unified, part) => ({ content: [part], finishReason: { unified }, usage });
+  const model = new MockLanguageModelV4({
+    modelId: 'claude-sonnet-4-5',
+    doGenerate: [
+      respond('tool-calls', { type: 'tool-call', toolCallId: 'a', toolName: 'refund', input: '{}' }),
+      respond('stop', { type: 'text', text: 'Done' }),
+    ],
+    doStream: {
+      stream: new ReadableStream({
+        start(stream) {
+          stream.enqueue({ type: 'text-start', id: 't' });
+          stream.enqueue({ type: 'text-delta', id: 't', delta: 'Hi' });
+        },
+      }),
+    },
+  });
+  const tools = { refund: tool({ inputSchema: jsonSchema({}), execute: () => console.log('Paid') }) };
+`;
+
+it('the AI SDK program waits for approval, shows its cost, and exits by itself', async () => {
+  const program = run(MOCKS + aiSdk);
+  const { id } = await waitFor('attention.requested', 'support');
+  expect(await aep.call(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
+  expect(await program.exit).toMatchObject({ code: 0, stdout: 'Paid\nDone\n', stderr: '' });
+
+  const { stdout } = await aep.call(['usage', '--by', 'agent', '--json']);
+  const { rows } = JSON.parse(stdout) as { rows: { key: string }[] };
+  expect(rows.find(({ key }) => key === 'support')).toMatchObject({
+    inputTokens: 100_000,
+    cost: { usd: expect.closeTo(0.33) as number },
+  });
+});
+
+it('an AI SDK program exits after it abandons a stream, with or without a collector', async () => {
+  const program = `${MOCKS}
+    import { observe } from '@aepkit/ai-sdk';
+    import { streamText } from 'ai';
+    const onIssue = ({ error }) => console.log(error.message);
+    const result = streamText({ model, prompt: 'Go', ...observe({ agent: 'reader', onIssue }) });
+    for await (const _ of result.textStream) break;`;
+  expect(await run(program).exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
+  await waitFor('run.cancelled', 'reader');
+
+  const alone = await run(program, home.file('nobody')).exit;
+  expect(alone).toMatchObject({ code: 0, stdout: expect.stringContaining('not delivered') });
+});
+
+it('the Python program prints valid Events (needs python3)', async () => {
+  skipUnless(hasPython, 'needs python3');
+  const { stdout: input } = await launch('python3', { args: ['-c', python] }).exit;
+  expect(await aep.call(['emit', '--strict', '-'], { input })).toMatchObject({ code: 0 });
+  expect(await waitFor('run.finished')).toMatchObject({ agent: 'night-shift' });
+});

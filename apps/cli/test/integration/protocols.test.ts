@@ -1,0 +1,92 @@
+import { connect } from '@aepkit/client';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
+import { needs, skipUnless } from '@aepkit/testkit/system';
+import { createIdentity, loadIdentity } from '@aepkit/weida';
+import { afterAll, describe, expect, it } from 'vitest';
+
+import { aepIn, startCollector } from '../support.js';
+
+needs('Unix sockets');
+
+describe('one history with several ways in and out', async () => {
+  const home = await tempDir();
+  const aep = aepIn(home.path);
+  const socket = home.file('aep.sock');
+  const quic = hasQuic ? ['--weida', `weida://127.0.0.1:${await reserveUdpPort()}`] : [];
+  const collector = await startCollector(aep, [
+    '--weida',
+    socket,
+    ...quic,
+    '--subscriptions',
+    '--local-read',
+    'full',
+  ]);
+  afterAll(async () => {
+    await collector.process.stop();
+    await home.remove();
+  });
+
+  const { session = '' } = buildWire().event;
+  const line = buildWire({
+    type: 'progress.status',
+    data: { phase: 'é', total: 1 },
+  }).json.replace('"total":1', '"total":18014398509481985');
+  const tail = async (...flags: string[]): Promise<string> =>
+    (await aep.run(['tail', '--json', '--no-follow', '--session', session, ...flags])).stdout;
+
+  it('one Event goes in by JSONL, and comes out unchanged by SSE, WebSocket, weida and the subscription model', async () => {
+    expect(await aep.call(['emit', '-'], { input: `${line}\n` })).toMatchObject({ code: 0 });
+
+    const ways = [[], ['--url', socket], ['--delivery', 'replayable']];
+    expect(await Promise.all(ways.map((flags) => tail(...flags)))).toEqual(
+      ways.map(() => `${line}\n`),
+    );
+
+    await using client = connect(collector.url);
+    for await (const item of client.subscribe({ from: 'all' }).items()) {
+      if (item.type === 'open') continue;
+      expect(item).toMatchObject({ event: { json: line } });
+      break;
+    }
+
+    // The next one goes in by weida, and each tail continues where it stopped.
+    const next = buildWire().json;
+    const sent = await aep.call(['emit', '-', '--url', socket], { input: `${next}\n` });
+    expect(sent).toMatchObject({ code: 0, stderr: expect.stringContaining('1 accepted') });
+    const resumed = [
+      ['--url', socket],
+      ['--delivery', 'at_least_once'],
+    ];
+    expect(await Promise.all(resumed.map((flags) => tail(...flags)))).toEqual(
+      resumed.map(() => `${next}\n`),
+    );
+  });
+
+  it('a key is rejected with the command that lets it in, and then sends by QUIC', async () => {
+    skipUnless(hasQuic, 'needs npm run build:quic');
+    const [address = ''] =
+      /weida:\/\/\S+:\d+/.exec(collector.process.stdout() + collector.process.stderr()) ?? [];
+    await loadIdentity(home.file('key.pem'), { create: true });
+    const emit = ['emit', '--type', 'progress.status', '--session', 'far'];
+    const send = () => aep.call([...emit, '--url', address, '--key', home.file('key.pem')]);
+
+    const rejected = await send();
+    const [, command = ''] = /aep (access create-token .* sha256:\w+)/.exec(rejected.stderr) ?? [];
+    expect(await aep.call(command.split(' '))).toMatchObject({ code: 0, stdout: '' });
+    expect(await send()).toMatchObject({ code: 0 });
+    expect((await aep.call(['access', 'list', 'senders'])).stdout).toContain('NAME');
+  });
+
+  it.each([
+    [`tail --url weida://${createIdentity().fingerprint}@host:1`, /needs --key/],
+    ['tail --url /aep.sock --delivery replayable', /--delivery needs/],
+    ['access create-token x --scope emit --key sha256:12', /must be a fingerprint/],
+    ['access create-token x --scope control --user 1001', /emit and observe scopes/],
+  ])('aep %s is a usage error', async (command, message) => {
+    expect(await aep.call(command.split(' '))).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(message),
+    });
+  });
+});

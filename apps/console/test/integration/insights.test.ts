@@ -1,0 +1,59 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
+import { expect } from 'vitest';
+
+import { createSampleWork } from '../../scripts/sample-work.mjs';
+import { it } from '../browser/support/fixtures.js';
+import { heading, link, press, role } from '../browser/support/page.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
+
+it('without a history, Insights says so', async ({ open, page }) => {
+  await open('/insights');
+  await heading(page, 'Not enough history yet').waitFor();
+});
+
+it('a recurring failure names its cause, and leads to the sessions that it counts', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.import(createSampleWork());
+  await open('/insights');
+  const row = role(role(page, 'table', 'Recurring failures'), 'row', /ECONNREFUSED/);
+  await row.waitFor();
+  expect(await row.getByRole('cell').allTextContents()).toEqual(
+    expect.arrayContaining(['payments-api', '5']),
+  );
+  await link(row, 'npm run e2e').click();
+  await page.getByText('5 sessions in 1 project').waitFor();
+  await page.getByText('npm run e2e failed').waitFor();
+});
+
+it('the keyboard reads a bar of the chart, and opens its day', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.import(createSampleWork());
+  await open('/insights?period=7');
+  const chart = role(page, 'slider', 'Cost by day');
+  await chart.focus();
+  await press(page, 'ArrowLeft', chart);
+  const [day = '', cost = ''] = (await chart.getAttribute('aria-valuetext'))!.split(': ');
+  await role(role(page, 'table', 'Cost by day'), 'row', `${day} ${cost}`).waitFor();
+  await page.keyboard.press('Enter');
+  await role(page, 'button', `Date ${day}`).waitFor();
+  await role(page, 'list', 'Sessions').getByRole('link').first().waitFor();
+});
+
+it('a view-only browser gets cost by model, and learns what pairing would add', async ({
+  collector,
+  page,
+}) => {
+  await collector.import(createSampleWork());
+  await page.goto(`${collector.url}/insights`);
+  await role(page, 'table', 'Cost by model').waitFor();
+  await page.getByText(/^To see recurring failures/).waitFor();
+  expect(await page.getByRole('main').innerText()).not.toMatch(/payments-api|ECONNREFUSED/);
+});

@@ -1,0 +1,135 @@
+import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { skipUnless } from '@aepkit/testkit/system';
+import { expect } from 'vitest';
+
+import { it } from '../browser/support/fixtures.js';
+import {
+  button,
+  choose,
+  heading,
+  link,
+  pageTitle,
+  press,
+  role,
+  scrollTo,
+} from '../browser/support/page.js';
+import { importSample } from '../browser/support/sample-work.js';
+
+skipUnless(hasChromium, NO_CHROMIUM);
+
+it('a session names every step, shows the error line of a failure, and ends a turn with its outcome', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await open(await importSample(collector, 'cart'));
+  const conversation = role(page, 'region', 'Conversation');
+  await conversation.getByText(/^\$\d/).waitFor();
+  expect((await conversation.innerText()).replace(/\s+/g, ' ')).toMatch(
+    /Read .*cart\.ts.* and 2 more .*npm test 1 failed 4\.1s AssertionError: expected 59\.97\d+ to be 59\.97 Reproduced.*npm test 42 passed .*Committed f1995c8 .*Done in \dm.* 4 files/,
+  );
+  await button(conversation, /npm test 1 failed/).click();
+  await role(conversation, 'region', /^Error/)
+    .getByText('rounds to whole cents')
+    .waitFor();
+  await link(conversation, /^4 files/).click();
+  await page.getByText('4 files changed in turn 1').waitFor();
+});
+
+it('a request is the last item of its conversation, and a button leads back to it', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await open(await importSample(collector, 'a1'));
+  const card = role(page, 'article', 'Request');
+  await button(card, 'Allow').click({ trial: true });
+  expect(await button(page, /Wants to run/).count()).toBe(0);
+
+  await scrollTo(card, 0);
+  await button(page, /Wants to run a command/).waitFor();
+  await card
+    .getByRole('group')
+    .first()
+    .evaluate((group) => {
+      new MutationObserver(() => group.setAttribute('data-was-guarded', '')).observe(group, {
+        attributeFilter: ['aria-disabled'],
+      });
+    });
+  // The jump can put Allow under the second half of a double click.
+  await button(page, /Wants to run a command/).click();
+  await card.locator('[data-was-guarded]').waitFor();
+  await expect.poll(async () => (await card.boundingBox())?.y).toBeLessThan(900);
+  await link(page, /^Changes/).click();
+  await button(page, /Wants to run a command/).click();
+  await button(card, 'Allow').waitFor();
+});
+
+it('a session is deleted after a confirmation', async ({ collector, open, page }) => {
+  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await collector.send('obsolete', 'run.started', { prompt: 'Forget this' });
+  const path = `/s/${await collector.idOf('obsolete')}`;
+  await open(path);
+  await choose(page, 'Delete…');
+  await page.getByText('permanently deletes 1 turn from aepkit').waitFor();
+  await button(page, 'Cancel').click();
+  await choose(page, 'Delete…');
+  await button(page, 'Delete').click();
+  await link(page, 'Say hello').waitFor();
+  await link(page, 'Forget this').waitFor({ state: 'detached' });
+  await open(path);
+  await heading(page, 'Session not found').waitFor();
+});
+
+it('a session can be renamed by keyboard alone', async ({ collector, open, page }) => {
+  await open(await importSample(collector, 'b2'));
+  // Until the stream has connected, the items are disabled and can't take the focus.
+  await button(page, 'More actions').press('Enter');
+  await page.getByRole('menuitem', { name: 'Rename', disabled: false }).waitFor();
+  await press(page, 'Escape', button(page, 'More actions'));
+  await press(page, 'Enter', page.getByRole('menuitem').first());
+  await press(page, 'r', role(page, 'menuitem', 'Rename'));
+  await press(page, 'Enter', role(page, 'textbox', 'Title'));
+  await page.keyboard.type('Webhooks');
+  await press(page, 'Enter', button(page, 'More actions'));
+  await pageTitle(page, 'Webhooks').waitFor();
+  await link(page, 'Now').click();
+  await link(page, 'Webhooks').waitFor();
+});
+
+it('on a phone, the menu has the details, which say what the agent cannot report', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(await importSample(collector, 'c3'));
+  await choose(page, 'Details');
+  await page.getByText('What this agent doesn’t report').click();
+  await role(page, 'dialog', 'Details')
+    .getByText('Answer permission prompts in the terminal')
+    .waitFor();
+});
+
+it('the session of an untested agent says so', async ({ collector, open, page }) => {
+  await collector.send('untried', 'run.started', { prompt: 'Hello' }, { agent: 'vscode' });
+  await open(`/s/${await collector.idOf('untried')}`);
+  await page.getByText('Support for this agent is untested').waitFor();
+});
+
+it('a cost is called an estimate only if the agent did not report it', async ({
+  collector,
+  open,
+  page,
+}) => {
+  const cost = { total: 2.5, currency: 'USD' };
+  const models = [{ model: 'gpt-5', requests: 1, input: 800_000 }];
+  await collector.send('paid', 'run.started', { prompt: 'Spend' });
+  await collector.send('paid', 'run.finished', { cost });
+  await open(`/s/${await collector.idOf('paid')}`);
+  const details = role(page, 'complementary', 'Details');
+  await details.getByText('$2.50', { exact: true }).waitFor();
+  await collector.send('paid', 'run.started', {}, { run: 'next' });
+  await collector.send('paid', 'x.codex.run.usage', { models }, { run: 'next' });
+  await details.getByText(/^\$\d\.\d\d estimated$/).waitFor();
+});

@@ -1,0 +1,74 @@
+import { writeFile } from 'node:fs/promises';
+
+import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { type RelaySettings, startRelay } from '../../src/index.js';
+import { post, stream } from '../support.js';
+
+const TOKEN = 'acme_4f9a8b7c6d5e4f3a2b1c';
+
+async function start(given: RelaySettings) {
+  const { log, ...watched } = watchLog();
+  const settings = { port: 0, 'local-read': 'full' as const, ...given };
+  const relay = await startRelay(settings, { log });
+  onTestFinished(() => relay.close());
+
+  /** Sends a command at the level `full`, and returns what a reader of `redacted` gets. */
+  async function pass(command: string): Promise<unknown> {
+    const reader = await stream(relay.url, { capture: 'redacted' });
+    const data = { tool: { name: 'shell', call_id: 'c1' }, args: { command } };
+    await post(relay.url, [buildWire({ type: 'tool.requested', capture: 'full', data })]);
+    const [line = ''] = await reader.until((lines) => lines.length > 0);
+    await reader.close();
+    return JSON.parse(line);
+  }
+  return { relay, settings, pass, ...watched };
+}
+
+const withCommand = (command: string) => ({ data: { args_redacted: { command } } });
+
+it.each(['ingest', 'fan-out'] as const)(
+  "a relay removes the user's own secrets at %s",
+  async (at) => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('secrets'), 'blue-horse\n');
+    vi.stubEnv('SHOP_WORD', 'green-llama');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { pass } = await start({
+      'redact-at': at,
+      'redact-prefix': ['acme_'],
+      'redact-file': dir.file('secrets'),
+      'redact-env': ['SHOP_WORD'],
+    });
+
+    expect(await pass(`echo ${TOKEN} blue-horse green-llama`)).toMatchObject(
+      withCommand('echo [REDACTED:secret] [REDACTED:secret] [REDACTED:secret]'),
+    );
+  },
+);
+
+it('a reload applies new redaction settings, and keeps the old ones if the new are unusable', async () => {
+  const { relay, settings, pass } = await start({ 'redact-at': 'ingest' });
+  expect(await pass(`echo ${TOKEN}`)).toMatchObject(withCommand(`echo ${TOKEN}`));
+
+  Object.assign(settings, { 'redact-prefix': ['acme_'] });
+  await relay.reload();
+  expect(await pass(`echo ${TOKEN}`)).toMatchObject(withCommand('echo [REDACTED:secret]'));
+
+  Object.assign(settings, { 'redact-prefix': [], 'redact-file': '/no/such/file' });
+  await expect(relay.reload()).rejects.toThrow('cannot read redact-file');
+  expect(await pass(`echo ${TOKEN}`)).toMatchObject(withCommand('echo [REDACTED:secret]'));
+});
+
+it.each([{ 'redact-file': '/no/such/file' }, { 'redact-prefix': ['x'] }])(
+  'a relay does not start with %j',
+  async (given) => {
+    await expect(start(given)).rejects.toMatchObject({ code: 'config-unreadable' });
+  },
+);
+
+it('a relay warns that secrets stay in place while redact-at is off', async () => {
+  const { until } = await start({ 'redact-prefix': ['acme_'] });
+  await expect(until(/no effect while redact-at is off/)).resolves.toBeDefined();
+});

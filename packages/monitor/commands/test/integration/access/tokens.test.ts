@@ -1,0 +1,120 @@
+import { chown, readFile, stat, writeFile } from 'node:fs/promises';
+
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { type TempDir, tempDir } from '@aepkit/testkit';
+import { lines } from '@aepkit/testkit/commands';
+import { needs, skipUnless } from '@aepkit/testkit/system';
+import { beforeEach, expect, it } from 'vitest';
+
+import { type Aep, aepIn, DATA, startCollector, type TestCollector } from '../../support.js';
+
+let home: TempDir;
+let aep: Aep;
+let collector: TestCollector;
+
+beforeEach(async () => {
+  home = await tempDir();
+  aep = aepIn(home.path);
+  collector = await startCollector(aep);
+  return () => collector.close().then(home.remove);
+});
+
+const run = (command: string) => aep.run(['access', ...command.split(' ')]);
+const create = async (flags: string): Promise<string> =>
+  (await run(`create-token ${flags}`)).stdout.trim();
+const get = (path: string, token: string) =>
+  fetch(`${collector.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
+
+it('a created token works immediately, is stored as a hash, and loses its stream when it is revoked', async () => {
+  needs('file modes');
+  // At the same time: neither command may lose the token of the other.
+  const [admin, guest] = await Promise.all([
+    create('admin --scope emit observe control'),
+    create('guest --scope observe --agent codex --expires 2d --rate 50'),
+  ]);
+  const stream = await get('/stream', guest);
+  expect([
+    stream.status,
+    (await get('/api/sessions', guest)).status,
+    (await get('/api/sessions', admin)).status,
+  ]).toEqual([200, 403, 200]);
+  expect(await readFile(home.file(DATA, 'tokens'), 'utf8')).not.toContain(guest);
+  expect((await stat(home.file(DATA, 'tokens'))).mode & 0o777).toBe(0o600);
+  expect(lines((await run('list tokens')).stdout).sort()).toEqual([
+    'admin  emit,observe,control  never expires',
+    expect.stringMatching(/^guest +observe +expires .*, only agent codex, 50 per second$/),
+  ]);
+  await run('revoke token guest');
+  expect((await get('/stream', guest)).status).toBe(401);
+  await expect(stream.text()).rejects.toThrow();
+});
+
+it('root does not change a token file that the running collector of another user could not read', async () => {
+  skipUnless(process.getuid?.() === 0, 'needs root');
+  await using data = await tempDir();
+  await writeFile(data.file('tokens'), '', { mode: 0o600 });
+  await writeFile(ownerTokenFile(data.path), '');
+  await chown(ownerTokenFile(data.path), 4242, 4242);
+  expect(await run(`create-token ci --scope emit --data ${data.path}`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("collector's user") as string,
+  });
+});
+
+it('aep has only the rights of a created token in AEP_TOKEN, although it finds the owner token', async () => {
+  const options = { env: { AEP_TOKEN: await create('script --scope observe') } };
+  expect(await aep.run(['sessions'], options)).toMatchObject({ code: 0 });
+  expect((await aep.run(['access', 'list', 'browsers'], options)).stderr).toContain('403');
+  await run('revoke token script');
+  expect((await aep.run(['sessions'], options)).stderr).toContain('401');
+});
+
+it('aep lists the senders, finds the sessions of a person, and moves them to a new token', async () => {
+  const old = await create('kim-old --scope emit --person kim');
+  await create('kim-new --scope emit observe --person kim --own-sessions');
+  await fetch(`${collector.url}/hooks/codex`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${old}`, 'content-type': 'application/json' },
+    body: JSON.stringify({ session_id: 'of-kim', hook_event_name: 'SessionStart' }),
+  });
+  expect((await run('list tokens')).stdout).toMatch(/kim-new .+ belongs to kim, only own sessions/);
+  expect((await run('move kim-old kim-new')).stdout).toBe('Moved 1 session to kim-new.\n');
+  expect((await run('list senders')).stdout).toMatch(/^kim-new \(kim\) +1 session,/m);
+  const listed = await aep.run(['sessions', '--person', 'kim', '--json']);
+  expect(JSON.parse(listed.stdout)).toMatchObject({ session: 'of-kim', sender: 'kim-new' });
+});
+
+it.each([
+  ['create-token owner --scope emit', 'none of: owner'],
+  ['create-token reader --scope observe --own-sessions', '--person'],
+  ['create-token admin --scope emit', 'aep access revoke token admin'],
+  ['create-token old --scope emit --expires 2020-01-01', 'in the future'],
+  ['revoke token nobody', 'aep access list tokens'],
+])('aep access %s fails and says what to do', async (command, hint) => {
+  await create('admin --scope emit');
+  const { code, stdout, stderr } = await run(command);
+  expect([code === 0, stdout, stderr]).toEqual([false, '', expect.stringContaining(hint)]);
+});
+
+it('a token gets exactly the limits of its flags, and the list never shows its hash', async () => {
+  const limits =
+    '--person kim --own-sessions --agent codex --session s1 --rate 5 --expires 2999-01-01T00:00:00Z';
+  await create(`phone --scope observe control ${limits}`);
+  expect(JSON.parse((await run('list tokens --json')).stdout)).toEqual({
+    name: 'phone',
+    scopes: ['observe', 'control'],
+    person: 'kim',
+    ownSessions: true,
+    only: { agent: ['codex'], session: ['s1'] },
+    rate: 5,
+    expiresAt: Date.UTC(2999, 0, 1),
+  });
+});
+
+it.each(['unscoped', 'default --scope emit', 'peer --scope emit control --user 1001'])(
+  'aep access create-token %s creates nothing',
+  async (flags) => {
+    expect(await run(`create-token ${flags}`)).toMatchObject({ code: 2, stdout: '' });
+    expect((await run('list tokens --json')).stdout).toBe('');
+  },
+);

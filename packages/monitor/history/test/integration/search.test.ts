@@ -1,0 +1,263 @@
+import type { WireEvent } from '@aepkit/envelope';
+import { describe, expect, it } from 'vitest';
+
+import { withDatabase } from '../../src/database.js';
+import type { History, SearchQuery } from '../../src/index.js';
+import { at, tested, testStore } from '../support.js';
+
+const HOUR = 3_600_000;
+const START = Date.parse('2026-03-01T10:00:00Z');
+const time = (hours: number): string => new Date(START + hours * HOUR).toISOString();
+
+function prompt(seq: number, text: string, overrides: object = {}): WireEvent {
+  return at(seq, { type: 'run.started', run: `r${seq}`, data: { prompt: text }, ...overrides });
+}
+
+/** Reads all pages. */
+async function found(history: History, query: SearchQuery): Promise<string[]> {
+  await history.caughtUp();
+  const ids: string[] = [];
+  let before: number | undefined;
+  do {
+    const page = await history.search({ ...query, ...(before === undefined ? {} : { before }) });
+    ids.push(...page.hits.map(({ event }) => event.event.id));
+    before = page.next;
+  } while (before !== undefined);
+  return ids;
+}
+
+describe('search', () => {
+  it('search finds the calls that edit a path, by whole parts of it', async () => {
+    await using store = await testStore();
+    const write = (seq: number, id: string, file_path: string): WireEvent =>
+      at(seq, {
+        id,
+        type: 'tool.requested',
+        data: { tool: { name: 'Write' }, args: { file_path, content: `by ${seq}` } },
+      });
+    await store.history.append([
+      write(0, 'a "é"', '/shop/src/cart.ts'),
+      write(1, 'b', 'C:\\shop\\src\\my-cart.ts'),
+      prompt(2, 'src/cart.ts'),
+    ]);
+    expect(await found(store.history, { changed: ['cart.ts'] })).toEqual(['a "é"']);
+    expect(await found(store.history, { changed: ['/shop/src/'] })).toEqual(['b', 'a "é"']);
+    expect(await found(store.history, { changed: ['src'], text: 'my-' })).toEqual(['b']);
+    expect(await found(store.history, { changed: ['lib'], text: 'cart' })).toEqual([]);
+  });
+
+  it('search finds words in any case and order, parts of words, and quoted words that follow each other', async () => {
+    await using store = await testStore();
+    await store.history.append([
+      prompt(0, 'Fix the Database migration', { id: 'a' }),
+      prompt(1, 'the migration of a db: 数据库迁移 (ДАННЫЕ) a+b 😀🎉🚀', { id: 'b' }),
+    ]);
+    const expected: Record<string, string[]> = {
+      migration: ['b', 'a'],
+      'MIGRATION fix': ['a'],
+      '"the migration"': ['b'],
+      '"the   migration': ['b'],
+      database: ['a'],
+      db: ['b'],
+      DB: ['b'],
+      да: ['b'],
+      '🚀': ['b'],
+      on: ['b', 'a'],
+      zq: [],
+      迁移: ['b'],
+      данные: ['b'],
+      'a+b': ['b'],
+      '🎉🚀': ['b'],
+      'db fix': [],
+      absent: [],
+      gration_: [],
+      'NOT OR': [],
+    };
+    const actual = Object.fromEntries(
+      await Promise.all(
+        Object.keys(expected).map(
+          async (text) => [text, await found(store.history, { text })] as const,
+        ),
+      ),
+    );
+    expect(actual).toEqual(expected);
+  });
+
+  it('search ignores accents and width in both the text and the words, and marks the original', async () => {
+    await using store = await testStore();
+    const cases = [
+      ['Café', 'cafe'],
+      ['pret', 'prêt'],
+      ['Straße', 'strasse'],
+      ['İstanbul', 'istanbul'],
+      ['ışık', 'IŞIK'],
+      ['ＡＰＩ', 'api'],
+      ['ﾊﾞｸﾞ', 'バグ'],
+      ['Łódź', 'lodz'],
+      ['ﬁnal', 'final'],
+      ['λόγος', 'ΛΟΓΟΣ'],
+      ['ĵx', 'jx'],
+      ['한글', '한글'.normalize('NFD')],
+    ] as const;
+    await store.history.append(cases.map(([stored], seq) => prompt(seq, `½ ß ${stored} 0`)));
+    await store.history.caughtUp();
+    for (const [stored, text] of cases) {
+      const { hits } = await store.history.search({ text });
+      const marked = hits.map((hit) => hit.found?.text.slice(...hit.found.matches[0]!));
+      expect(marked, text).toEqual([stored]);
+    }
+    // These marks are not accents: they make other letters.
+    expect(await found(store.history, { text: 'ハク' })).toEqual([]);
+    await expect(store.history.search({ text: '\u0301' })).rejects.toThrow(RangeError);
+  });
+
+  it('search returns the newest first, in pages that new Events do not move, and an import among the Events of its time', async () => {
+    await using store = await testStore();
+    await store.history.append(
+      [5, 6, 7].map((hour) => prompt(hour, 'word', { id: `h${hour}`, time: time(hour) })),
+    );
+    await store.history.append([
+      prompt(0, 'word', { id: 'old', time: time(0), session: 'imported' }),
+    ]);
+    await store.history.caughtUp();
+    const { hits, next } = await store.history.search({ text: 'word', limit: 2 });
+    expect(hits.map(({ event }) => event.event.id)).toEqual(['h7', 'h6']);
+    await store.history.append([prompt(8, 'word', { time: time(8) })]);
+    expect(await found(store.history, { text: 'word', limit: 1, before: next! })).toEqual([
+      'h5',
+      'old',
+    ]);
+  });
+
+  it('search and the list of sessions can be limited to some sessions, and search to places', async () => {
+    await using store = await testStore();
+    const { history } = store;
+    await history.append(['a', 'b', 'c'].map((id) => prompt(0, 'word', { id, session: id })));
+    expect(await found(history, { text: 'word', sessionIds: [1, 3] })).toEqual(['c', 'a']);
+    expect(await found(history, { text: 'word', sessionIds: [] })).toEqual([]);
+    expect(await found(history, { text: 'word', places: ['output'] })).toEqual([]);
+    expect(await history.sessions({ sessionIds: [2] })).toMatchObject([{ session: 'b' }]);
+  });
+
+  it('search shows the place, the words in their surroundings, the turn and the call', async () => {
+    await using store = await testStore();
+    await store.history.append([
+      prompt(0, 'Build it', { run: 'r' }),
+      at(1, {
+        id: 'start',
+        type: 'tool.requested',
+        run: 'r',
+        subject: 'Bash',
+        data: { tool: { name: 'Bash' }, args_redacted: { command: 'make all' } },
+      }),
+      at(2, {
+        type: 'tool.failed',
+        run: 'r',
+        cause: 'start',
+        subject: 'Bash',
+        data: {
+          tool: { name: 'Bash' },
+          error: { message: `${'x '.repeat(99)}no rule to make target${' y'.repeat(999)}` },
+        },
+      }),
+    ]);
+    await store.history.caughtUp();
+    const { hits } = await store.history.search({ text: 'make' });
+    expect(hits).toMatchObject([
+      {
+        sessionId: 1,
+        turn: { number: 1, prompt: 'Build it' },
+        call: { number: 1, outcome: 'failed' },
+        found: { place: 'error' },
+      },
+      { found: { place: 'command', text: 'make all', matches: [[0, 4]] } },
+    ]);
+    const { text, matches } = hits[0]!.found!;
+    expect(matches.map(([start, end]) => text.slice(start, end))).toEqual(['make']);
+    expect(text).toMatch(/^….{200}…$/);
+  });
+
+  it('search meets all other conditions, with or without words', async () => {
+    await using store = await testStore();
+    const tool = (seq: number, overrides: object): WireEvent =>
+      at(seq, {
+        type: 'tool.requested',
+        subject: 'Bash',
+        data: { tool: { name: 'Bash' }, args: { command: 'npm test' } },
+        ...overrides,
+      });
+    await store.history.append([
+      tool(0, { id: 'a', time: time(0) }),
+      tool(1, {
+        id: 'b',
+        time: time(1),
+        data: { tool: { name: 'Read' }, args: { command: 'npm test' } },
+      }),
+      tool(2, { id: 'c', time: time(1.5), agent: 'codex' }),
+      at(3, {
+        id: 'd',
+        time: time(2),
+        type: 'tool.completed',
+        cause: 'c',
+        subject: 'Bash',
+        data: { tool: { name: 'Bash' } },
+      }),
+      tool(0, { id: 'e', time: time(3), session: 's2' }),
+    ]);
+    const conditions: readonly (readonly [SearchQuery, string[]])[] = [
+      [{ tool: 'Read' }, ['b']],
+      [{ agent: 'codex' }, ['c']],
+      [{ outcomes: ['completed'] }, ['c']],
+      [{ sessionId: 2 }, ['e']],
+      [{ since: START + HOUR, until: START + 1.5 * HOUR }, ['b']],
+      [{ matches: ({ id }) => id === 'a' }, ['a']],
+    ];
+    for (const [query, expected] of conditions) {
+      expect(await found(store.history, { text: 'npm test', ...query })).toEqual(expected);
+    }
+    expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
+  });
+
+  if (tested.isFile) {
+    it('search ends a page after bounded work', async () => {
+      await using store = await testStore();
+      for (let from = 0; from < 21_000; from += 3000) {
+        await store.history.append(
+          Array.from({ length: 3000 }, (_, index) =>
+            prompt(from + index, from + index === 0 ? 'да' : 'no'),
+          ),
+        );
+      }
+      const { hits, next } = await store.history.search({ text: 'да' });
+      expect(hits).toEqual([]);
+      expect(next).toBeGreaterThan(0);
+      expect(await found(store.history, { text: 'да' })).toHaveLength(1);
+    });
+  }
+
+  if (tested.isFile) {
+    it('search finds Events whose offsets need more than 32 bits', async () => {
+      await using store = await testStore();
+      await store.history.close();
+      withDatabase(store.path, (db) =>
+        db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', {
+          last: 2 ** 32 - 2,
+        }),
+      );
+      const history = await store.reopen();
+      await history.append(
+        ['a', 'b', 'c'].map((id, seq) => prompt(seq, 'word', { id, time: time(0) })),
+      );
+      expect(await found(history, { text: 'word', limit: 1 })).toEqual(['c', 'b', 'a']);
+      expect(await found(history, { since: START, until: START + 1 })).toEqual(['c', 'b', 'a']);
+    });
+  }
+
+  it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])(
+    'search rejects %j',
+    async (query) => {
+      await using store = await testStore();
+      await expect(store.history.search(query)).rejects.toThrow(RangeError);
+    },
+  );
+});
