@@ -23,6 +23,7 @@ async function startCodex({ hasServer = true, reviewer = 'user' } = {}) {
   const home = await tempDir();
   onTestFinished(() => home.remove());
   const live = await startLive();
+  onTestFinished(() => live.close());
   vi.stubEnv('CODEX_HOME', home.path);
   const session = createId();
   const world = { status: { type: 'active', activeFlags: [] } as object, received: [] as object[] };
