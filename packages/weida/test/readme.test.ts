@@ -7,7 +7,7 @@ const readme = read('../README.md');
 
 it('README lists exactly the MUST clauses without a test', () => {
   const must = read('../../../spec/clauses/weida.tsv').match(/^W-\d+(?=\t[^\t]+\tMUST\t)/gm)!;
-  const tests = globSync('../../weida*/test/*.test.ts', { cwd: import.meta.dirname })
+  const tests = globSync('../../weida*/test/**/*.test.ts', { cwd: import.meta.dirname })
     .map(read)
     .join('');
   const named = tests.match(/\[W-\d{3}(?:, W-\d{3})*\]/g)!.join();
