@@ -14,10 +14,11 @@ export function setup() {
   process.env[variable] = folder;
   // Tests start the same programs hundreds of times. With this cache, Node compiles them once.
   process.env.NODE_COMPILE_CACHE = join(folder, 'compile-cache');
+  // The teardown is too early: workers outlive it, and write to the cache as they exit.
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 
   return () => {
     // In watch mode, a change to the configuration runs the setup again.
     process.env[variable] = outer;
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   };
 }

@@ -58,5 +58,5 @@ it(
 );
 
 it('tests do not run in the home folder of the developer', () => {
-  expect(homedir()).toContain('aepkit-home-');
+  expect(homedir()).toMatch(/[\\/]home-\w{6}$/);
 });
