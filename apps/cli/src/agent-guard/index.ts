@@ -25,7 +25,7 @@ const LOGGED_COMMANDS = [
 
 /** What an agent can do instead of a refused command. */
 const ALTERNATIVES = new Map([
-  ['collector start', 'run aep collector in the background'],
+  ['collector start', 'run `aep collector` in the background'],
   [
     'collector stop',
     'stop a collector that you started with the kill command that it printed, or else ask your user',

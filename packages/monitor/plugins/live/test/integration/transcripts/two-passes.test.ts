@@ -26,7 +26,7 @@ afterEach(() => void vi.unstubAllEnvs());
 
 const AGENTS = await Promise.all([...TRANSCRIPT_FORMATS.keys()].map(loadAgent));
 /** These follow the order of arrival, or the clock. */
-const POSITIONS = new Set(['seenAt', 'now', 'revision']);
+const POSITIONS = new Set(['seenAt', 'now', 'revision', 'lastType']);
 
 async function copyRecordings(home: string): Promise<void> {
   for (const { adapter, hookSettings } of AGENTS) {
