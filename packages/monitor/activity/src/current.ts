@@ -51,7 +51,7 @@ type Grouped = Pick<SessionOverview, 'agent' | 'state' | 'outcome' | 'lastAt'> &
  * seen it, even if the agent is gone. Other sessions leave when they end, or after 30 idle minutes.
  *
  * @param now milliseconds since 1970
- * @param codingAgents decides which group a session without turns is in, but not whether it's listed
+ * @param codingAgents decides which group a session without turns is in, not whether it's listed
  */
 export function findGroup(
   session: Grouped,
