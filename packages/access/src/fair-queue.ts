@@ -71,7 +71,9 @@ async function takeTurn(tasks: CallerTasks): Promise<void> {
   // Without this tick, a task that never pauses would end before the next request is even read.
   await setImmediate();
   // The other running task can begin a new gap during this one.
-  while (tasks.notBefore > performance.now()) await setTimeout(tasks.notBefore - performance.now());
+  while (tasks.notBefore > performance.now()) {
+    await setTimeout(Math.max(0, tasks.notBefore - performance.now()));
+  }
 }
 
 function passTurn(tasks: CallerTasks): void {
