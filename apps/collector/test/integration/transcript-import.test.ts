@@ -160,7 +160,8 @@ async function startLaptop() {
     const id = { sessionId: await team.idOf('s') };
     const { session, turns } = await team.owner.call('GET /api/sessions/{sessionId}', id);
     const { markdown } = await team.owner.call('GET /api/sessions/{sessionId}/markdown', id);
-    return { session: { ...session, seenAt: 0 }, turns, markdown, spans: spans.sort() };
+    const byArrival = { seenAt: 0, lastType: '' };
+    return { session: { ...session, ...byArrival }, turns, markdown, spans: spans.sort() };
   };
 }
 

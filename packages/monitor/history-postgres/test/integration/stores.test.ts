@@ -60,19 +60,19 @@ tested.open = async ({ path, ...options }) => {
 
 // The cases of SQLite. `model` compares both with the log in memory.
 describe.each([
-  'model',
-  'replay-sessions',
-  'replay-log',
-  'event-queries',
-  'session-queries',
-  'activity',
-  'trends',
-  'search',
-  'deletion',
-  'senders',
-  'retention',
-])('%s', async (name) => {
-  await import(`../../../history/test/${name}.test.ts`);
+  ['model', () => import('../../../history/test/integration/model.test.js')],
+  ['replay-sessions', () => import('../../../history/test/integration/replay-sessions.test.js')],
+  ['replay-log', () => import('../../../history/test/replay-log.test.js')],
+  ['event-queries', () => import('../../../history/test/integration/event-queries.test.js')],
+  ['session-queries', () => import('../../../history/test/session-queries.test.js')],
+  ['activity', () => import('../../../history/test/integration/activity.test.js')],
+  ['trends', () => import('../../../history/test/trends.test.js')],
+  ['search', () => import('../../../history/test/integration/search.test.js')],
+  ['deletion', () => import('../../../history/test/integration/deletion.test.js')],
+  ['senders', () => import('../../../history/test/integration/senders.test.js')],
+  ['retention', () => import('../../../history/test/integration/retention.test.js')],
+])('%s', async (_name, load) => {
+  await load();
 });
 
 /** Three histories that are connected only by the database. */
