@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+import { stopCollector } from '@aepkit/storage/running-collector';
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
@@ -27,9 +28,6 @@ it(
       input: 's\ny\nn\nn\nx\n\ny\ny\n',
       env,
     });
-    const { pid } = JSON.parse(await readFile(home.file(DATA, 'owner-token'), 'utf8')) as {
-      pid: number;
-    };
     try {
       expect([code, stderr]).toEqual([0, '']);
       expect(stdout).toContain('+  "hooks": {');
@@ -86,7 +84,7 @@ it(
         stderr: expect.stringMatching(/cannot apply --buffer: .* aep collector stop/),
       });
     } finally {
-      process.kill(pid, 'SIGTERM');
+      await stopCollector(home.file(DATA));
     }
   },
 );
