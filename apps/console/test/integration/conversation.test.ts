@@ -11,9 +11,9 @@ import { it } from '../browser/support/fixtures.js';
 import {
   button,
   choose,
-  heading,
   link,
   navigate,
+  pageTitle,
   role,
   scrollTo,
 } from '../browser/support/page.js';
@@ -225,7 +225,7 @@ it('a long run of steps folds, opens on request, and is opened by a link into it
     say('Counted'),
   ]);
   await open(path);
-  await heading(page, 'Count').waitFor();
+  await pageTitle(page, 'Count').waitFor();
   await expectVisible(page, 'Counted');
   await expect.poll(() => button(page, /^echo/).count()).toBe(8);
   await button(page, '392 more steps').click();
