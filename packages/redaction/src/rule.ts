@@ -32,7 +32,7 @@ interface Matched {
 interface Followed {
   /**
    * Matches the text before the secret. Global or sticky. A sticky one is tried only where `needs`
-   * matches, so `needs` must then be global.
+   * matches.
    */
   readonly before: RegExp;
   /** Matches the secret. Sticky. Default: a value as shells, code and settings files write it. */

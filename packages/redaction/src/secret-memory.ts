@@ -2,6 +2,7 @@
 // rules find are remembered, and removed wherever else they appear.
 import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
 
+import { detach } from './cache.js';
 import { decode } from './decode.js';
 import { isDistinctive } from './distinctive.js';
 import { type Edit, SECRET } from './edit.js';
@@ -46,8 +47,7 @@ export class SecretMemory {
   add(secret: string): void {
     if (secret.length > MAX_SECRET_CHARS || this.#secrets.touch(secret) !== undefined) return;
     if (!isDistinctive(secret)) return;
-    // A part of a string keeps the whole string in memory, so this makes a copy.
-    const copy = JSON.parse(JSON.stringify(secret)) as string;
+    const copy = detach(secret);
     const text = unique(
       copy,
       toJsonSource(copy),

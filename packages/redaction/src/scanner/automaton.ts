@@ -1,0 +1,113 @@
+import { Alphabet, SYMBOL_COUNT } from './alphabet.js';
+import { findPrefixes } from './prefixes.js';
+
+/** For each pattern, the offsets at which it can match, in order. Undefined means anywhere. */
+export type Candidates = readonly (readonly number[] | undefined)[];
+
+/** A node in the trie of all prefixes. */
+interface State {
+  /** Where its transitions start in the table. */
+  readonly row: number;
+  readonly children: Map<number, State>;
+  /** The prefixes that end here, and the indexes of their patterns. */
+  readonly ends: { readonly pattern: number; readonly length: number }[];
+}
+
+const NOWHERE: readonly number[] = [];
+let sharedAlphabet: Alphabet | undefined;
+
+/** Finds the prefixes of many patterns in one pass over a text (Aho-Corasick). */
+export class Automaton {
+  readonly #symbols: Uint8Array;
+  /** The next state's row, at `row + symbol`. It's negative if a prefix ends in that state. */
+  readonly #table: Int32Array;
+  readonly #ends: readonly State['ends'][];
+  readonly #initial: Candidates;
+
+  constructor(patterns: readonly RegExp[]) {
+    sharedAlphabet ??= new Alphabet();
+    const alphabet = sharedAlphabet;
+    const prefixes = patterns.map((pattern) => findPrefixes(pattern, alphabet));
+    const states = buildTrie(prefixes);
+    this.#symbols = alphabet.symbols;
+    this.#table = buildTable(states);
+    this.#ends = states.map(({ ends }) => ends);
+    this.#initial = prefixes.map((list) => list && NOWHERE);
+  }
+
+  findCandidates(text: string): Candidates {
+    const candidates = this.#initial.slice();
+    const cursor = { at: 0, row: 0 };
+    while (this.#moveToNextEnd(text, cursor)) {
+      for (const { pattern, length } of this.#ends[cursor.row / SYMBOL_COUNT] ?? []) {
+        if (candidates[pattern] === NOWHERE) candidates[pattern] = [cursor.at - length];
+        else insertInOrder(candidates[pattern] as number[], cursor.at - length);
+      }
+    }
+    return candidates;
+  }
+
+  /** The only loop that sees every character. With anything else in it, it takes twice as long. */
+  #moveToNextEnd(text: string, cursor: { at: number; row: number }): boolean {
+    const table = this.#table;
+    const symbols = this.#symbols;
+    // V8 has many kinds of strings, and would look up `length` and `charCodeAt` each time.
+    for (let { at, row } = cursor, end = text.length; at < end; at += 1) {
+      row = table[row + (symbols[String.prototype.charCodeAt.call(text, at)] ?? 0)] ?? 0;
+      if (row >= 0) continue;
+      cursor.at = at + 1;
+      cursor.row = -row;
+      return true;
+    }
+    return false;
+  }
+}
+
+/** Returns all states, beginning with the root. */
+function buildTrie(prefixesByPattern: readonly (readonly string[] | undefined)[]): State[] {
+  const states: State[] = [];
+  const addState = (): State => {
+    const state: State = { row: states.length * SYMBOL_COUNT, children: new Map(), ends: [] };
+    states.push(state);
+    return state;
+  };
+  const root = addState();
+  for (const [pattern, prefixes = []] of prefixesByPattern.entries()) {
+    for (const prefix of prefixes) {
+      let state = root;
+      for (const symbol of prefix) {
+        const child = state.children.get(symbol.charCodeAt(0)) ?? addState();
+        state.children.set(symbol.charCodeAt(0), child);
+        state = child;
+      }
+      state.ends.push({ pattern, length: prefix.length });
+    }
+  }
+  return states;
+}
+
+/**
+ * A state inherits the transitions and the ends of its fallback, which is the state of its longest
+ * proper suffix. Going breadth first completes each fallback before it's needed.
+ */
+function buildTable(states: readonly State[]): Int32Array {
+  const table = new Int32Array(states.length * SYMBOL_COUNT);
+  const queue = states.slice(0, 1).map((state) => ({ state, fallback: 0 }));
+  for (const { state, fallback } of queue) {
+    table.copyWithin(state.row, fallback, fallback + SYMBOL_COUNT);
+    for (const [symbol, child] of state.children) {
+      const inherited = Math.abs(table[state.row + symbol] ?? 0);
+      child.ends.push(...(states[inherited / SYMBOL_COUNT]?.ends ?? []));
+      table[state.row + symbol] = child.ends.length === 0 ? child.row : -child.row;
+      queue.push({ state: child, fallback: inherited });
+    }
+  }
+  return table;
+}
+
+/** A long prefix can end after a short one that starts later. */
+function insertInOrder(list: number[], value: number): void {
+  let at = list.length;
+  for (; at > 0 && (list[at - 1] ?? 0) > value; at -= 1) list[at] = list[at - 1] ?? 0;
+  list[at] = value;
+}
