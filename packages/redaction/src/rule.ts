@@ -18,7 +18,9 @@ interface RuleBase {
    * before its flags.
    */
   readonly command?: RegExp;
-  /** Decides about a value that was found. Default: every value is a secret. */
+  /** AEP-0003 §9.4 demands the rule, so it also removes placeholders such as `<password>`. */
+  readonly isRequired?: boolean;
+  /** Decides about a value that was found. Default: every value but a placeholder is a secret. */
   readonly accepts?: (value: string, context: Context) => boolean;
 }
 
@@ -62,6 +64,8 @@ export interface Context {
   readonly match: string;
   readonly before: string;
   readonly after: string;
+  /** The value's own line up to the value, or the last 120 characters of that. */
+  readonly lead: string;
   /** Whether a quotation mark comes directly before the value. */
   readonly isQuoted: boolean;
 }

@@ -10,8 +10,8 @@ const CHAT_WEBHOOK =
   /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
 
 /** A variable or a word that stands for a password. `$ecret` is neither. */
-const PLACEHOLDER =
-  /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|%s|%\(\w+\)s|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY)|…)$/;
+const VARIABLE =
+  /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY))$/;
 
 /** Secrets in addresses and connection strings. */
 export const ADDRESSES: readonly Rule[] = [
@@ -22,7 +22,7 @@ export const ADDRESSES: readonly Rule[] = [
     before:
       /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#])/g,
     value: /[^\s"'`<>]{1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
-    accepts: (value) => !PLACEHOLDER.test(value) && !/^[.*]+$/.test(value),
+    accepts: (value) => !VARIABLE.test(value),
     // The second example matches because the rules also run on the decoded text (../find-edits.ts).
     secret: [
       'https://me:⟦pw⟧@h/x',

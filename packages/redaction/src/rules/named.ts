@@ -3,6 +3,7 @@
 // `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the
 // name of a credential, such as `password`. ../names.ts lists them.
 import { isCode } from '../code.js';
+import { isWordyIdentifier } from '../identifiers.js';
 import {
   CREDENTIAL,
   decodeBase64,
@@ -12,7 +13,8 @@ import {
   SUFFIX,
   VAGUE,
 } from '../names.js';
-import type { Context, Rule } from '../rule.js';
+import { isPlaceholder } from '../placeholders.js';
+import { type Block, type Context, type Rule, writtenValue } from '../rule.js';
 
 const { raw } = String;
 const QUOTE = '["\'`“”’»]';
@@ -27,10 +29,10 @@ const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 const NAMED = new RegExp(CREDENTIAL, 'gi');
 /**
- * The names after which the specification removes every value (AEP-0003 §9.4a). The operand of
- * `token === x` or `token := x` is not among these values.
+ * The names after which the specification removes every value (AEP-0003 §9.4a), and the same names
+ * in quotes before a string. The operand of `token === x` or `token := x` is not among these values.
  */
-const FLOOR = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=["']?\s*[=:](?![=>~]+\s))`;
+const FLOOR = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
 const PROGRAM =
   /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
@@ -75,7 +77,7 @@ const isSecretInProse = (value: string): boolean =>
 /** Whether a value looks like a secret even without a name. */
 export const isStrong = (value: string): boolean =>
   isSecretInProse(value) &&
-  !/[/\\().:]/.test(value) &&
+  !/^--|[/\\().:]/.test(value) &&
   /\d/.test(value) &&
   (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
 
@@ -89,13 +91,50 @@ function findName({ match, before }: Context): string {
 const isInEnvironment = ({ before, after }: Context): boolean =>
   /^\r?\n(?:export )?\w+=/.test(after) || /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/.test(before);
 
+/** Whether a manual explains a name, as in "`token`: the …" or "privateKey: Required. The …". */
+function isExplanation(value: string, { match, after, isQuoted }: Context): boolean {
+  if (match.endsWith('`: ') && PROSE.test(value)) return true;
+  const isSentence = !isQuoted && match.endsWith(': ') && /^\.? [A-Za-z]/.test(after);
+  return isSentence && /^(?:The|An?|If|Required|Optional|Input|Output|Immutable)$/.test(value);
+}
+
+/** Whether a match is the verdict of a test runner, such as Go's `--- PASS: TestCart`. */
+function isTestResult(value: string, { lead }: Context): boolean {
+  if (!/(?<!\w)PASS: +$/.test(lead)) return false;
+  return lead.includes('--- PASS') || /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/.test(value);
+}
+
+/** Whether a sentence about tokens or keys mentions a name in a program. Passwords can be words. */
+const isMention = (value: string, { match }: Context): boolean =>
+  /^token|^\w+ ?key/i.test(match) && /\d/.test(value) && isWordyIdentifier(value);
+
+/** Whether the word after a flag is its argument, and not the rest of a sentence or of a call. */
+function isArgument(value: string, { match, isQuoted }: Context): boolean {
+  if (!isLiteral(value)) return false;
+  if (isQuoted) return true;
+  // "`--token` cannot be …", and `add_argument('--token', metavar=…)`.
+  if (match.endsWith('` ')) return !/^[a-z]+$/.test(value);
+  return !(/["'],\s*$/.test(match) && /^[a-z_]+=[^=]/.test(value));
+}
+
+/** Reads the value that the specification removes. Parts after a space are left to other rules. */
+function readRequiredValue(text: string, at: number): Block {
+  const secrets = writtenValue(text, at).filter(
+    ({ start }, index) => index === 0 || !/\s/.test(text.slice(at, start)),
+  );
+  // After `if password:`, the value can be the name of the next assignment.
+  return { secrets, end: (secrets.at(-1)?.end ?? at) - 'password'.length };
+}
+
 /** Secrets that are known by a name before them. */
 export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of password, secret, api_key and token',
     // The specification removes every such value, even code or a type such as `string`.
+    isRequired: true,
     needs: NAMED,
     before: new RegExp(`${FLOOR}${MARKS}${ASSIGNS}`, 'yi'),
+    read: readRequiredValue,
     secret: [
       'password=⟦hunter2⟧',
       'PASSWORD : ⟦a,b;c⟧',
@@ -110,6 +149,7 @@ export const NAMED_VALUES: readonly Rule[] = [
       '<b>Password:</b> ⟦pw⟧',
       'const token = ⟦await⟧ read();',
       'grep: password=⟦pw⟧',
+      'if not token:\n    ⟦password⟧ = ⟦None⟧',
     ],
     harmless: [
       'token parameter is required',
@@ -123,9 +163,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of other such names, and after other signs, unless they are code',
     ...afterName('', `${MARKS}${ASSIGNS}`),
-    // In "`token`: the …", a manual explains the name.
-    accepts: (value, context) =>
-      !isCode(value, context) && !(context.match.endsWith('`: ') && PROSE.test(value)),
+    accepts: (value, context) => !isCode(value, context) && !isExplanation(value, context),
     secret: [
       '“password”: “⟦a b⟧”',
       '["password"]=>\n  string(2) "⟦pw⟧"',
@@ -198,7 +236,8 @@ export const NAMED_VALUES: readonly Rule[] = [
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
     accepts: (value, context) =>
       isVagueSecret(findName(context), value, { assigned: /[='"]/.test(context.match) }) &&
-      !isCode(value, context),
+      !isCode(value, context) &&
+      !isTestResult(value, context),
     secret: [
       'SECRETS_PIN=⟦483920⟧ openssl enc',
       'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧',
@@ -230,7 +269,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'arguments of flags such as --pass and --key that look like a secret',
     before: new RegExp(raw`${VAGUE}(?<=[\s"']--[\w-]{1,64})${ARGUMENT}`, 'g'),
     accepts: (value, context) =>
-      isLiteral(value) && isVagueSecret(findName(context), value, { assigned: true }),
+      isArgument(value, context) && isVagueSecret(findName(context), value, { assigned: true }),
     secret: ['kim 412 0.0 sync --db-pass ⟦swordfish⟧ -v', 'x --auth-key ⟦{a24}⟧'],
     harmless: ['x --pass 2', 'x --bypass cache', 'x --key server.pem', 'the --pass flag'],
   },
@@ -348,9 +387,18 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'credentials in Authorization headers',
     before:
-      /authorization["'”]?\s*[:=]\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
-    accepts: (value) => !isShellVariable(value),
-    secret: ['Authorization: Basic ⟦dXNlcjpw⟧', 'authorization: ⟦x⟧'],
+      /authorization["'”]?\s*(?::|=>?)\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
+    // Only `Bearer` is required.
+    isRequired: true,
+    accepts: (value, context) =>
+      !isShellVariable(value) &&
+      (context.match.includes('Bearer ') ||
+        !(isPlaceholder(value, context.after) || isCode(value, context))),
+    secret: [
+      'Authorization: Basic ⟦dXNlcjpw⟧',
+      'authorization: ⟦x⟧',
+      "'Authorization' => 'Basic ⟦dXNlcjpw⟧'",
+    ],
     harmless: ['authorization is needed', "{ authorization: '' }"],
   },
   {
@@ -377,6 +425,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'tokens after `Bearer`, and longer ones after `bearer`',
+    isRequired: true,
     before: /bearer[ +]+(?=\S)/gi,
     value: /[^\s"'`<>,;)}\]\\|]+(?<![.:!?])/y,
     // `bearer` is also an everyday word. So it must be a whole word, and the value must start with
@@ -396,7 +445,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'arguments of flags such as --password and --token',
     ...afterName('', raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
     // `--secret-id` takes the name of a secret, not the secret itself.
-    accepts: (value, { match }) => isLiteral(value) && !/^secret-id/i.test(match),
+    accepts: (value, context) => isArgument(value, context) && !/^secret-id/i.test(context.match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],
     harmless: [
       'usage: x [--token TOKEN] [--api-key <key>]',
@@ -428,7 +477,8 @@ export const NAMED_VALUES: readonly Rule[] = [
       '',
       raw`${MARKS}[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:(?:is|was|are|will be)(?: now)?(?: set to)?|to|from|->|–|—|→)[ \t]*:?)[ \t]+`,
     ),
-    accepts: (value) => isSecretInProse(value) || PHRASE.test(value),
+    accepts: (value, context) =>
+      (isSecretInProse(value) && !isMention(value, context)) || PHRASE.test(value),
     secret: [
       'the password is ⟦hunter22⟧',
       'password for bob: ⟦S3cretS3cret⟧',
@@ -464,7 +514,8 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'strong passwords and tokens directly after such a name, also in tables',
     ...afterName('', raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
-    accepts: (value) => isStrong(value) || /^[0-9a-f]{32,64}$/.test(value),
+    accepts: (value, context) =>
+      (isStrong(value) && !isMention(value, context)) || /^[0-9a-f]{32,64}$/.test(value),
     secret: [
       'log in with password ⟦aV0mvaB224⟧',
       'with the token ⟦{x40}⟧',
