@@ -20,6 +20,8 @@ interface RuleBase {
   readonly command?: RegExp;
   /** AEP-0003 §9.4 demands the rule, so it also removes placeholders such as `<password>`. */
   readonly isRequired?: boolean;
+  /** Its matches are remembered even if they look like words or identifiers. */
+  readonly isCertain?: boolean;
   /** Decides about a value that was found. Default: every value but a placeholder is a secret. */
   readonly accepts?: (value: string, context: Context) => boolean;
 }

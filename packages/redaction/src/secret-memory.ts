@@ -3,29 +3,34 @@
 import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
 
 import { detach } from './cache.js';
+import { isDistinctive, isOrdinary } from './confidence.js';
 import { decode } from './decode.js';
-import { isDistinctive } from './distinctive.js';
 import { type Edit, SECRET } from './edit.js';
 
 /** Each remembered secret costs a search of every text, so this limit keeps the work linear. */
 const MAX_SECRETS = 200;
 /** Longer secrets, such as private keys, have a form that the rules recognize anywhere. */
-const MAX_SECRET_CHARS = 256;
+export const MAX_SECRET_CHARS = 256;
 /** A shorter secret could be part of an unrelated word or hash, so it must stand alone. */
 const MIN_CHARS_INSIDE_WORD = 8;
 const MAX_SESSIONS = 1000;
 /** Limit for all sessions together. */
 const MAX_TOTAL_SECRETS = 5000;
 
-/** The ways to write a secret in text, and inside a JSON string. */
-type Spellings = Readonly<Record<'text' | 'json', readonly string[]>>;
+interface Remembered {
+  /** The ways to write the secret in text, and inside a JSON string. */
+  readonly text: readonly string[];
+  readonly json: readonly string[];
+  /** It looks like a word or an identifier, so it's left alone inside words and as a JSON key. */
+  readonly isWordLike: boolean;
+}
 
 /**
  * The last 200 secrets found in one session. Pass it to `Redactor.remembering`. Printing or
  * serializing it shows none of them.
  */
 export class SecretMemory {
-  readonly #secrets = new BoundedMap<Spellings>(MAX_SECRETS);
+  readonly #secrets = new BoundedMap<Remembered>(MAX_SECRETS);
   readonly #onAdd: (() => void) | undefined;
 
   /** @param onAdd called after each new secret */
@@ -43,25 +48,29 @@ export class SecretMemory {
     return [...this.#secrets.keys()];
   }
 
-  /** Remembers a secret, unless it is short or could be ordinary text or code. */
+  /** Remembers a secret, unless it is short, a number, a path or a common default. */
   add(secret: string): void {
     if (secret.length > MAX_SECRET_CHARS || this.#secrets.touch(secret) !== undefined) return;
-    if (!isDistinctive(secret)) return;
+    if (isOrdinary(secret)) return;
     const copy = detach(secret);
     const text = unique(
       copy,
       toJsonSource(copy),
       ignoreErrors(() => encodeURIComponent(copy)),
     );
-    this.#secrets.set(copy, { text, json: text.map(toJsonSource) });
+    this.#secrets.set(copy, {
+      text,
+      json: text.map(toJsonSource),
+      isWordLike: !isDistinctive(copy),
+    });
     this.#onAdd?.();
   }
 
   /** Returns where the remembered secrets occur in a text, or in the source of a JSON value. */
-  find(text: string, kind: keyof Spellings): Edit[] {
+  find(text: string, kind: 'text' | 'json'): Edit[] {
     const edits: Edit[] = [];
-    for (const spellings of this.#secrets.values()) {
-      for (const spelling of spellings[kind]) addOccurrences(edits, text, spelling);
+    for (const secret of this.#secrets.values()) {
+      for (const spelling of secret[kind]) addOccurrences(edits, text, spelling, secret);
     }
     return edits;
   }
@@ -120,30 +129,30 @@ function createSessionMap(): BoundedMap<SecretMemory> {
   return new BoundedMap(MAX_SESSIONS, { maxSize: MAX_TOTAL_SECRETS });
 }
 
-/** Text around an operand in a program, such as `token = user2Token;`. A secret would be quoted. */
-const BEFORE_OPERAND = /[=:] $/;
-const AFTER_OPERAND = /^(?:[);]|,\r?\n|,\\n)/;
-
-/** Remembers the secrets that some edits remove from a text. */
+/** Remembers the confident matches among the edits of a text. */
 export function remember(memory: SecretMemory, text: string, edits: readonly Edit[]): void {
-  for (const { start, end, text: replacement } of edits) {
-    if (replacement !== SECRET || end - start > MAX_SECRET_CHARS) continue;
+  for (const { start, end, text: replacement, confidence } of edits) {
+    if (replacement !== SECRET || confidence === 'doubtful') continue;
+    if (end - start > MAX_SECRET_CHARS) continue;
     const found = text.slice(start, end);
-    const isOperand =
-      /^[A-Za-z_$]+\d?[A-Za-z_$]*$/.test(found) &&
-      BEFORE_OPERAND.test(text.slice(Math.max(0, start - 2), start)) &&
-      AFTER_OPERAND.test(text.slice(end, end + 3));
-    if (isOperand) continue;
     // The secret may have been found in a JSON string or in a URL, and be repeated as plain text.
-    memory.add(found);
-    memory.add(decode(found, 'any')?.text ?? found);
+    for (const secret of unique(found, decode(found, 'any')?.text)) {
+      if (confidence === 'certain' || isDistinctive(secret)) memory.add(secret);
+    }
   }
 }
 
-function addOccurrences(edits: Edit[], text: string, secret: string): void {
+function addOccurrences(
+  edits: Edit[],
+  text: string,
+  secret: string,
+  { isWordLike }: Remembered,
+): void {
+  const mustStandAlone = isWordLike || secret.length < MIN_CHARS_INSIDE_WORD;
   for (let at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + secret.length)) {
     const end = at + secret.length;
-    if (secret.length < MIN_CHARS_INSIDE_WORD && isInsideWord(text, at, end)) continue;
+    if (mustStandAlone && isInsideWord(text, at, end)) continue;
+    if (isWordLike && isJsonKey(text, at, end)) continue;
     // Cutting an escape such as `\n` in half would break JSON.
     const isInEscape = /[bfnrtu/]/.test(secret.charAt(0)) && isEscaped(text, at);
     edits.push({ start: isInEscape ? at - 1 : at, end, text: SECRET });
@@ -153,6 +162,10 @@ function addOccurrences(edits: Edit[], text: string, secret: string): void {
 function isInsideWord(text: string, start: number, end: number): boolean {
   const before = text.slice(Math.max(0, start - 2), start);
   return /(?<!\\)[A-Za-z\d]$/.test(before) || /[A-Za-z\d]/.test(text.charAt(end));
+}
+
+function isJsonKey(text: string, start: number, end: number): boolean {
+  return text.startsWith('":', end) && /[{,]"/.test(text.slice(Math.max(0, start - 2), start));
 }
 
 function toJsonSource(text: string): string {

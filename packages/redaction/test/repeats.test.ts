@@ -48,10 +48,58 @@ it.each([
   ['secret: /run/secrets/db1', '/run/secrets/db1'],
   ['password: "This field is required"', 'This field is required'],
   ['token: token1', 'token1'],
+  ['token = parse_v2_header', 'parse_v2_header'],
+  ['const secret = derive256BitKey', 'derive256BitKey'],
+  ['connect(PASSWORD=chosen_name)', 'chosen_name'],
+  ['    if token:\n        utf8_reader = None', 'utf8_reader'],
+  ['API_KEY=\nPORT=3000', 'PORT=3000'],
+  ['API_KEY=your-openai-api-key-here', 'your-openai-api-key-here'],
+  ['TOKEN=process.env.BOT', 'process.env.BOT'],
+  ['postgres://app:password@db', 'password'],
 ])('after %s, ordinary text keeps %s', (found, word) => {
   const session = redactor.remembering();
   expect(session.text(found)).toContain(SECRET);
   expect(session.text(`see ${word} here`)).toBe(`see ${word} here`);
+});
+
+it.each([
+  'DB_PASSWORD=§',
+  'LANG=C\r\nexport API_TOKEN="§" # staging',
+  '     1\tLANG=C\n     2\tSMTP_PASS=§\n',
+  '@@ -1 +1 @@\n-SECRET_KEY=\n+SECRET_KEY=§',
+  '.env:3:JWT_SECRET=§',
+  'spring.datasource.password=§',
+  'DATABASE_URL=postgres://app:§@db/shop',
+  'https://h/x?user=kim&password=§&page=2',
+])('remembers the literal in %j, even one that looks like an identifier', (place) => {
+  for (const secret of ['TestCart_Retry403KeepsItems', 'blueHorse', 'tiger.lily', 'swordfish']) {
+    for (const method of ['text', 'value', 'learn'] as const) {
+      const sessions = new SessionSecrets();
+      redactor.remembering(sessions.of('one'))[method](place.replace('§', secret));
+      // As when another thread takes over.
+      const copy = new SessionSecrets();
+      copy.addAll(sessions.entries());
+      const later = redactor.remembering(copy.of('one')).text(`Use ${secret}.`);
+      expect(later, method).toBe(`Use ${SECRET}.`);
+    }
+  }
+});
+
+it('remembers a configured secret that looks like an identifier', () => {
+  const memory = new SecretMemory();
+  createRedactor({ secretValues: ['blue_horse'] })
+    .remembering(memory)
+    .text('blue_horse');
+  expect(memory.values()).toEqual(['blue_horse']);
+});
+
+it('leaves a password that is a word alone in longer words and in JSON keys', () => {
+  const session = redactor.remembering();
+  session.text('DB_PASSWORD=question');
+  expect(session.value({ question: 'questionnaire', typed: 'question' })).toEqual({
+    question: 'questionnaire',
+    typed: SECRET,
+  });
 });
 
 it('leaves a short secret alone inside another word', () => {

@@ -22,6 +22,7 @@ export const ADDRESSES: readonly Rule[] = [
     before:
       /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#])/g,
     value: /[^\s"'`<>]{1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
+    isCertain: true,
     accepts: (value) => !VARIABLE.test(value),
     // The second example matches because the rules also run on the decoded text (../find-edits.ts).
     secret: [
@@ -79,6 +80,7 @@ export const ADDRESSES: readonly Rule[] = [
     needs: /@(?:tcp6?|unix)\(|:thin:/,
     match:
       /(?<=[\w.-]{1,64}:)[^\s:"'`]{1,128}(?=@(?:tcp6?|unix)\()|(?<=:thin:[\w.-]{1,64}\/)[^\s@"']{1,128}(?=@)/g,
+    isCertain: true,
     secret: ['me:⟦pw⟧@tcp(db:3306)/x', 'jdbc:oracle:thin:scott/⟦pw⟧@//db'],
     harmless: ['@tcp(db:3306)/x'],
   },

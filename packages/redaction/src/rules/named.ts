@@ -30,7 +30,7 @@ const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 const NAMED = new RegExp(CREDENTIAL, 'gi');
 /**
  * The names after which the specification removes every value (AEP-0003 §9.4a), and the same names
- * in quotes before a string. The operand of `token === x` or `token := x` is not among these values.
+ * in quotes before a string. The operand of `token === x` or `token := x` isn't such a value.
  */
 const FLOOR = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
