@@ -45,15 +45,39 @@ export const TOKENS: readonly Rule[] = [
   ),
   token(
     'keys of other model providers',
-    /(?:gsk_|sess-|hf_|api_org_)[A-Za-z0-9]{30,}|(?:xai|pplx|csk)-[A-Za-z0-9]{40,}|(?:nvapi-|pcsk_|tvly-|lsv2_[ps][tk]_|vk-)[\w-]{30,}|r8_[A-Za-z0-9]{32,}/,
-    ['gsk_{a52}', 'xai-{a80}', 'nvapi-{a64}', 'hf_{a34}', 'r8_{a37}'],
+    /(?:gsk_|sess-|hf_|api_org_)[A-Za-z0-9]{30,}|(?:xai|pplx|csk)-[A-Za-z0-9]{40,}|(?:nvapi-|pcsk_|tvly-|tgp_v1_|lsv2_[ps][tk]_|vk-)[\w-]{30,}|r8_[A-Za-z0-9]{32,}/,
+    ['gsk_{a52}', 'xai-{a80}', 'nvapi-{a64}', 'hf_{a34}', 'r8_{a37}', 'tgp_v1_{a43}'],
     ['gsk_short', 'xai-grok', 'hf_hub_download'],
   ),
   token(
     'keys of Google',
-    /AIza[\w-]{35,}|GOCSPX-[\w-]{24,}|ya29\.[\w-]{30,}/,
-    ['AIza{a35}', 'GOCSPX-{a28}', 'ya29.{a60}'],
-    ['AIzaShort', 'ya29.x'],
+    /AIza[\w-]{35,}|GOCSPX-[\w-]{24,}|ya29\.[\w-]{30,}|1\/\/0[\w-]{40,}/,
+    ['AIza{a35}', 'GOCSPX-{a28}', 'ya29.{a60}', '1//0{a40}-{a58}'],
+    ['AIzaShort', 'ya29.x', 'print(1//0)'],
+  ),
+  token(
+    'keys of Amazon Bedrock',
+    /(?:ABSK|bedrock-api-key-)[A-Za-z0-9+/]{60,}={0,2}/,
+    ['ABSK{a60}/{a66}=', 'bedrock-api-key-{a120}=='],
+    ['ABSK{a8}', 'bedrock-api-key-rotation'],
+  ),
+  token(
+    'access and refresh tokens of Salesforce',
+    /(?:00D[A-Za-z0-9]{12}!|5Aep861)[\w.]{40,}={0,2}/,
+    ['00D{a12}!AQ{a40}.{a53}', '5Aep861{a30}_.{a48}'],
+    ['org 00D{a12}!'],
+  ),
+  token(
+    'tokens of Dropbox',
+    /sl\.(?:u\.)?[\w-]{100,}/,
+    ['sl.{a70}-{a66}', 'sl.u.{a140}'],
+    ['sl.wikipedia.org'],
+  ),
+  token(
+    'join tokens and unlock keys of Docker Swarm',
+    /SWM(?:TKN|KEY)-\d-[\w+/-]{40,}/,
+    ['SWMTKN-1-{x50}-{x25}', 'SWMKEY-1-{a20}+/{a21}'],
+    ['SWMTKN-1-…'],
   ),
   token(
     'keys of Stripe',
@@ -63,9 +87,9 @@ export const TOKENS: readonly Rule[] = [
   ),
   token(
     'tokens of package registries',
-    /npm_[A-Za-z0-9]{30,}|pypi-Ag[\w-]{30,}|rubygems_[0-9a-f]{40,}/,
-    ['npm_{a36}', 'pypi-AgEIcHlwaS5vcmc{a60}'],
-    ['npm_config_registry', 'pypi-publish'],
+    /npm_[A-Za-z0-9]{30,}|pypi-Ag[\w-]{30,}|rubygems_[0-9a-f]{40,}|(?:oy2[a-z0-9]{43}|cio(?:_tp_)?[A-Za-z0-9]{32})(?!\w)/,
+    ['npm_{a36}', 'pypi-AgEIcHlwaS5vcmc{a60}', 'oy2{x43}', 'cio{a32}', 'cio_tp_{a32}'],
+    ['npm_config_registry', 'pypi-publish', 'cio{a40}', 'deploy2{x43}'],
   ),
   token(
     'keys of mail and message services',
