@@ -1,11 +1,14 @@
-// Compares the redaction of text with one pass of indexOf and with two packages. Prints ratios and
-// checks nothing.
+// Compares redaction with secretlint: speed, false matches and secrets found. Checks nothing.
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { createRedactor } from '@aepkit/redaction';
-import { OpenRedaction } from '@openredaction/core';
 import { lintSource } from '@secretlint/core';
 import { creator } from '@secretlint/secretlint-rule-preset-recommend';
 
-import { openBench, size } from './lib/bench.mjs';
+import { examplesOf } from '../../packages/redaction/test/examples.ts';
+import { inTurns, openBench, size } from './lib/bench.mjs';
 
 const { say, row, done } = openBench('redaction');
 
@@ -24,7 +27,7 @@ const SECRETS = [
   ['mail bob@', 'example.com\n'],
 ].map((parts) => parts.join(''));
 
-function text(length, withSecrets) {
+function generate(length, withSecrets) {
   let result = '';
   for (let at = 0; result.length < length; at += 1) {
     result +=
@@ -34,62 +37,102 @@ function text(length, withSecrets) {
   return result;
 }
 
+/** Returns the top-level modules of Python's standard library, which has no secrets. */
+function readPythonLibrary() {
+  const script = 'import sysconfig; print(sysconfig.get_path("stdlib"))';
+  const { status, stdout } = spawnSync('python3', ['-c', script], { encoding: 'utf8' });
+  if (status !== 0) return [];
+  const folder = stdout.trim();
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.py'))
+    .slice(0, size(Infinity, 3))
+    .map((name) => readFileSync(join(folder, name), 'utf8'));
+}
+
 const redactor = createRedactor();
-const shield = new OpenRedaction();
 const config = {
   rules: [{ id: '@secretlint/secretlint-rule-preset-recommend', rule: creator, options: {} }],
 };
-const sides = {
-  indexOf: (input) => input.indexOf('\u0000'),
-  ours: (input) => redactor.text(input),
-  secretlint: (input) =>
-    lintSource({
-      source: { content: input, filePath: 'a.txt', ext: '.txt', contentType: 'text' },
-      options: { config, noPhysicFilePath: true },
-    }),
-  openredaction: (input) => shield.detect(input),
-};
 
-async function time(run, input, rounds) {
-  const times = [];
-  for (let round = 0; round < rounds; round += 1) {
-    const before = process.hrtime.bigint();
-    await run(input);
-    times.push(Number(process.hrtime.bigint() - before));
-  }
-  // Take the minimum, because other load can only make a run slower.
-  return Math.min(...times);
+const findOurs = (text) => redactor.find(text).filter(({ kind }) => kind === 'secret');
+
+async function findTheirs(content) {
+  const { messages } = await lintSource({
+    source: { content, filePath: 'a.txt', ext: '.txt', contentType: 'text' },
+    options: { config, noPhysicFilePath: true },
+  });
+  return messages.map(({ range: [start, end] }) => ({ start, end }));
 }
 
-for (const [name, withSecrets] of [
-  ['clean', false],
-  ['mixed', true],
-]) {
-  const input = text(size(100_000, 2000), withSecrets);
-  const times = {};
-  for (const [side, run] of Object.entries(sides)) {
-    await time(run, input, size(5, 1));
-    times[side] = await time(run, input, size(15, 2));
+async function compareSpeed(name, texts) {
+  let calls = 0;
+  const overAll = (run) => async () => {
+    for (const text of texts) {
+      // No text may repeat, or the redactor would answer from its cache.
+      calls += 1;
+      await run(`${text}\n${calls}`);
+    }
+  };
+  const sides = [overAll(redactor.text), overAll(findTheirs)];
+  const times = await inTurns(size(7, 1), texts.join('').length, sides);
+  const [ours, theirs] = times.map(({ cpu }) => 1000 / cpu);
+  row(`redaction, ${name}`, ours, { unit: 'MB/s', note: `secretlint: ${theirs.toFixed(1)} MB/s` });
+}
+
+/** What AEP-0003 §9.4a removes from any text. */
+const REQUIRED =
+  /(?:password|passwd|secret|api[_-]?key|token)\s*[=:]\s*\S+|Bearer \S+|-----BEGIN .+/gi;
+
+/** Whether a finding overlaps a part of the text that begins at `index`. */
+const overlaps = ({ start, end }, part, index) => start < index + part.length && end > index;
+
+async function compareFalseMatches(name, texts) {
+  const count = { required: 0, optional: 0, theirs: 0 };
+  for (const text of texts) {
+    const required = [...text.matchAll(REQUIRED)];
+    for (const finding of findOurs(text)) {
+      const isRequired = required.some((match) => overlaps(finding, match[0], match.index));
+      count[isRequired ? 'required' : 'optional'] += 1;
+    }
+    count.theirs += (await findTheirs(text)).length;
   }
-  say(
-    `${name}, ${input.length} characters: ours ${((input.length / times.ours) * 1000).toFixed(1)} MB/s`,
-  );
-  row(`redaction, ${name} text, against one indexOf`, times.ours / Math.max(1, times.indexOf), {
-    note: 'a pass that finds nothing',
-  });
-  row(`redaction, ${name} text, secretlint against ours`, times.secretlint / times.ours, {
-    note: 'it reports, and has no personal data',
-  });
-  row(`redaction, ${name} text, openredaction against ours`, times.openredaction / times.ours, {
-    note: 'personal data and some keys',
+  row(`redaction, false matches in ${name}, beyond the required ones`, count.optional, {
+    unit: 'matches',
+    atMost: 10,
+    note: `required: ${count.required}; secretlint: ${count.theirs}`,
   });
 }
 
-const worst = 'password=('.repeat(size(2000, 50));
-const worstTime = await time(sides.ours, worst, size(5, 1));
-row(
-  'redaction, the costliest text, against clean text of its length',
-  worstTime /
-    (await time(sides.ours, text(worst.length, false).slice(0, worst.length), size(5, 1))),
-);
+async function percentFound(find) {
+  const found = [];
+  for (const { text, secrets } of examplesOf('secret.txt')) {
+    const findings = await find(text);
+    for (const secret of secrets) {
+      const isPartOf = ({ start, end }) => secret.includes(text.slice(start, end));
+      found.push(
+        findings.some((each) => isPartOf(each) || overlaps(each, secret, text.indexOf(secret))),
+      );
+    }
+  }
+  return (100 * found.filter(Boolean).length) / found.length;
+}
+
+const repeat = (text) => Array.from({ length: size(10, 1) }, () => text);
+const length = size(100_000, 2000);
+await compareSpeed('generated text', repeat(generate(length, false)));
+await compareSpeed('generated text with secrets', repeat(generate(length, true)));
+await compareSpeed('hostile text', repeat('password=('.repeat(length / 50)));
+
+const python = readPythonLibrary();
+if (python.length === 0) {
+  say("python3 isn't installed, so the rows for its standard library are left out");
+} else {
+  await compareSpeed("Python's standard library", python);
+  await compareFalseMatches("Python's standard library", python);
+}
+
+row('redaction, secrets found in our own examples', await percentFound(findOurs), {
+  unit: '%',
+  note: `secretlint: ${Math.round(await percentFound(findTheirs))} %; the examples favor our rules`,
+});
 done();

@@ -69,7 +69,7 @@ function formatRow(row) {
 /** Returns the value of a row with its unit. */
 export function formatValue({ value, unit }) {
   if (unit === '×') return `${value.toFixed(2)}×`;
-  return `${value >= 100 ? Math.round(value) : value.toFixed(2)} ${unit}`;
+  return `${value >= 100 || Number.isInteger(value) ? Math.round(value) : value.toFixed(2)} ${unit}`;
 }
 
 /** Returns the target of a row, or an empty string without a target. */
