@@ -8,7 +8,7 @@ const CREDENTIAL_WORD =
 /** Whether a value reads like `TestCart_Retry403KeepsItems` or `parse_v2_header`. */
 export function isWordyIdentifier(value: string): boolean {
   // A number at the end is how people strengthen a password.
-  if (!/^[A-Za-z_$][\w$./-]{0,126}[A-Za-z]$/.test(value)) return false;
+  if (!/^[A-Za-z_$][\w$./]{12,126}[A-Za-z]$/.test(value)) return false;
   const parts = value.match(WORD) ?? [];
   const words = parts.filter((part) => /^(?=.*[aeiouy])(?=.*[g-z]).[a-z]{2,11}$/.test(part));
   const numbers = value.match(/\d+/g) ?? [];

@@ -14,7 +14,7 @@ const PLACEHOLDER = new RegExp(
     // `%KEY%`, `%(key)s` and `%s:%s`.
     raw`%[a-z_]{0,64}${SECRET_WORD}%|%\(\w{1,64}\)s|(?:%s[:/@]{0,3}){1,8}`,
     // `$db_password`, `YOUR_API_KEY` and `paste-key-here`.
-    raw`\$[a-z_]{0,64}${SECRET_WORD}|your[-_ ]${WORDS}${SECRET_WORD}(?:[-_ ]here)?`,
+    raw`\$(?:[a-z]{1,16}_){0,4}${SECRET_WORD}|your[-_ ]${WORDS}${SECRET_WORD}(?:[-_ ]here)?`,
     raw`${WORDS}${SECRET_WORD}(?:[-_ ]goes)?[-_ ]here`,
   ].join('|')})`,
   'i',

@@ -153,10 +153,15 @@ function addOccurrences(
     const end = at + secret.length;
     if (mustStandAlone && isInsideWord(text, at, end)) continue;
     if (isWordLike && isJsonKey(text, at, end)) continue;
-    // Cutting an escape such as `\n` in half would break JSON.
-    const isInEscape = /[bfnrtu/]/.test(secret.charAt(0)) && isEscaped(text, at);
-    edits.push({ start: isInEscape ? at - 1 : at, end, text: SECRET });
+    edits.push({ start: startOfEscape(text, at), end, text: SECRET });
   }
+}
+
+/** Moves an offset out of an escape such as `\n` or `\u001b`. Cutting one would break JSON. */
+function startOfEscape(text: string, at: number): number {
+  const escape = /\\(?:[bfnrt/]|u[\da-f]{0,4})$/i.exec(text.slice(Math.max(0, at - 5), at + 1));
+  const start = at + 1 - (escape?.[0].length ?? 1);
+  return escape !== null && isEscaped(text, start + 1) ? start : at;
 }
 
 function isInsideWord(text: string, start: number, end: number): boolean {

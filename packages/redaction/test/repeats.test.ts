@@ -15,6 +15,8 @@ it.each([
   'correct-horse-battery-staple',
   'tiger lily window marble',
   'Sommer2024!',
+  '!Welcome1',
+  '/Ab3dK9xQ2mPz7Lw',
   's3cr3t-v4lue',
   'a3f9c2e17b4d8a60',
   'Grüße!2024',
@@ -48,6 +50,13 @@ it.each([
   ['secret: /run/secrets/db1', '/run/secrets/db1'],
   ['password: "This field is required"', 'This field is required'],
   ['token: token1', 'token1'],
+  ['USE_AUTH=certificate', 'certificate'],
+  ['TLS_SECRET=ingress', 'ingress'],
+  ['GH_TOKEN=GITHUB_TOKEN', 'GITHUB_TOKEN'],
+  ['API_KEY=sk-ant-...', 'sk-ant-'],
+  ['invalid.token=Session expired', 'Session'],
+  ['grep "^API_KEY=" .env.local', '.env.local'],
+  ['postgres://django:django@db', 'django'],
   ['token = parse_v2_header', 'parse_v2_header'],
   ['const secret = derive256BitKey', 'derive256BitKey'],
   ['connect(PASSWORD=chosen_name)', 'chosen_name'],
@@ -67,7 +76,11 @@ it.each([
   'LANG=C\r\nexport API_TOKEN="§" # staging',
   '     1\tLANG=C\n     2\tSMTP_PASS=§\n',
   '@@ -1 +1 @@\n-SECRET_KEY=\n+SECRET_KEY=§',
-  '.env:3:JWT_SECRET=§',
+  '.env:3:jwt_secret=§',
+  'DB_PASSWORD = §',
+  'environment:\n  DB_PASSWORD: §\n',
+  '{"env":{"DB_PASSWORD":"§"}}',
+  'See [this](https://h/#access_token=§).',
   'spring.datasource.password=§',
   'DATABASE_URL=postgres://app:§@db/shop',
   'https://h/x?user=kim&password=§&page=2',
@@ -83,6 +96,23 @@ it.each([
       expect(later, method).toBe(`Use ${SECRET}.`);
     }
   }
+});
+
+it.each([
+  ['Set the env var DB_PASSWORD: ', 'Zq81xkPw9'],
+  ['Your final token: ', 'e944b09199c62bcf9418ad846dd0e4b'],
+  ['auth_token: ', 'correct-horse-battery-staple'],
+])('remembers the secret after %j, which only resembles code', (before, secret) => {
+  const session = redactor.remembering();
+  session.text(before + secret);
+  expect(session.text(secret)).toBe(SECRET);
+});
+
+it.each([':false', 'null,1', '001babcd1'])("a planted password %s can't break JSON", (secret) => {
+  const session = redactor.remembering();
+  session.text(`DB_PASSWORD='${secret}'`);
+  const value = { ok: false, list: [null, 1] };
+  expect(session.value({ ...value, output: '\u001babcd1' })).toMatchObject(value);
 });
 
 it('remembers a configured secret that looks like an identifier', () => {

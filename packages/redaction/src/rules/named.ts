@@ -3,7 +3,7 @@
 // `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the
 // name of a credential, such as `password`. ../names.ts lists them.
 import { isCode } from '../code.js';
-import { isWordyIdentifier } from '../identifiers.js';
+import { isWordyIdentifier, namesCredential } from '../identifiers.js';
 import {
   CREDENTIAL,
   decodeBase64,
@@ -55,17 +55,17 @@ export function afterName(
 }
 
 const COMMON_WORD =
-  'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here';
+  'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|requires?|needs?|sets?|here';
 const FLAG_WORD =
   'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
 /** Prose about a flag, and the names that manuals write in place of a value. */
 const PROSE = new RegExp(
-  raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$`,
+  raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|TEXT|ID|PATH|FILE|URL))[\])>,.;]?$`,
 );
 /** The start of a variable, a placeholder such as `<key>` or `***`, or a flag. */
 const NOT_A_VALUE = /^(?:\$[\w{(]|%\w+%$|<|\{\{|\*{3}|\.{3}|…|-)/;
 const ALGORITHM =
-  /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|rs|hs|es|ed|ipv|bcrypt|scrypt)-?\d/i;
+  /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|rs|hs|es|ed|ipv|bcrypt|scrypt)-?\d|^\d{1,4}-(?:bit|byte|char|character|digit)s?$/i;
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 
 const isShellVariable = (value: string): boolean => /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
@@ -104,17 +104,29 @@ function isTestResult(value: string, { lead }: Context): boolean {
   return lead.includes('--- PASS') || /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/.test(value);
 }
 
-/** Whether a sentence about tokens or keys mentions a name in a program. Passwords can be words. */
+/** Whether a sentence about tokens mentions a name in a program. Passwords can be words. */
 const isMention = (value: string, { match }: Context): boolean =>
-  /^token|^\w+ ?key/i.test(match) && /\d/.test(value) && isWordyIdentifier(value);
+  /^token/i.test(match) && /\d/.test(value) && isWordyIdentifier(value);
 
 /** Whether the word after a flag is its argument, and not the rest of a sentence or of a call. */
-function isArgument(value: string, { match, isQuoted }: Context): boolean {
+function isArgument(value: string, { match, after, isQuoted }: Context): boolean {
   if (!isLiteral(value)) return false;
   if (isQuoted) return true;
+  // The second column of a help text.
+  if (/\w {3,}$/.test(match) && /^[A-Za-z][a-z]*$/.test(value)) return !/^ [a-z]/.test(after);
   // "`--token` cannot be …", and `add_argument('--token', metavar=…)`.
   if (match.endsWith('` ')) return !/^[a-z]+$/.test(value);
   return !(/["'],\s*$/.test(match) && /^[a-z_]+=[^=]/.test(value));
+}
+
+function isAuthorization(value: string, context: Context): boolean {
+  if (isShellVariable(value)) return false;
+  if (context.match.includes('Bearer ')) return true;
+  if (isPlaceholder(value, context.after)) return false;
+  // After a quote or a scheme, it can't be code.
+  const mayBeCode =
+    /[:=>]\s*$/.test(context.match) && (namesCredential(value) || /[.(]/.test(value));
+  return !(mayBeCode && isCode(value, context));
 }
 
 /** Reads the value that the specification removes. Parts after a space are left to other rules. */
@@ -390,10 +402,7 @@ export const NAMED_VALUES: readonly Rule[] = [
       /authorization["'”]?\s*(?::|=>?)\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
     // Only `Bearer` is required.
     isRequired: true,
-    accepts: (value, context) =>
-      !isShellVariable(value) &&
-      (context.match.includes('Bearer ') ||
-        !(isPlaceholder(value, context.after) || isCode(value, context))),
+    accepts: isAuthorization,
     secret: [
       'Authorization: Basic ⟦dXNlcjpw⟧',
       'authorization: ⟦x⟧',
