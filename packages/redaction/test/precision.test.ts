@@ -66,7 +66,7 @@ it.each([
   ['elif token == 0x0f:', 'if token == "⟦{a20}⟧":'],
   ['    if purpose == CLIENT_AUTH:⏎        context = None', 'CLIENT_AUTH:⏎  ⟦swordfish⟧'],
   ['class Credential:⏎    """A name and its key."""', 'credential:⏎    "⟦a b⟧"'],
-  ['    for item in secrets:⏎        send2(item)', '  with the passcode:⏎    ⟦swordfish⟧'],
+  ['    for item in secrets:⏎        send2(item)', '  if asked, use the passcode:⏎    ⟦swordfish⟧'],
   ['list.filter(token => token.type === 1)', "new(token => '⟦abc⟧')"],
   ['With Net::SMTP, the user should not wait', 'net user kim ⟦swordfish⟧'],
   ['get(url, { Authorization: authHeader })', 'const authorization = "Basic ⟦dXNlcjpwYXNz⟧";'],
