@@ -15,7 +15,6 @@ import { aepIn, createContext, startCollector } from '../../support.js';
 
 const STOPPED = {
   state: 'stopped',
-  stage: null,
   startedAt: 0,
   endedAt: 1,
   files: 3,
@@ -24,8 +23,6 @@ const STOPPED = {
   bytesDone: 3,
   bytesPerSecond: null,
   remainingMs: null,
-  outlineBytesDone: 6,
-  outlineRemainingMs: null,
   damagedFiles: [],
   leftOut: [{ reason: 'unreadable', count: 1, example: '/past/\u001b.jsonl' }],
   eventsWithText: 0,
@@ -108,8 +105,7 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
   await using home = await tempDir();
   const states = [
     { state: 'running', bytes: 0, bytesDone: 0, sessions: 0, turns: 0 },
-    { state: 'running', stage: 'outlines', remainingMs: 90_000, outlineRemainingMs: 8000 },
-    { state: 'running', stage: 'calls', remainingMs: 80_000 },
+    { state: 'running', remainingMs: 90_000 },
     { state: 'done', leftOut: [] },
   ];
   const answers = [
@@ -127,9 +123,7 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
   });
   expect(host.written.stderr.split('\r\u001b[K').slice(1)).toEqual([
     '░░░░░░░░░░ 0%  0 sessions',
-    '██████░░░░ 66%  Step 1 of 2: 1 session, about 8s left (1m 30s in total)',
-    expect.stringContaining('are ready'),
-    '███░░░░░░░ 33%  Step 2 of 2: tool calls, about 1m 20s left',
+    '███░░░░░░░ 33%  1 session, about 1m 30s left',
     '',
   ]);
   expect(host.written.stdout).toBe('Imported 1 session with 1 turn, 0 tool calls and 2 tokens.\n');

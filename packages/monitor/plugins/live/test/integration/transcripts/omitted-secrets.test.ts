@@ -1,4 +1,4 @@
-// An outline leaves out the calls, but has to learn exactly the secrets that storing them would.
+// Omitted calls give no Events, but have to teach exactly the secrets that storing them would.
 import { readFileSync } from 'node:fs';
 
 import type { AdapterDefinition } from '@aepkit/adapter-kit';
@@ -9,7 +9,6 @@ import { createRedactor, SessionSecrets } from '@aepkit/redaction';
 import { ignoreErrors } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
-import { isOutlineType } from '../../../src/transcripts/outline.js';
 import { readCalls } from '../../support.js';
 
 const redactor = createRedactor();
@@ -31,7 +30,7 @@ function readExamples(): string[] {
     );
 }
 
-/** Returns the secrets that an outline learns from some calls, after comparing them. */
+/** Returns the secrets that omitting learns from some calls, after comparing them. */
 function compareSecrets(definition: AdapterDefinition, payloads: readonly unknown[]): string[] {
   const learn = (omits?: (type: string) => boolean): string[] => {
     const secrets = new SessionSecrets();
@@ -39,7 +38,7 @@ function compareSecrets(definition: AdapterDefinition, payloads: readonly unknow
     for (const payload of payloads) adapter.read(payload, { omits });
     return secrets.entries().flatMap(([_session, values]) => values.sort());
   };
-  const learned = learn((type) => !isOutlineType(type));
+  const learned = learn(() => true);
   expect.soft(learned, JSON.stringify(payloads)).toEqual(learn());
   return learned;
 }
@@ -65,13 +64,13 @@ it.for<[string, (text: string) => object[]]>([
     (text) =>
       call('Edit', { file_path: 'a', old_string: text, new_string: 'b' }, { tool_response: {} }),
   ],
-])('an outline learns the same secrets from each example in %s', ([, toCalls]) => {
+])('omitting learns the same secrets from each example in %s', ([, toCalls]) => {
   const learned = readExamples().flatMap((text) => compareSecrets(claudeCode, toCalls(text)));
   expect(learned.length).toBeGreaterThan(100);
 });
 
 it.for([...TRANSCRIPT_FORMATS.keys()])(
-  'an outline learns the same secrets from the recorded calls of %s',
+  'omitting learns the same secrets from the recorded calls of %s',
   async (agent) => {
     const { adapter } = await loadAgent(agent);
     let count = 0;
