@@ -130,6 +130,7 @@ describe('has', () => {
     await using store = await filled();
     const { history } = store;
     expect(await history.has('aep://test/2', 'b0')).toBe(true);
+    expect(await history.storedIds(['none', 'b0'])).toEqual(['b0']);
     expect(
       await Promise.all([
         history.has('aep://test/2', 'a2'),

@@ -315,7 +315,7 @@ it('an import of a file that has grown compares only its new calls, also after a
     const [first] = (await events()).filter(({ type }) => type === 'tool.completed');
 
     appendFileSync(join(past, 'blog/s.jsonl'), lines.slice(6).join(''));
-    const has = vi.spyOn(history, 'has');
+    const storedIds = vi.spyOn(history, 'storedIds');
     const restarted = new Imports(createStateStore(data), deps);
     restarted.start(ALL);
     await untilEnd(restarted);
@@ -326,8 +326,8 @@ it('an import of a file that has grown compares only its new calls, also after a
     expect(ends).toMatchObject(
       Array(3).fill({ data: { result_redacted: { stdout: 'README.md' } } }),
     );
-    expect(has).toHaveBeenCalledWith(undefined, ends[1]!.id);
-    expect(has).not.toHaveBeenCalledWith(undefined, first!.id);
+    expect(storedIds.mock.calls.flat(2)).toContain(ends[1]!.id);
+    expect(storedIds.mock.calls.flat(2)).not.toContain(first!.id);
   });
 });
 
