@@ -92,11 +92,11 @@ export interface ReadOptions {
   /** Events of this call, in place of those that the adapter maps its hook to. */
   readonly events?: readonly HookEvent[] | undefined;
   /**
-   * Selects the types of Events that you won't store. Those for which `isTurnDetail` is true then
-   * lack their payload, which is faster. They still advance their session, and their secrets are
-   * still removed from later text. Default: none.
+   * Leaves out the payload of Events for which `isTurnDetail` is true, which is faster if you won't
+   * store them. They still advance their session, and their secrets are still removed from later
+   * text. Default false.
    */
-  readonly omits?: ((type: string) => boolean) | undefined;
+  readonly omitsDetails?: boolean | undefined;
 }
 
 /** How the Events of a call are made. */

@@ -209,8 +209,8 @@ export function recordEvent(
 }
 
 /**
- * Like {@link recordEvent}, for `ReadOptions.omits`. Of the details of a turn, it keeps only what a
- * session remembers.
+ * Like {@link recordEvent}, for `ReadOptions.omitsDetails`. Of the details of a turn, it keeps only
+ * what a session remembers.
  */
 export function recordOmittedEvent(
   event: HookEvent,

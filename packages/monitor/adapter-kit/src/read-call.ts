@@ -68,11 +68,8 @@ export function readCall(
     { ...lowering, ceilings: isOversized ? lowerCeilings(ceilings, WITHOUT_CONTENT) : ceilings },
     secrets.of(call.session, options.stranger),
   );
-  const recorded = kept.map((event) => {
-    const isOmitted = options.omits?.(event.type ?? context.defaultType) === true;
-    const record = isOmitted ? recordOmittedEvent : recordEvent;
-    return record(withoutAnswerMarkup(event), context, limited);
-  });
+  const record = options.omitsDetails === true ? recordOmittedEvent : recordEvent;
+  const recorded = kept.map((event) => record(withoutAnswerMarkup(event), context, limited));
   const waiting = { original: kept, cwd: call.text('cwd') };
 
   return defined({

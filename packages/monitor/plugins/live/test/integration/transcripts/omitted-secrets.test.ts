@@ -32,14 +32,14 @@ function readExamples(): string[] {
 
 /** Returns the secrets that omitting learns from some calls, after comparing them. */
 function compareSecrets(definition: AdapterDefinition, payloads: readonly unknown[]): string[] {
-  const learn = (omits?: (type: string) => boolean): string[] => {
+  const learn = (omitsDetails: boolean): string[] => {
     const secrets = new SessionSecrets();
     const adapter = definition.create({ host: 'box', ceiling: 'redacted', redactor, secrets });
-    for (const payload of payloads) adapter.read(payload, { omits });
+    for (const payload of payloads) adapter.read(payload, { omitsDetails });
     return secrets.entries().flatMap(([_session, values]) => values.sort());
   };
-  const learned = learn(() => true);
-  expect.soft(learned, JSON.stringify(payloads)).toEqual(learn());
+  const learned = learn(true);
+  expect.soft(learned, JSON.stringify(payloads)).toEqual(learn(false));
   return learned;
 }
 
