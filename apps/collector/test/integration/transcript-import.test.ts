@@ -1,56 +1,151 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import type { ImportProgress } from '@aepkit/api';
+import { createClient } from '@aepkit/api/client';
+import { decodeTraces } from '@aepkit/otlp';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { tempDir } from '@aepkit/testkit';
+import { type TempDir, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../../src/index.js';
 import { launchCollector } from '../support.js';
+import { startTeam, tokenOf } from '../team-support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 40_000, interval: 2 };
+const ALL = { from: ['claude-code'] };
 
-/** Returns a prompt and its reply of 10 input tokens, as lines of a Claude Code transcript. */
-function createTurn(id: number): string {
-  const common = { sessionId: 's', cwd: '/code/blog', timestamp: '2026-10-02T10:00:00Z' };
-  const reply = {
-    id: String(id),
-    content: [{ type: 'text', text: 'Done.' }],
-    stop_reason: 'end_turn',
-    usage: { input_tokens: 10 },
-  };
-  const lines = [
-    { ...common, type: 'user', uuid: `p${id}`, message: { content: 'Hello' } },
-    { ...common, type: 'assistant', uuid: `a${id}`, requestId: `a${id}`, message: reply },
-  ];
-  return lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+/** Returns a transcript of Claude Code. Each turn has 30 input tokens, and two calls. */
+function createSession(turns: number, startedAt: number): string {
+  const usage = { input_tokens: 10 };
+  const lines = Array.from({ length: turns }, (_, turn) => [
+    { type: 'user', message: { content: 'Hello' } },
+    ...['ls', 'npm test'].flatMap((command, index) => {
+      const id = `${turn}-${index}`;
+      const call = { type: 'tool_use', id, name: 'Bash', input: { command } };
+      const failed = index === 1 && turn % 2 === 0;
+      const result = { type: 'tool_result', tool_use_id: id, content: 'Oh', is_error: failed };
+      // The first call of all never gets a result.
+      const ends = id === '0-0' ? [] : [{ type: 'user', message: { content: [result] } }];
+      return [{ type: 'assistant', message: { id, content: [call], usage } }, ...ends];
+    }),
+    {
+      type: 'assistant',
+      message: {
+        id: `${turn}`,
+        content: [{ type: 'text', text: 'Done.' }],
+        stop_reason: 'end_turn',
+        usage,
+      },
+    },
+  ]);
+  return lines
+    .flat()
+    .map((line, index) => {
+      const ids = { sessionId: 's', uuid: `l${index}`, requestId: `l${index}` };
+      const timestamp = new Date(startedAt + index).toISOString();
+      return `${JSON.stringify({ ...line, ...ids, cwd: '/code/blog', timestamp })}\n`;
+    })
+    .join('');
 }
 
-it('an import continues by itself after kill -9 of the collector, and stores nothing twice', async () => {
-  await using dir = await tempDir();
+function writePast(dir: TempDir, text: string): void {
   vi.stubEnv('CLAUDE_CONFIG_DIR', dir.path);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const turns = Array.from({ length: 300 }, (_, id) => createTurn(id));
   mkdirSync(dir.file('projects', 'blog'), { recursive: true });
-  writeFileSync(dir.file('projects', 'blog', 's.jsonl'), turns.join(''));
-  const data = dir.file('data');
-  const ask = async (path: string, init?: RequestInit) => {
-    const { url = '', token = '' } = (await proveOwner(ownerTokenFile(data))) ?? {};
-    const response = await fetch(new URL(`api/${path}`, url), {
-      ...init,
-      headers: { authorization: `Bearer ${token}` },
+  writeFileSync(dir.file('projects', 'blog', 's.jsonl'), text);
+  utimesSync(dir.file('projects', 'blog', 's.jsonl'), 1000, 1000);
+}
+
+async function connect(data: string) {
+  const { url = '', token = '' } = (await proveOwner(ownerTokenFile(data))) ?? {};
+  return createClient({ url, token });
+}
+
+it.for([0, 1, 100])(
+  'an import that is killed after %i calls resumes by itself, and stores nothing twice',
+  async (calls) => {
+    await using dir = await tempDir();
+    writePast(dir, createSession(100, Date.UTC(2025, 0)));
+    const data = dir.file('data');
+    const killed = await launchCollector({ data });
+    const before = await connect(data);
+    await before.call('POST /api/import', { body: ALL });
+    await vi.waitUntil(async () => {
+      const progress = (await before.call('GET /api/import')).import;
+      return progress?.files === 1 && progress.calls >= calls;
+    }, PATIENT);
+    await killed.process.stop('SIGKILL');
+
+    const collector = await startCollector({ port: 0, data });
+    const api = await connect(data);
+    const readOnceIdle = async () => {
+      const isRunning = (await api.call('GET /api/import')).import?.state === 'running';
+      return isRunning ? [] : (await api.call('GET /api/sessions')).sessions;
+    };
+    await expect
+      .poll(readOnceIdle, { ...PATIENT, interval: 50 })
+      .toMatchObject([{ turns: 100, calls: 200, inputTokens: 3000 }]);
+    await collector.close();
+  },
+);
+
+/** Starts a collector with an uplink and an OTLP export, and what receives both. */
+async function startLaptop() {
+  const dir = await tempDir();
+  onTestFinished(dir.remove);
+  const team = await startTeam();
+  onTestFinished(() => team.close());
+  const spans: string[] = [];
+  const receiver = createServer((request, response) => {
+    void buffer(request).then((body) => {
+      spans.push(...decodeTraces(body, 'protobuf').spans.map((span) => JSON.stringify(span)));
+      response.end();
     });
-    return (await response.json()) as { readonly import: ImportProgress };
+  });
+  onTestFinished(() => void receiver.close());
+  await once(receiver.listen(0, '127.0.0.1'), 'listening');
+  const laptop = await startCollector({
+    port: 0,
+    data: dir.file('data'),
+    capture: 'redacted',
+    uplink: team.url,
+    'uplink-token': tokenOf('ann-laptop'),
+    'uplink-capture': 'redacted',
+    'otlp-export': `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`,
+    'otlp-capture': 'redacted',
+    'shutdown-ms': 50,
+  });
+  onTestFinished(() => laptop.close());
+
+  return async function importAndSend(text: string) {
+    writePast(dir, text);
+    const api = await connect(dir.file('data'));
+    await api.call('POST /api/import', { body: ALL });
+    await expect
+      .poll(() => api.call('GET /api/import'), { ...PATIENT, interval: 50 })
+      .toMatchObject({ import: { state: 'done' } });
+    const countWaiting = async () => [
+      (await api.call('GET /api/uplink')).uplink?.waiting,
+      (await api.call('GET /api/otlp-export')).signals[0]?.waiting,
+    ];
+    await expect.poll(countWaiting, { ...PATIENT, interval: 50 }).toEqual([0, 0]);
+
+    const id = { sessionId: await team.idOf('s') };
+    const { session } = await team.owner.call('GET /api/sessions/{sessionId}', id);
+    return { session, spans };
   };
-  const start = { method: 'POST', body: '{"from":["claude-code"]}' };
-  const killed = await launchCollector({ data });
-  await ask('import', start);
-  await expect.poll(async () => (await ask('import')).import.events, PATIENT).toBeGreaterThan(0);
-  await killed.process.stop('SIGKILL');
-  const collector = await startCollector({ port: 0, data });
-  const whole = { sessions: [{ turns: 300, inputTokens: 3000 }] };
-  await expect.poll(() => ask('sessions'), { ...PATIENT, interval: 50 }).toMatchObject(whole);
-  await collector.close();
+}
+
+it('imported sessions reach the central collector and the OTLP receiver', async () => {
+  const importAndSend = await startLaptop();
+  // The export skips what has happened before it was turned on.
+  const { session, spans } = await importAndSend(createSession(110, Date.now()));
+  expect(session).toMatchObject({ turns: 110, calls: 220, failedCalls: 55 });
+  // Each turn has a span, and so have its two calls and its three replies.
+  expect(spans).toHaveLength(6 * 110);
 });

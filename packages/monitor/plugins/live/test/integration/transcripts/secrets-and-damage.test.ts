@@ -61,10 +61,6 @@ function writeDays(past: string, files: Readonly<Record<string, string>>): void 
   }
 }
 
-function sessionsOf(...names: string[]): Record<string, string> {
-  return Object.fromEntries(names.map((name) => [name, turn(name)]));
-}
-
 async function importAll(imports: Imports): Promise<ImportProgress> {
   const progress = imports.start(ALL)!;
   await untilEnd(imports);
@@ -124,22 +120,19 @@ describe.for([
 });
 
 it('a crash before any write loses nothing and doubles nothing', async () => {
-  const files = { ...sessionsOf('a', 'b'), ...subagent('b') };
+  const files = { a: turn('a'), ...subagent('b'), b: turn('b') };
   const run = (crashAt: number) =>
     withMachine(async ({ imports, deps, history, events, past, data }) => {
       writeDays(past, files);
       let writes = 0;
-      const crashing =
-        <Values extends unknown[], Result>(write: (...values: Values) => Promise<Result>) =>
-        (...values: Values): Promise<Result> => {
-          writes += 1;
-          return writes > crashAt ? Promise.reject(new Error('killed')) : write(...values);
-        };
       const { add } = deps.hookIngest;
-      const spies = [vi.spyOn(deps.hookIngest, 'add').mockImplementation(crashing(add))];
+      const spy = vi.spyOn(deps.hookIngest, 'add').mockImplementation((...batch) => {
+        writes += 1;
+        return writes > crashAt ? Promise.reject(new Error('killed')) : add(...batch);
+      });
       imports.start(ALL);
       await untilEnd(imports, crashAt === Infinity ? 'done' : 'failed');
-      for (const spy of spies) spy.mockRestore();
+      spy.mockRestore();
 
       // After a kill, the notes about the latest files are missing.
       const folder = crashAt % 2 === 0 ? data : join(data, 'other');
