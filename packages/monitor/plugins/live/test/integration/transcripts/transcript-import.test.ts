@@ -142,7 +142,7 @@ describe.for([CLAUDE, CODEX, GEMINI])('$adapter.agent', (agent) => {
 
 /** Returns a line of a Claude Code transcript. */
 function claudeLine(type: string, id: string, message: object, members: object = {}): string {
-  return `${JSON.stringify({ sessionId: 's', cwd: '/code/blog', ...members, type, uuid: id, requestId: id, timestamp: '2026-10-02T10:00:00Z', message })}\n`;
+  return `${JSON.stringify({ sessionId: 's', cwd: '/code/blog', timestamp: '2026-10-02T10:00:00Z', ...members, type, uuid: id, requestId: id, message })}\n`;
 }
 
 /** Returns a prompt and its answer of 10 input tokens, as lines of a Claude Code transcript. */
@@ -448,10 +448,12 @@ it('an import stores the newest session first, and a subagent right after its se
   await withMachine(async ({ imports, history, past }) => {
     writeOnly(past, {});
     writeSession(past, 'a-old', 9);
-    writeSession(past, 'b-new', 2);
+    const timestamp = new Date(Date.now() - 4 * 86_400_000).toISOString();
+    const side = { timestamp, sessionId: 'b-new', isSidechain: true };
+    writeSession(past, 'b-new', 2, { timestamp });
     writeSession(past, 'c-middle', 5);
-    writeSession(past, 'agent-1', 1, { sessionId: 'b-new', isSidechain: true, agentId: '1' });
-    writeSession(past, 'agent-2', 3, { sessionId: 'b-new', isSidechain: true, agentId: '2' });
+    writeSession(past, 'agent-1', 1, { ...side, agentId: '1' });
+    writeSession(past, 'agent-2', 3, { ...side, agentId: '2' });
     imports.start(ALL);
     await untilEnd(imports);
     expect(await listArrivals(history)).toEqual(['b-new', 'c-middle', 'a-old']);
