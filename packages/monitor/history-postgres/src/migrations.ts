@@ -37,6 +37,8 @@ export const MIGRATIONS: readonly Migration[] = [
     to: 8,
     sql: 'ALTER TABLE sessions ADD reviewed_edit text, ADD reviewed_at bigint NOT NULL DEFAULT 0;',
   },
+  // Older collectors select this column whenever they list sessions.
+  { from: 8, to: 9, sql: 'ALTER TABLE sessions DROP calls_pending;', isBreaking: true },
 ];
 
 /** Without a schema that the user may use, the first one of its search path has to be set up. */

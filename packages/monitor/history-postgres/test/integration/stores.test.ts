@@ -251,7 +251,7 @@ it('an upgrade rebuilds every session, keeps marks and checkpoints, and shuts ou
   await history.caughtUp();
   await history.close();
   await db.exec(`UPDATE aep_version SET version = 6; ALTER TABLE state RENAME holder TO worker;
-    ALTER TABLE sessions DROP calls_pending, DROP reviewed_edit, DROP reviewed_at;
+    ALTER TABLE sessions DROP reviewed_edit, DROP reviewed_at;
     UPDATE activities SET json = '{}'; UPDATE facts SET data = '{}'`);
 
   await store.reopen();
