@@ -302,7 +302,7 @@ function findActions(session: Session, openTerminal: (() => void) | undefined): 
   const toTab = (tab: string): string => sessionHref(sessionId, { tab });
   return [
     state === 'asks-you' && command(icons.inbox, 'Review request', toTab('conversation')),
-    !!changedFiles &&
+    changedFiles > 0 &&
       command(icons.fileDiff, 'View changes', toTab('changes'), <LineCounts {...session} />),
     openTerminal !== undefined && {
       ...command(icons.terminal, 'Open terminal', openTerminal),

@@ -31,7 +31,7 @@ const ERRORS = new Set<string | undefined>(['failed', 'limited', 'crashed']);
 /** An activity changes only its latest rows, so older ones can be forgotten. */
 const MAX_ROWS = 300;
 const MAX_SUBAGENTS = 100;
-/** An import adds calls to any turn of a session, after the last one has ended. */
+/** An import adds a subagent's calls to any turn of a session, after the last one has ended. */
 const MAX_TURNS = 10_000;
 
 /** The place of a span in its trace. */

@@ -123,7 +123,7 @@ function Outcome({
           {OUTCOME_NAMES[outcome]}
           {isTimed && ` ${outcome === 'done' ? 'in' : 'after'} ${formatDuration(ms)}`}
         </span>
-        {!!changedFiles && (
+        {changedFiles > 0 && (
           <a href={changesHref ?? '#changes'}>
             {formatCount(changedFiles, 'file')} <LineCounts {...item} />
           </a>
