@@ -1,7 +1,7 @@
 // Events of 650 bytes, the size in the targets of the design.
 const NOTE = 'x'.repeat(650);
 
-/** Returns the JSON text of an Event of about 650 bytes. */
+/** Returns the JSON text of an Event of about 650 bytes, plus its searchable `result`, if any. */
 export function eventText(
   seq,
   {
@@ -10,6 +10,7 @@ export function eventText(
     severity = 'info',
     type = 'tool.completed',
     bytes = 650,
+    result,
   } = {},
 ) {
   const event = {
@@ -33,5 +34,7 @@ export function eventText(
   };
   const short = JSON.stringify(event).length;
   event.data.note = NOTE.slice(0, Math.max(0, bytes - short));
-  return JSON.stringify(event);
+  if (result === undefined) return JSON.stringify(event);
+  const data = { ...event.data, result_redacted: { stdout: result } };
+  return JSON.stringify({ ...event, capture: 'redacted', data });
 }

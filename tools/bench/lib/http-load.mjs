@@ -8,6 +8,7 @@ import { eventText } from './events.mjs';
 import { readCpu, startProgram } from './program.mjs';
 
 const CONNECTIONS = 16;
+const DIFFERENT_EVENTS = 100;
 const FIRST = 100_000_000;
 let counter = FIRST;
 
@@ -15,9 +16,13 @@ let counter = FIRST;
  * Each connection is an emitter with its own session, because Events of a session must arrive in
  * order.
  */
-function prepare(perBatch, session) {
+function prepare({ perBatch, createText }, session) {
   const body = Array.from({ length: perBatch }, () =>
-    eventText(FIRST, { session, id: `01J9ZK3V5M0000000${FIRST}` }),
+    eventText(FIRST, {
+      session,
+      id: `01J9ZK3V5M0000000${FIRST}`,
+      result: createText?.().replaceAll(FIRST, ''),
+    }),
   ).join('\n');
   const type = perBatch === 1 ? 'application/json' : 'application/x-ndjson';
   const head = `POST /events HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: ${type}\r\naep-version: 0.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n`;
@@ -56,8 +61,8 @@ export async function startServer(mode) {
     return { mode, port, stop: () => child.disconnect(), used: () => readCpu(child) };
   }
   const program = await startProgram(mode);
-  // A search waits until the rows and the index have all Events.
-  const finishWork = () => program.ask('api/search?text=nothing');
+  // A search waits until the rows and the index have all Events. This one must find none of them.
+  const finishWork = () => program.ask('api/search?text=qzxjqz');
   return { ...program, mode, finishWork: mode === 'collector' ? finishWork : undefined };
 }
 
@@ -65,10 +70,10 @@ export async function startServer(mode) {
  * Fills the buffers of a server and lets its heap grow to its final size. New memory can cost a
  * hundred times more than reused memory, so the first thousands of Events are not representative.
  */
-export async function warmUp(server, perBatch, { events, ms }) {
+export async function warmUp(server, shape, { events, ms }) {
   const end = performance.now() + ms;
   for (let done = 0; done < events && performance.now() < end;) {
-    done += (await load(server, perBatch, Math.min(ms, 300))).events;
+    done += (await load(server, shape, Math.min(ms, 300))).events;
   }
 }
 
@@ -76,19 +81,26 @@ export async function warmUp(server, perBatch, { events, ms }) {
  * Posts for the given time, with one request at a time per connection. Returns Events per second,
  * per second of processor time of the server, and per second of that time without the system's
  * part. All include the work that the server has put off.
+ *
+ * @param shape `perBatch` Events go into each request. With `createText`, each has text to index.
  */
-export async function load(server, perBatch, ms) {
+export async function load(server, shape, ms) {
+  // Each connection cycles through as many different Events, whatever the size of a request.
+  const requests = Array.from({ length: CONNECTIONS }, (_, number) =>
+    Array.from({ length: Math.ceil(DIFFERENT_EVENTS / shape.perBatch) }, () =>
+      prepare(shape, `session-${number}`),
+    ),
+  );
   const before = await server.used();
   const start = performance.now();
   let done = 0;
   let stop = false;
-  const posting = Array.from(
-    { length: CONNECTIONS },
-    (_, number) =>
+  const posting = requests.map(
+    (prepared) =>
       new Promise((resolve, reject) => {
         const socket = connect(server.port, '127.0.0.1').setNoDelay(true);
-        const prepared = prepare(perBatch, `session-${number}`);
-        const next = () => socket.write(renew(prepared));
+        let sent = 0;
+        const next = () => socket.write(renew(prepared[sent++ % prepared.length]));
         socket.on('connect', next);
         socket.on('error', reject);
         socket.on('data', (chunk) => {
@@ -105,7 +117,7 @@ export async function load(server, perBatch, ms) {
   }, ms);
   await Promise.all(posting);
   await server.finishWork?.();
-  const events = done * perBatch;
+  const events = done * shape.perBatch;
   const seconds = (performance.now() - start) / 1000;
   const after = await server.used();
   return {

@@ -41,6 +41,12 @@ function readSources(folder) {
   });
 }
 
+/** Returns a function that picks an excerpt of this length from the text in a folder of ours. */
+export function createExcerpts(length, folder) {
+  sources = readSources(join(ROOT, folder)).filter(({ text }) => text.length >= length);
+  return () => excerpt(length);
+}
+
 /** `result` is the copy of `content` that Claude Code stores beside it. */
 function createCall(cwd) {
   const { name, text } = anySource();
