@@ -232,12 +232,15 @@ describe('the history', () => {
     expect(collector.writes).toEqual([['POST /api/import', { body: {} }]]);
   });
 
-  it('a running import can be stopped', async ({ collector }) => {
+  it('a running import says that totals are incomplete, and can be stopped', async ({
+    collector,
+  }) => {
     collector.respond('GET /api/import', {
       import: { state: 'running', bytes: 2, bytesDone: 1, files: 2, filesDone: 1, sessions: 1 },
     });
     withSettings(collector, {});
     await showTab('privacy');
+    expect(pageText()).toContain('totals are incomplete');
     await click('Cancel');
     expect(collector.writes).toEqual([['DELETE /api/import', undefined]]);
   });

@@ -1,4 +1,5 @@
 import type { Client } from '@aepkit/api/client';
+import { loadImportNote } from '@aepkit/api/import-text';
 import { own } from '@aepkit/utils';
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
@@ -49,8 +50,9 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
   function handle<Input>(tool: (context: ToolContext, input: Input) => Promise<object>) {
     return async (input: Input) => {
       const selection = (await readScope?.()) === 'all' ? ALL_PROJECTS : await project;
+      const incomplete = await loadImportNote(client);
       const data = await tool({ client, selection }, input).catch(explainToModel);
-      return toResult({ scope: selection.description, ...data });
+      return toResult({ scope: selection.description, incomplete, ...data });
     };
   }
 

@@ -147,8 +147,9 @@ it('in a terminal, a person picks among the sessions that match', async () => {
 it('a search waits while the collector catches up', async () => {
   const empty = JSON.stringify({ results: [], total: {} });
   const responses = [[503, '{"error":"catching-up"}'] as const, [200, empty] as const];
-  await using server = createServer((_request, response) => {
-    const [status, body] = responses.shift() ?? [500, ''];
+  await using server = createServer(({ url = '' }, response) => {
+    const next = url.startsWith('/api/search') ? responses.shift() : undefined;
+    const [status, body] = next ?? [404, ''];
     response.writeHead(status, { connection: 'close' }).end(body);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
