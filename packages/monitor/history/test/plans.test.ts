@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { Database } from '../src/database.js';
 import { startDeletion } from '../src/deletion.js';
 import { deriveSome } from '../src/derive.js';
+import { storedIds } from '../src/event-queries.js';
 import { toBatch } from '../src/group-commit.js';
 import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
@@ -67,10 +68,13 @@ it('no query scans all Events or sessions to find a few', async () => {
     history.has(undefined, 'e'),
     history.event('s', 'e'),
   ]);
+  storedIds(db, ['e']);
   startDeletion(db, [1], 'retention');
   const { plans } = db;
   db.close();
   expect(plans.filter((plan) => plan.startsWith('SEARCH')).length).toBeGreaterThan(20);
+  expect(plans).toContain('SEARCH calls USING INDEX calls_by_start (sessionId=? AND startEvent=?)');
+  expect(plans).toContain('SEARCH calls USING INDEX calls_by_end (sessionId=? AND endEvent=?)');
   expect(
     plans.filter((plan) => /^SCAN (?:events|sessions|sources|calls|turns)\b/.test(plan)),
   ).toEqual([]);
