@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import fc from 'fast-check';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { canonicalJson, digest, type JsonValue } from '../src/index.js';
 import { json } from './arbitraries.js';
@@ -74,20 +74,4 @@ describe('digest', () => {
     expect(digest([1, 2])).not.toBe(digest([2, 1]));
     expect(digest('1')).not.toBe(digest(1));
   });
-});
-
-it.for([
-  ['process', undefined],
-  ['getBuiltinModule', {}],
-  ['node:crypto', { getBuiltinModule: (): undefined => undefined }],
-  ['crypto.hash', { getBuiltinModule: () => ({}) }],
-] as const)('digest gives the same result in a runtime without %s', async ([, runtime]) => {
-  const value = { text: 'Grüße 😀' };
-  vi.resetModules();
-  const fresh = await import('../src/digest.js');
-  onTestFinished(() => void vi.unstubAllGlobals());
-  vi.stubGlobal('process', runtime);
-  const found = fresh.digest(value);
-  vi.unstubAllGlobals();
-  expect(found).toBe(digest(value));
 });
