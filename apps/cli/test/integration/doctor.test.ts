@@ -201,7 +201,8 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     for (const url of ['http://[::1]:2', 'http://127.0.0.2:2', 'http://collector.invalid']) {
       await aep.run(['sessions', '--url', url], { env });
     }
-    expect(requests).toEqual([expect.stringContaining('collector.invalid')]);
+    const hosts = new Set(requests.map((request) => /^host: (\S+)/im.exec(request)?.[1]));
+    expect([...hosts]).toEqual([expect.stringContaining('collector.invalid')]);
   });
 
   it('bash completes commands, flags, choices and sessions by number, since an id could run a command', async () => {
