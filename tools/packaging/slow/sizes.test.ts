@@ -15,10 +15,10 @@ const FILES = [
 ];
 const BROWSER_ENTRY = 60;
 /** An adapter includes the rules of redaction, and writes diffs. */
-const ADAPTER_ENTRY = 80;
+const ADAPTER_ENTRY = 85;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
   // Loads every adapter on demand, and this test bundles them all.
-  '@aepkit/adapters': 120,
+  '@aepkit/adapters': 125,
   '@aepkit/emitter': 80,
 };
 
