@@ -1,6 +1,7 @@
 import type { Sink } from '@aepkit/hub';
 import type { RouteError } from '@aepkit/plugin';
 import { isCount } from '@aepkit/utils';
+import { parseRetryAfter } from '@aepkit/utils/http';
 import type { Client } from 'aedes';
 
 import { type Status, STATUS_TOPIC } from './protocol.js';
@@ -41,9 +42,10 @@ export class Outbox {
   }
 
   /** Resolves when the socket has taken the error. */
-  sendError({ code, status, message: detail, members }: RouteError): Promise<void> {
+  sendError({ code, status, message: detail, members, headers }: RouteError): Promise<void> {
     const index = isCount(members.index) ? members.index : undefined;
-    this.#sendStatus({ type: 'error', code, status, detail, index });
+    const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
+    this.#sendStatus({ type: 'error', code, status, detail, index, retryAfterMs });
     return this.#written;
   }
 

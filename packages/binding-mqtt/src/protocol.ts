@@ -21,6 +21,8 @@ interface ErrorStatus {
   readonly detail: string;
   /** Place of the rejected Event in its message, from 0. */
   readonly index?: number | undefined;
+  /** `Retry-After`, in milliseconds. */
+  readonly retryAfterMs?: number | undefined;
 }
 
 /** A message of {@link STATUS_TOPIC}. */

@@ -2,6 +2,7 @@
 export { ClientError } from './errors.js';
 export { connect } from './socket/socket-client.js';
 
+export type { Address, AddressLookup } from './address.js';
 export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from './client.js';
 export type { ClientErrorCode, ClientErrorDetails } from './errors.js';
 export type { EventOf } from './event-of.js';
@@ -11,8 +12,6 @@ export type { PositionStore } from './resume/positions.js';
 export type { ResumeMode } from './resume/resume-plan.js';
 export type { SubscribeOptions, Subscription, SubscriptionStats } from './resume/subscription.js';
 export type {
-  Address,
-  AddressLookup,
   ClosedReason,
   EndpointHello,
   SocketClientOptions,

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { routeUrl } from '../src/route-url.js';
 
@@ -21,4 +21,14 @@ it('endpoints replace the usual paths', () => {
 
 it.each(['h:8787', '/events', 'http://me:secret@h'])('%s is rejected as a base URL', (base) => {
   expect(() => routeUrl(base, 'events')).toThrow(TypeError);
+});
+
+it('a path is resolved against the page, and refused anywhere else', () => {
+  expect(() => routeUrl('/api/aep', 'stream')).toThrow(TypeError);
+  vi.stubGlobal('location', new URL('https://app.test/runs/7?tab=1'));
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect(routeUrl('/api/aep', 'stream').href).toBe('https://app.test/api/aep/stream');
+  vi.stubGlobal('document', { baseURI: 'https://app.test/base/' });
+  expect(routeUrl('./aep', 'events').href).toBe('https://app.test/base/aep/events');
+  expect(() => routeUrl('aep.example.com', 'events')).toThrow(TypeError);
 });

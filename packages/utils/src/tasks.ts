@@ -1,3 +1,19 @@
+/** A promise, with the functions that settle it. */
+export interface Resolvers<T> {
+  readonly promise: Promise<T>;
+  readonly resolve: (value: T | PromiseLike<T>) => void;
+  readonly reject: (reason?: unknown) => void;
+}
+
+/** `Promise.withResolvers`, which Node 20 lacks. */
+export function withResolvers<T = void>(): Resolvers<T> {
+  let settlers!: Omit<Resolvers<T>, 'promise'>;
+  const promise = new Promise<T>((resolve, reject) => {
+    settlers = { resolve, reject };
+  });
+  return { promise, ...settlers };
+}
+
 /** Lets tasks wait until another task wakes them. */
 export class Wakeup {
   #next: PromiseWithResolvers<void> | undefined;

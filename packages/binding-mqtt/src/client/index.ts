@@ -5,6 +5,7 @@ import {
   type ClientOptions,
   type EndpointResponse,
   RequestClient,
+  type StreamLimits,
   type StreamOptions,
 } from '@aepkit/client/resume';
 
@@ -13,7 +14,9 @@ import { Link } from './link.js';
 import { MqttSubscription } from './mqtt-subscription.js';
 
 /** Options of {@link connect}. They have the same names as in the clients of other bindings. */
-export type MqttClientOptions = Omit<ClientOptions, 'headers' | 'endpoints'> & BatchOptions;
+export type MqttClientOptions = Omit<ClientOptions, 'headers' | 'endpoints'> &
+  BatchOptions &
+  Pick<StreamLimits, 'connectTimeoutMs'>;
 
 /** The base classes batch, retry and resume. This one only moves the bytes. */
 class MqttClient extends RequestClient<MqttSubscription> {

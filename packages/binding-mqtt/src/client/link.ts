@@ -2,7 +2,7 @@ import { addAbortListener } from 'node:events';
 import { PassThrough } from 'node:stream';
 
 import type { EndpointResponse } from '@aepkit/client/resume';
-import { tryParseJson } from '@aepkit/utils';
+import { isCount, tryParseJson } from '@aepkit/utils';
 import { connect, ErrorWithReasonCode, type MqttClient } from 'mqtt';
 
 import { EVENTS_TOPIC, type Status, STATUS_TOPIC } from '../protocol.js';
@@ -72,7 +72,12 @@ export class Link {
     const status =
       topic === STATUS_TOPIC ? (tryParseJson(String(payload)) as Status | undefined) : undefined;
     if (status?.type === 'error') {
-      this.#rejection = { status: status.status, body: { ...status, error: status.code } };
+      const retryAfterMs = isCount(status.retryAfterMs) ? status.retryAfterMs : undefined;
+      this.#rejection = {
+        status: status.status,
+        body: { ...status, error: status.code },
+        retryAfterMs,
+      };
       next();
     } else if (this.isOpen) {
       // A replay can begin before the SUBACK, which is stuck behind it until somebody reads.

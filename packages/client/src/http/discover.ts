@@ -13,8 +13,8 @@ import { endpointUrl, type FetchLike, isTemporaryStatus, responseText } from '@a
 import type { ClientOptions, Endpoints } from '../client.js';
 import { Diagnosis } from '../diagnosis.js';
 import { abortedError, ClientError, type ClientErrorCode, describeStatus } from '../errors.js';
+import { requestHeaders } from '../request-headers.js';
 import { routeUrl } from '../route-url.js';
-import { requestHeaders } from './request-headers.js';
 
 const WELL_KNOWN = '/.well-known/aep';
 

@@ -1,3 +1,4 @@
+import type { AddressLookup } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import { RequestClient } from '../resume/request-client.js';
 import type { StreamOptions } from '../resume/stream-parts.js';
@@ -11,10 +12,10 @@ export type HttpClientOptions = ClientOptions & UploadOptions & SseLimits;
 /** A client that sends by POST (AEP-0003 §3.2), and reads Server-Sent Events (§3.3). */
 export class HttpClient extends RequestClient<SseSubscription> {
   protected readonly uploader: HttpUploader;
-  readonly #url: string | URL;
+  readonly #url: string | URL | AddressLookup;
   readonly #options: HttpClientOptions;
 
-  constructor(url: string | URL, options: HttpClientOptions) {
+  constructor(url: string | URL | AddressLookup, options: HttpClientOptions) {
     super(options.signal);
     this.#url = url;
     this.#options = options;
@@ -35,6 +36,9 @@ export class HttpClient extends RequestClient<SseSubscription> {
  *   console.log(event.type);
  * }
  */
-export function connect(url: string | URL, options: HttpClientOptions = {}): HttpClient {
+export function connect(
+  url: string | URL | AddressLookup,
+  options: HttpClientOptions = {},
+): HttpClient {
   return new HttpClient(url, options);
 }

@@ -1,12 +1,12 @@
 import { AEP_VERSION } from '@aepkit/envelope';
 import { type FetchLike, isWebPage, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
+import type { AddressLookup } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import { Diagnosis } from '../diagnosis.js';
 import { ClientError } from '../errors.js';
 import { type BatchOptions, BatchUploader, type PostBatch } from '../resume/batch-uploader.js';
-import { routeUrl } from '../route-url.js';
-import { requestHeaders } from './request-headers.js';
+import { type HttpTarget, httpTarget } from './http-target.js';
 
 /** Options for sending over HTTP. */
 export interface UploadOptions extends BatchOptions {
@@ -15,7 +15,8 @@ export interface UploadOptions extends BatchOptions {
 }
 
 /** Options of {@link HttpUploader}. `url` is the base URL. */
-export type HttpUploaderOptions = UploadOptions & ClientOptions & { readonly url: string | URL };
+export type HttpUploaderOptions = UploadOptions &
+  ClientOptions & { readonly url: string | URL | AddressLookup };
 
 /** Sends Events by POST (AEP-0003 §3.2). */
 export class HttpUploader extends BatchUploader {
@@ -28,10 +29,13 @@ export class HttpUploader extends BatchUploader {
 }
 
 function createPost(options: HttpUploaderOptions): PostBatch {
-  const url = routeUrl(options.url, 'events', options.endpoints).href;
-  const headers = requestHeaders(options);
+  const target = httpTarget(options, 'events');
   const diagnosis = new Diagnosis(options.fetch);
-  const post: PostBatch = async (lines, signal) => {
+  const post = async (
+    { url, headers }: HttpTarget,
+    lines: readonly string[],
+    signal: AbortSignal,
+  ) => {
     const { fetch = globalThis.fetch } = options;
     const isSingle = lines.length === 1;
     // A redirected POST becomes a GET, and its 200 would look like success.
@@ -51,6 +55,7 @@ function createPost(options: HttpUploaderOptions): PostBatch {
       throw new ClientError(
         'unexpected-response',
         `the answer is a web page with status ${response.status}, such as the login page of a proxy. Check the URL, and let requests to it pass the proxy`,
+        { status: response.status },
       );
     }
     return {
@@ -61,13 +66,14 @@ function createPost(options: HttpUploaderOptions): PostBatch {
     };
   };
   return async (lines, signal) => {
+    const found = typeof target === 'function' ? await target(signal) : target;
     try {
-      const response = await post(lines, signal);
+      const response = await post(found, lines, signal);
       diagnosis.connected();
       return response;
     } catch (cause) {
       if (signal.aborted || cause instanceof ClientError) throw cause;
-      const { detail, rejection: reason } = await diagnosis.explain(cause, url);
+      const { detail, rejection: reason } = await diagnosis.explain(cause, found.url);
       throw new ClientError(reason === undefined ? 'network' : 'rejected', detail, {
         cause,
         reason,

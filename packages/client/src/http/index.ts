@@ -3,6 +3,7 @@ export { ClientError } from '../errors.js';
 export { discover } from './discover.js';
 export { connect } from './http-client.js';
 
+export type { Address, AddressLookup } from '../address.js';
 export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from '../client.js';
 export type { ClientErrorCode, ClientErrorDetails } from '../errors.js';
 export type { Receipt, Retry } from '../resume/batch-uploader.js';

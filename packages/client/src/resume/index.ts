@@ -6,6 +6,7 @@ export { Memory } from './memory.js';
 export { Reconnector } from './reconnector.js';
 export { RequestClient } from './request-client.js';
 export { resumePlan } from './resume-plan.js';
+export { RetryPolicy } from './retry-policy.js';
 export { toStreamFailure } from './stream-parts.js';
 export { StreamSubscription } from './stream-subscription.js';
 export { Subscription } from './subscription.js';
@@ -27,5 +28,6 @@ export type { MemoryOptions, Missing, SavedPosition, Verdict } from './memory.js
 export type { PositionStore } from './positions.js';
 export type { ReconnectOptions } from './reconnector.js';
 export type { ResumeMode, ResumeOptions, ResumeRequest } from './resume-plan.js';
+export type { RetryLimits, RetryStep, SendFailure } from './retry-policy.js';
 export type { ChunkStream, OpenedStream, StreamLimits, StreamOptions } from './stream-parts.js';
 export type { SubscribeOptions, SubscriptionStats } from './subscription.js';

@@ -12,9 +12,6 @@ const BACKOFF = {
   maxBackoffMs: 30_000,
 };
 
-/** Longest `Retry-After` that a client obeys. */
-const MAX_RETRY_AFTER_MS = 300_000;
-
 /** After an attempt that lasted this long, the delay starts over, even if nothing arrived. */
 const STABLE_MS = 30_000;
 
@@ -61,12 +58,7 @@ export class Reconnector {
     const { minBackoffMs, maxBackoffMs: maxMs } = this.#options;
     if (performance.now() - this.#attemptStartedAt >= STABLE_MS) this.reset();
     const minMs = Math.min(maxMs, Math.max(minBackoffMs, this.retryMs));
-    // Add a random delay. Otherwise all rejected clients would return at the same time.
-    const requestedMs =
-      retryAfterMs === undefined
-        ? 0
-        : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * Math.random());
-    const delayMs = Math.max(requestedMs, backoffMs(this.#failures, { minMs, maxMs }));
+    const delayMs = backoffMs(this.#failures, { minMs, maxMs }, retryAfterMs);
     this.#failures += 1;
     this.#attemptStartedAt = performance.now() + delayMs;
     this.#cancel = after(this.#timers, delayMs, this.#connect);

@@ -14,7 +14,7 @@ import type { SubscribeOptions } from './subscription.js';
  * - `cut`: the connection broke.
  * - `no-response`: there was no connection, or no response in time.
  * - `silent`: there was no data for `idleTimeoutMs`.
- * - `unavailable`: 408, 425, 429 or 5xx.
+ * - `unavailable`: 408, 425, 429 or 5xx. Once the URL has worked, also a 404 or a web page.
  * - `protocol`: the data is not a valid event stream, for example a message whose lines never end.
  * - `complete`: a request with `live: false` got its whole replay. The subscription has ended.
  * - `no-content`: 204. The endpoint wants no further requests. The subscription has ended.

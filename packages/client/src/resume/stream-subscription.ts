@@ -1,5 +1,6 @@
 import { EnvelopeError, parseEvent } from '@aepkit/envelope';
 import { after, defined, resolveLimits, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { isMisrouted } from '@aepkit/utils/http';
 
 import type { Rejected } from './items.js';
 import type { MemoryOptions } from './memory.js';
@@ -18,6 +19,8 @@ import { Subscription, type SubscriptionStats } from './subscription.js';
 
 /** Statuses for a request that is malformed or too long. Only then can another request help. */
 const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 414, 422, 431]);
+/** Room for the statuses of failed first attempts, which lasts for days. */
+const MAX_UNREAD_STATUS_BYTES = 4_194_304;
 
 /**
  * A subscription that sends one request for each connection, and reads its response as a stream. It
@@ -79,7 +82,8 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
    */
   async #attempt(): Promise<Rejected | Ending> {
     this.#request = new AbortController();
-    await this.#waitForReader();
+    // A program may await `opened` before it reads anything.
+    await this.#waitForReader(this.counts.opened === 0 ? MAX_UNREAD_STATUS_BYTES : 0);
     if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
 
     let rejection: Rejected | undefined;
@@ -87,6 +91,10 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
       const result = await this.#openInTime(request);
       if (result.type === 'closed') return result;
       if (result.type === 'stream') return this.#readStream(request, result);
+      const { status, detail } = result;
+      if (this.counts.opened > 0 && isMisrouted(status)) {
+        return defined({ type: 'closed', reason: 'unavailable', status, detail });
+      }
       rejection ??= result;
       if (!FALLBACK_STATUSES.has(result.status)) break;
     }
@@ -168,8 +176,8 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
    * Waits until the reader has processed all queued items. So the queue never has more than the
    * items of one chunk.
    */
-  async #waitForReader(): Promise<void> {
-    if (this.queuedBytes > 0 && !this.ended.aborted) await this.#idle.wait();
+  async #waitForReader(allowedBytes = 0): Promise<void> {
+    if (this.queuedBytes > allowedBytes && !this.ended.aborted) await this.#idle.wait();
   }
 
   /** Queues the Event in a message. */

@@ -3,7 +3,10 @@ import type { ErrorFrame, HelloFrame, Identity, Role } from '@aepkit/envelope/wi
 import { backgroundTimers, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';
 
+import { type Address, type AddressLookup, resolveTarget } from '../address.js';
 import type { ClientOptions } from '../client.js';
+import { requestHeaders } from '../request-headers.js';
+import type { BatchOptions } from '../resume/batch-uploader.js';
 import type { Closed, Rejected, ResumeItem } from '../resume/items.js';
 import { routeUrl } from '../route-url.js';
 import type { WebSocketConstructor } from './client-socket.js';
@@ -68,20 +71,6 @@ const LIMITS = {
   maxMessageBytes: 4_194_304,
 };
 
-/** Where an endpoint is, and its token. */
-export interface Address {
-  /** Base URL. */
-  readonly url: string | URL;
-  /** Default: the option `token`. */
-  readonly token?: string | undefined;
-}
-
-/**
- * Returns the address before each connection attempt, for a token or port that can change. If it
- * rejects, the attempt fails, and the error's message becomes the `detail` of that status.
- */
-export type AddressLookup = () => Promise<Address>;
-
 /**
  * URL and headers of a WebSocket. `url` contains the token if `tokenIn` is `query`, so never show
  * it.
@@ -89,10 +78,17 @@ export type AddressLookup = () => Promise<Address>;
 export interface SocketTarget {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** Undefined if the runtime has none. */
+  readonly webSocket: WebSocketConstructor | undefined;
 }
 
 /** Options of {@link connect}. `Infinity` turns a limit off. */
-export interface SocketClientOptions extends ClientOptions, Partial<Readonly<typeof LIMITS>> {
+export interface SocketClientOptions
+  extends ClientOptions, Pick<BatchOptions, 'onRetry'>, Partial<Readonly<typeof LIMITS>> {
+  /** Maximum number of connections that one `send` tries. Default: no limit. */
+  readonly maxAttempts?: number;
+  /** Maximum time for the retries of one `send`, in milliseconds. Default: no limit. */
+  readonly maxRetryMs?: number;
   /**
    * How to send the token. `header` means `Authorization: Bearer`, which requires a WebSocket with
    * headers, such as `ws`. `query` means `access_token` in the URL, the only way in browsers;
@@ -121,16 +117,19 @@ export interface SocketClientOptions extends ClientOptions, Partial<Readonly<typ
    * configuration. The status is then `closed` with the reason `unavailable`. Default: `false`.
    */
   readonly retryRejected?: boolean;
-  /** Lets a Node process exit while the client is connected or reconnecting. Default: `false`. */
+  /**
+   * Lets the process exit while the client is connected or reconnecting. An open socket only allows
+   * that with `ws` on Node or Deno. Default: `false`.
+   */
   readonly unref?: boolean;
-  /** Default: `ws` in Node, otherwise the global WebSocket. */
+  /** Default: `ws` where it can be loaded, otherwise the runtime's own WebSocket. */
   readonly webSocket?: WebSocketConstructor;
 }
 
 /** Validated {@link SocketClientOptions} with defaults. */
 export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
-  Required<Pick<SocketClientOptions, 'role' | 'versions' | 'webSocket'>> & {
+  Required<Pick<SocketClientOptions, 'role' | 'versions' | 'maxAttempts' | 'maxRetryMs'>> & {
     readonly target: SocketTarget | (() => Promise<SocketTarget>);
     readonly timers: Timers;
   };
@@ -142,41 +141,38 @@ export type SocketClientSettings = SocketClientOptions &
 export function resolveClientOptions(
   base: string | URL | AddressLookup,
   options: SocketClientOptions,
+  loadWebSocket?: () => Promise<WebSocketConstructor | undefined>,
 ): SocketClientSettings {
   const { versions = SUPPORTED_VERSIONS } = options;
-  const limits = resolveLimits(options, LIMITS);
-  const webSocket = options.webSocket ?? findGlobalWebSocket();
+  const limits = resolveLimits(options, { ...LIMITS, maxAttempts: Infinity, maxRetryMs: Infinity });
   const role = resolveRole(options);
   if (versions.length === 0) throw new RangeError('versions must not be empty');
   if (limits.pingIntervalMs > limits.idleTimeoutMs) {
     throw new RangeError('pingIntervalMs must not exceed idleTimeoutMs');
   }
 
+  const given = resolveTarget(base, options, (address) => toTarget(address, options));
   const target =
-    typeof base === 'function'
-      ? async () => toTarget(await base(), options)
-      : toTarget({ url: base }, options);
+    loadWebSocket === undefined || options.webSocket !== undefined
+      ? given
+      : async () => {
+          const webSocket = await loadWebSocket();
+          return { ...(typeof given === 'function' ? await given() : given), webSocket };
+        };
   const timers = options.unref === true ? backgroundTimers : systemTimers;
-  return { ...options, ...limits, target, role, versions, webSocket, timers };
+  return { ...options, ...limits, target, role, versions, timers };
 }
 
-function toTarget(address: Address, options: SocketClientOptions): SocketTarget {
-  const { tokenIn = 'query', endpoints } = options;
-  const token = address.token ?? options.token;
-  const authorization = bearer(token);
-  const route = routeUrl(address.url, 'socket', endpoints);
+function toTarget({ url, token }: Address, options: SocketClientOptions): SocketTarget {
+  const { WebSocket } = globalThis as { readonly WebSocket?: WebSocketConstructor };
+  const { tokenIn = 'query', endpoints, webSocket = WebSocket } = options;
+  // A malformed token throws, wherever it's sent.
+  bearer(token);
   return {
-    url: socketUrl(route, tokenIn === 'query' ? token : undefined),
-    headers: { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) },
+    url: socketUrl(routeUrl(url, 'socket', endpoints), tokenIn === 'query' ? token : undefined),
+    headers: requestHeaders({ ...options, token: tokenIn === 'query' ? undefined : token }),
+    webSocket,
   };
-}
-
-function findGlobalWebSocket(): WebSocketConstructor {
-  const { WebSocket } = globalThis as { readonly WebSocket?: unknown };
-  if (WebSocket === undefined) {
-    throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
-  }
-  return WebSocket as WebSocketConstructor;
 }
 
 function resolveRole(options: SocketClientOptions): Role {

@@ -1,5 +1,6 @@
 // Hides the differences between the WebSocket of browsers and that of the `ws` package.
-import { systemTimers, within } from '@aepkit/utils';
+import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
+import { parseRetryAfter } from '@aepkit/utils/http';
 
 /** Time for closing a connection, in milliseconds. */
 export const CLOSE_TIMEOUT_MS = 2_000;
@@ -10,6 +11,8 @@ export interface SocketEnd {
   readonly reason?: unknown;
   /** HTTP status of a rejected upgrade. */
   readonly status?: number | undefined;
+  /** Its `Retry-After`, in milliseconds. */
+  readonly retryAfterMs?: number | undefined;
   /** The last error, if the platform reveals it. Its message can contain the URL with the token. */
   readonly error?: unknown;
 }
@@ -17,17 +20,20 @@ export interface SocketEnd {
 /** Calls back at the end of a socket. */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let status: number | undefined;
+  let retryAfterMs: number | undefined;
   let error: unknown;
   // Browsers do not reveal the status of a rejected upgrade.
   socket.on?.('unexpected-response', (_request, response) => {
     status = response.statusCode;
+    retryAfterMs = parseRetryAfter(response.headers?.['retry-after'] ?? null);
     // With this listener, `ws` no longer ends the handshake itself.
     socket.terminate?.();
   });
   socket.onerror = (event?: { readonly error?: unknown }) => {
     error = event?.error;
   };
-  socket.onclose = ({ code, reason }: SocketEnd) => callback({ status, error, code, reason });
+  socket.onclose = ({ code, reason }: SocketEnd) =>
+    callback({ status, retryAfterMs, error, code, reason });
 }
 
 /** The WebSocket functions that the client needs. Browsers, Node and `ws` have them. */
@@ -45,12 +51,18 @@ export interface WebSocketLike {
   /** Listens for the HTTP response that rejects the upgrade, if supported. */
   on?(
     name: 'unexpected-response',
-    listener: (request: unknown, response: { readonly statusCode?: number | undefined }) => void,
+    listener: (
+      request: unknown,
+      response: {
+        readonly statusCode?: number | undefined;
+        readonly headers?: { readonly 'retry-after'?: string | undefined };
+      },
+    ) => void,
   ): unknown;
-  /** Listens for the HTTP response that accepts the upgrade, if supported. */
+  /** Listens for the HTTP response that accepts the upgrade, if supported. Bun's has no socket. */
   once?(
     name: 'upgrade',
-    listener: (response: { readonly socket: { unref(): unknown } }) => void,
+    listener: (response: { readonly socket: { unref(): unknown } | null }) => void,
   ): unknown;
   /** Destroys the connection, if supported. */
   terminate?(): void;
@@ -91,7 +103,7 @@ export async function closeSocket(socket: WebSocketLike, code: number): Promise<
     socket.close(code);
   } catch {
     // Browsers only allow 1000 and application codes here.
-    socket.close();
+    ignoreErrors(() => socket.close());
   }
   const hasClosed = await within(systemTimers, CLOSE_TIMEOUT_MS, closed);
   if (!hasClosed) socket.terminate?.();

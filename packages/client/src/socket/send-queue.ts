@@ -1,9 +1,10 @@
 import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
-import { utf8Length } from '@aepkit/utils';
+import { defined, groupAdjacent, ignoreErrors, utf8Length } from '@aepkit/utils';
 
 import type { SendOptions } from '../client.js';
-import { abortedError, ClientError, rejectionError } from '../errors.js';
+import { abortedError, ClientError, type ClientErrorDetails, rejectionError } from '../errors.js';
+import type { Closed } from '../resume/items.js';
 import { type ClientConnection, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
 
@@ -29,6 +30,8 @@ interface Call {
   readonly settle: PromiseWithResolvers<undefined>;
   /** Number of its Events that are neither confirmed nor rejected. */
   left: number;
+  /** How many connections have ended without settling it, and when the first one did. */
+  failures?: { count: number; readonly since: number };
   /** Whether the call has failed, so its Events are not sent again. */
   isAbandoned?: true;
   /** The error for its first rejected Event. */
@@ -97,9 +100,9 @@ export class SendQueue {
     await call.settle.promise.finally(() => signal?.removeEventListener('abort', abort));
   }
 
-  /** Called after the connection has ended, with its close code. */
-  closed(code: number | undefined): void {
-    if (code === CLOSE_CODES.tooLarge) this.#handleTooLarge();
+  /** Called after the connection has ended. */
+  closed(end: Closed): void {
+    if (end.code === CLOSE_CODES.tooLarge) this.#handleTooLarge();
     const written = this.#written.splice(0);
     this.#writtenBytes = 0;
     this.#waiting = [...written, ...this.#waiting];
@@ -110,6 +113,29 @@ export class SendQueue {
     this.#giveUp(
       this.#waiting.filter(({ call }) => call.once),
       disconnectedError('not-written'),
+    );
+    // The Events of a call are adjacent, and settled in order.
+    for (const [first] of groupAdjacent(this.#waiting, (a, b) => a.call === b.call)) {
+      this.#countFailure(first, end);
+    }
+  }
+
+  /** Fails the call of an Event if its attempts or its time are used up. */
+  #countFailure(first: Entry, { status, retryInMs: delayMs = 0 }: Closed): void {
+    const { maxAttempts, maxRetryMs, onRetry } = this.#settings;
+    const { call, index: accepted, ping } = first;
+    const now = performance.now();
+    call.failures ??= { count: 0, since: now };
+    call.failures.count += 1;
+    const { count: attempts, since } = call.failures;
+    if (attempts < maxAttempts && now + delayMs - since <= maxRetryMs) {
+      ignoreErrors(() => onRetry?.(defined({ attempt: attempts, status, delayMs })));
+      return;
+    }
+    const reach = ping > 0 ? 'written' : 'not-written';
+    this.#giveUp(
+      [first],
+      call.rejection ?? disconnectedError(reach, { status, accepted, attempts }),
     );
   }
 
@@ -252,10 +278,13 @@ export class SendQueue {
   }
 }
 
-function disconnectedError(reach: 'written' | 'not-written'): ClientError {
+function disconnectedError(
+  reach: 'written' | 'not-written',
+  details?: ClientErrorDetails,
+): ClientError {
   return new ClientError(
     'disconnected',
     'the connection ended before the endpoint confirmed the Events. Send them again',
-    { reason: reach },
+    { ...details, reason: reach },
   );
 }

@@ -44,10 +44,11 @@ describe('resolveStreamOptions', () => {
 
   it('resolveStreamOptions puts the token into a header that other headers cannot replace [B-173]', () => {
     expect(
-      resolve({ token: 'secret', headers: { 'X-A': '1', Authorization: 'other', ACCEPT: '*/*' } })
-        .headers,
-    ).toEqual({ 'x-a': '1', accept: 'text/event-stream', authorization: 'Bearer secret' });
-    expect(resolve({ token: 'secret' }).url).not.toContain('secret');
+      resolve({ token: 'secret', headers: { 'X-A': '1', Authorization: 'other' } }).target,
+    ).toEqual({
+      url: expect.not.stringContaining('secret'),
+      headers: { 'x-a': '1', authorization: 'Bearer secret' },
+    });
   });
 
   it('SseSubscription does not change its argument', () => {

@@ -7,6 +7,7 @@ import {
   type SseSubscriptionOptions,
   streamUrl,
 } from '../../src/http/stream-request.js';
+import { routeUrl } from '../../src/route-url.js';
 
 const URL_ = 'http://127.0.0.1:1/stream';
 const position = (session: string, seq = 1) => ({ session, epoch: 0, seq });
@@ -34,7 +35,10 @@ class Planner extends SseSubscription {
     }
     if (allRejected && this.firstRequest()?.resume === 'all') this.accept(this.nextRequest()!);
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
-      yield { ...request, url: streamUrl(resolveStreamOptions(options), this.filter, request) };
+      yield {
+        ...request,
+        url: streamUrl(routeUrl(options.url, 'stream').href, resolveStreamOptions(options), this.filter, request),
+      };
     }
   }
 }

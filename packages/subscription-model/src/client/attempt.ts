@@ -9,7 +9,7 @@ import {
   systemTimers,
   withDeadline,
 } from '@aepkit/utils';
-import { isTemporaryStatus, RouteError } from '@aepkit/utils/http';
+import { isMisrouted, isTemporaryStatus, parseRetryAfter, RouteError } from '@aepkit/utils/http';
 
 import { SubscriptionConsumer } from '../consumer.js';
 import type { ConsumerItem } from '../consumer-options.js';
@@ -36,7 +36,10 @@ export type AttemptSettings = ClientOptions &
  * `no-replay`: it doesn't support cursors at all.
  */
 export type Ending =
-  Closed<ClosedReason> | Rejected | { readonly type: 'lost' } | { readonly type: 'no-replay' };
+  | (Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined })
+  | Rejected
+  | { readonly type: 'lost' }
+  | { readonly type: 'no-replay' };
 
 const COMPLETE: Ending = { type: 'closed', reason: 'complete' };
 
@@ -87,7 +90,7 @@ export async function* attempt(
       openWebSocket(url, { ...settings, signal: deadline }),
     );
   } catch (error) {
-    return describeFailure(error);
+    return describeFailure(error, progress);
   }
 
   const close = (): void => duplex.close();
@@ -206,13 +209,14 @@ function describeRejection({ code, message, retryable, details }: WireError): En
 }
 
 /** The message of a network error can contain the URL, and its query may be secret. */
-function describeFailure(error: unknown): Ending {
+function describeFailure(error: unknown, { wasOpen }: Progress): Ending {
   if (!(error instanceof RouteError)) {
     const detail = ownString(error, 'code') ?? 'no connection';
     return { type: 'closed', reason: 'no-response', detail };
   }
-  const { status, code, message } = error;
-  return isTemporaryStatus(status)
-    ? { type: 'closed', reason: 'unavailable', status }
+  const { status, code, message, headers } = error;
+  const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
+  return isTemporaryStatus(status) || (wasOpen && isMisrouted(status))
+    ? { type: 'closed', reason: 'unavailable', status, retryAfterMs }
     : { type: 'rejected', status, code, detail: message };
 }

@@ -1,6 +1,6 @@
 import { bearer } from '@aepkit/utils/http';
 
-import type { ClientOptions } from '../client.js';
+import type { ClientOptions } from './client.js';
 
 /** Returns the headers of the options in lower case. None of them can replace the token. */
 export function requestHeaders({ headers = {}, token }: ClientOptions): Record<string, string> {

@@ -1,0 +1,33 @@
+import { systemTimers, within } from '@aepkit/utils';
+
+import { type AddressLookup, resolveTarget } from '../address.js';
+import type { ClientOptions } from '../client.js';
+import { ClientError } from '../errors.js';
+import { requestHeaders } from '../request-headers.js';
+import { routeUrl } from '../route-url.js';
+
+/** The URL and headers of a request. */
+export interface HttpTarget {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** Rejects with {@link ClientError} `network`. */
+export type TargetLookup = (signal: AbortSignal) => Promise<HttpTarget>;
+
+/** Returns the target of a route, or a function that looks it up. Throws TypeError. */
+export function httpTarget(
+  options: ClientOptions & { readonly url: string | URL | AddressLookup },
+  route: 'events' | 'stream',
+): HttpTarget | TargetLookup {
+  const target = resolveTarget(options.url, options, ({ url, token }) => ({
+    url: routeUrl(url, route, options.endpoints).href,
+    headers: requestHeaders({ ...options, token }),
+  }));
+  if (typeof target !== 'function') return target;
+  return async (signal) => {
+    const found = await within(systemTimers, Infinity, target(), signal);
+    if (found === undefined) throw new ClientError('network', 'no address in time');
+    return found;
+  };
+}

@@ -1,0 +1,95 @@
+import { backoffMs, MAX_RETRY_AFTER_MS } from '@aepkit/utils/http';
+
+/** What a transport knows about a failed attempt to send a batch. */
+export interface SendFailure {
+  /** Whether the same Events may be accepted later. */
+  readonly retryable: boolean;
+  /** Index of the Event that will never be accepted, if the endpoint has named it. */
+  readonly index?: number | undefined;
+  /** The endpoint's `Retry-After`, in milliseconds. */
+  readonly retryAfterMs?: number | undefined;
+}
+
+/**
+ * What to do after a failure.
+ *
+ * - `wait`: send the same Events again after `delayMs` milliseconds.
+ * - `give-up`: the attempts or the time for these Events are used up.
+ * - `split`: send at most `length` Events at a time, to find the one that is rejected.
+ * - `drop`: the Event at `index` will never be accepted.
+ */
+export type RetryStep =
+  | { readonly type: 'wait'; readonly delayMs: number }
+  | { readonly type: 'give-up' }
+  | { readonly type: 'split'; readonly length: number }
+  | { readonly type: 'drop'; readonly index: number };
+
+/** Limits of a {@link RetryPolicy}. Times are in milliseconds. */
+export interface RetryLimits {
+  readonly minBackoffMs: number;
+  readonly maxBackoffMs: number;
+  /** Attempts for the same Events. Default: no limit. */
+  readonly maxAttempts?: number;
+  /** Time from their first failure to their last attempt. Default: no limit. */
+  readonly maxRetryMs?: number;
+}
+
+/**
+ * The retry policy of every uploader: exponential backoff with jitter, never sooner than
+ * `Retry-After` (up to five minutes), and halving to find a rejected Event.
+ */
+export class RetryPolicy {
+  /** Retryable failures since the last `reset` or `give-up`. */
+  failures = 0;
+  readonly #limits: RetryLimits;
+  #firstFailedAt = 0;
+  #heldUntil = 0;
+
+  constructor(limits: RetryLimits) {
+    this.#limits = limits;
+  }
+
+  /**
+   * What's left of the last `Retry-After`, in milliseconds. An uploader in a hurry may cut its
+   * backoff short, but never this.
+   */
+  get holdMs(): number {
+    return Math.max(0, this.#heldUntil - performance.now());
+  }
+
+  /** Call it when Events were accepted. */
+  reset(): void {
+    this.failures = 0;
+  }
+
+  /** Returns the next step for a failed batch of `length` Events. */
+  next({ retryable, index, retryAfterMs }: SendFailure, length: number): RetryStep {
+    if (!retryable) return this.isolate(index, length);
+    const { maxAttempts = Infinity, maxRetryMs = Infinity } = this.#limits;
+    const delayMs = this.backOff(retryAfterMs);
+    const hasTime = performance.now() + delayMs - this.#firstFailedAt <= maxRetryMs;
+    if (hasTime && this.failures < maxAttempts) return { type: 'wait', delayMs };
+    this.reset();
+    return { type: 'give-up' };
+  }
+
+  /** Counts a retryable failure, and returns the delay before the next attempt, in milliseconds. */
+  backOff(retryAfterMs: number | undefined): number {
+    const { minBackoffMs: minMs, maxBackoffMs: maxMs } = this.#limits;
+    const now = performance.now();
+    if (this.failures === 0) this.#firstFailedAt = now;
+    this.failures += 1;
+    this.#heldUntil = now + Math.min(retryAfterMs ?? 0, MAX_RETRY_AFTER_MS);
+    return backoffMs(this.failures - 1, { minMs, maxMs }, retryAfterMs);
+  }
+
+  /** Returns the next step toward the rejected one among `length` Events. */
+  isolate(
+    index: number | undefined,
+    length: number,
+  ): Extract<RetryStep, { type: 'split' | 'drop' }> {
+    return index === undefined && length > 1
+      ? { type: 'split', length: Math.ceil(length / 2) }
+      : { type: 'drop', index: index ?? 0 };
+  }
+}
