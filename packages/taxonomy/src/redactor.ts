@@ -14,6 +14,8 @@ export interface Redactor {
    * The value keeps its shape.
    */
   value(value: JsonValue): JsonValue;
+  /** Optional. Returns the same pipeline without its rule for personal data (AEP-0003 §9.4d). */
+  keepingPii?(): Redactor;
   /**
    * Optional. Returns a pipeline that also removes the secrets it has found before, so that a
    * secret in one member of a payload doesn't survive in another.

@@ -7,9 +7,10 @@ export const SHOWN_IN = 'aepkit.shown_in';
 
 /**
  * The first place that shows everything that a call can do: the `prompt` of its Event, a
- * preview that the collector serves, or only the agent's terminal.
+ * preview that the collector serves, or only the agent's terminal. `nowhere` is for a program's own
+ * question, since it has no terminal to answer in.
  */
-export type ShownIn = 'prompt' | 'preview' | 'terminal';
+export type ShownIn = 'prompt' | 'preview' | 'terminal' | 'nowhere';
 
 /**
  * Returns where a request is shown completely. Undefined if its payload does not say so, as with
@@ -23,7 +24,7 @@ export function shownIn(payload: unknown): ShownIn | undefined {
     (ownString(payload, 'prompt') ?? '').includes('[REDACTED:');
   if (place === undefined) return isRedacted ? 'terminal' : undefined;
   if (place === 'prompt') return isRedacted ? 'preview' : place;
-  return place === 'preview' ? place : 'terminal';
+  return place === 'preview' || place === 'nowhere' ? place : 'terminal';
 }
 
 /**

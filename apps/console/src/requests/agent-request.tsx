@@ -133,6 +133,9 @@ function findBlocker(stored: Question, preview: MaybePreview): string | undefine
     return describeObstacle(preview.obstacle).replace(/\.$/, `, ${IN_TERMINAL}`);
   }
   const place = shownIn(question);
+  if (place === 'nowhere') {
+    return 'Part of this is hidden, so you can only deny it. To show email addresses and phone numbers, set piiInQuestions in the program that asks.';
+  }
   if (place === 'terminal') return `Part of this is hidden, ${IN_TERMINAL}`;
   if (place !== 'preview' || preview) return undefined;
   return 'This is only part of the call. Allow it in the terminal, or in aepkit on the agent’s machine.';

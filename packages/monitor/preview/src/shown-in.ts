@@ -21,6 +21,9 @@ export function findAllowProblem(
   place: ShownIn | undefined,
   hasPreview: boolean,
 ): string | undefined {
+  if (place === 'nowhere') {
+    return 'part of this request is hidden, so it can only be denied. To show email addresses and phone numbers, set piiInQuestions: true in the program that asks';
+  }
   if (place === 'terminal') {
     return "part of this tool call is hidden. Allow it in the agent's terminal, which shows all of it";
   }
