@@ -5,6 +5,7 @@ import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/producer';
 
 import type { Run, RunOptions } from './run-types.js';
+import type { FlushOptions, FlushOutcome } from './uploader.js';
 
 /** Optional attributes of all Events. */
 export interface EmissionAttributes {
@@ -113,6 +114,8 @@ export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' 
 export interface Decision extends EffectiveAnswer {
   /** `dismissed`: the question was withdrawn, or its session was cancelled or has ended. */
   readonly outcome: 'answered' | 'timeout' | 'dismissed';
+  /** With `timeout`: why nobody was able to allow it, if part of the question was hidden. */
+  readonly detail?: string;
 }
 
 /** A session of an emitter. Only this emitter assigns its positions (AEP-0001 §5.2). */
@@ -187,6 +190,8 @@ export interface Session {
    * `emit` throws `closed`.
    */
   release(): void;
+  /** The same as `flush` of its emitter. */
+  flush(options?: FlushOptions): Promise<FlushOutcome>;
 }
 
 /** Checked answer of a `control.attention.respond`. */

@@ -34,6 +34,7 @@ const REJECTED_WARNINGS: ReadonlySet<string> = new Set([
 
 /** Marks of text that a reader cannot see: a placeholder, or a cut. A `~` hides nothing. */
 const HIDDEN = /\[REDACTED:|…/;
+const QUESTION = 'attention.requested';
 const QUESTION_TEXTS = ['prompt', 'options', 'fields'];
 
 /**
@@ -99,23 +100,32 @@ export class EventMaker {
   }
 
   /**
-   * Returns what would hide a part of the prompt or labels of a question: its `ceiling`,
-   * `redaction` here, or only redaction by the `endpoint`, because this emitter sends it in full.
+   * Returns what would hide a part of the prompt or labels of a question: its `ceiling`, only the
+   * rule for `pii`, other `redaction` here, or only redaction by the `endpoint`, because this
+   * emitter sends it in full.
    */
-  findHider(request: JsonObject): 'ceiling' | 'redaction' | 'endpoint' | undefined {
-    const { agent, redactor } = this.#settings;
-    const type = 'attention.requested';
-    const ceiling = ceilingOf(this.#settings, type);
+  findHider(request: JsonObject): 'ceiling' | 'pii' | 'redaction' | 'endpoint' | undefined {
+    const { agent } = this.#settings;
+    const { ceiling, redactor } = this.#rulesFor(QUESTION);
     const level = lowerLevel(ceiling, 'redacted');
-    const { capture, data } = lowerData(type, request, level, { agent, redactor });
+    const { capture, data } = lowerData(QUESTION, request, level, { agent, redactor });
     if (capture !== 'redacted') return ceiling === 'full' ? undefined : 'ceiling';
 
-    const isHidden = QUESTION_TEXTS.some((name) => {
+    const changed = QUESTION_TEXTS.flatMap((name) => {
       const shown = JSON.stringify(own(data, name) ?? null);
-      return shown !== JSON.stringify(own(request, name) ?? null) && HIDDEN.test(shown);
-    });
-    if (!isHidden) return undefined;
-    return ceiling === 'full' ? 'endpoint' : 'redaction';
+      return shown === JSON.stringify(own(request, name) ?? null) ? [] : shown;
+    }).join();
+    if (!HIDDEN.test(changed)) return undefined;
+    if (ceiling === 'full') return 'endpoint';
+    return HIDDEN.test(changed.replaceAll('[REDACTED:pii]', '')) ? 'redaction' : 'pii';
+  }
+
+  #rulesFor(type: string): Pick<EmitterSettings, 'redactor'> & { readonly ceiling: Capture } {
+    const { redactor, piiInQuestions } = this.#settings;
+    const ceiling = ceilingOf(this.#settings, type);
+    if (type !== QUESTION || piiInQuestions !== true) return { ceiling, redactor };
+    // A collector would redact a `full` question by its own rules, and hide the address after all.
+    return { ceiling: lowerLevel(ceiling, 'redacted'), redactor: redactor?.keepingPii?.() };
   }
 
   #assemble(draft: Draft, { capture, data }: LoweredData): AepEvent {
@@ -159,8 +169,9 @@ export class EventMaker {
     { type, subject, capture = 'full', data }: Draft,
     fields: readonly FieldSpec[] | undefined,
   ): LoweredData {
-    const { agent, redactor, onIssue } = this.#settings;
-    const ceiling = lowerLevel(capture, ceilingOf(this.#settings, type));
+    const { agent, onIssue } = this.#settings;
+    const { ceiling: highest, redactor } = this.#rulesFor(type);
+    const ceiling = lowerLevel(capture, highest);
     if (data === undefined) return { capture: lowerLevel(ceiling, 'metadata'), data };
     // Check the complete payload first. Removing content must not hide a mistake.
     // A tool can return anything, which `lowerData` turns into an object or a string.

@@ -9,6 +9,7 @@ import {
 } from '@aepkit/binding-jsonl/writer';
 
 import { TransportError } from './errors.js';
+import { watchExit } from './exit.js';
 import type { Transport } from './transport.js';
 
 /**
@@ -32,6 +33,7 @@ export type JsonlTransportOptions =
  * const transport = jsonlTransport({ root: 'logs', fsync: 'always' });
  */
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
+  watchExit();
   if ('output' in options) {
     const output = new JsonlOutput(options.output, options);
     return { send: (batch) => output.append(batch).catch(throwForTransport) };

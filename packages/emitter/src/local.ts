@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 
 import type { Address } from '@aepkit/client';
 import type { JsonObject } from '@aepkit/envelope';
-import { backgroundTimers, delay, ignoreErrors, ownString } from '@aepkit/utils';
+import { backgroundTimers, defined, delay, ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 import { bearer, resolveBelow, responseObject } from '@aepkit/utils/http';
 
@@ -21,11 +21,16 @@ import {
 } from './agent-key.js';
 import { createEmitter, type Emitter } from './emitter.js';
 import { type EmitterOptions, SESSION_COMMANDS } from './options.js';
-import type { QuestionPreview } from './transport.js';
-import { webSocketTransport } from './websocket.js';
+import type { QuestionPreview, Transport } from './transport.js';
+import { webSocketTransport, type WebSocketTransportOptions } from './websocket.js';
 
 /** Options of {@link createLocalEmitter}. */
-export interface LocalEmitterOptions extends Omit<EmitterOptions, 'transport'> {
+export interface LocalEmitterOptions
+  extends Omit<EmitterOptions, 'transport'>, Pick<WebSocketTransportOptions, 'lazy'> {
+  /** Base URL of the endpoint. Default: `AEP_URL`, or else this user's collector. */
+  readonly url?: string | undefined;
+  /** The token for that URL. Default: `AEP_TOKEN`, unless `url` is set. */
+  readonly token?: string | undefined;
   /**
    * Lets the process exit while the emitter is open, even during a question. Default: `false`.
    */
@@ -47,8 +52,9 @@ const PREVIEW_RETRY_MS = 500;
  *
  * Questions are stored redacted, but whoever may answer one sees its real text.
  *
- * `AEP_DATA` names another data folder. With `AEP_URL` and `AEP_TOKEN`, it uses that collector
- * instead. The emitter keeps your program running until you close it.
+ * `AEP_DATA` names another data folder. With `url`, or `AEP_URL` and `AEP_TOKEN`, it uses that
+ * endpoint instead, and posts if there's no WebSocket. An open socket keeps your program running
+ * until you close the emitter.
  *
  * Throws like `createEmitter`. While no collector is running, Events are queued in memory.
  * @example
@@ -56,18 +62,26 @@ const PREVIEW_RETRY_MS = 500;
  * const session = await emitter.session();
  * const { option } = await session.ask('Delete the old backups?');
  */
-export function createLocalEmitter({ unref = false, ...options }: LocalEmitterOptions): Emitter {
-  const transport = webSocketTransport({ url: findCollector, maxBackoffMs: MAX_BACKOFF_MS, unref });
-  const defaults = { host: hostname() || 'localhost', accepts: SESSION_COMMANDS };
-  return createEmitter({ ...defaults, ...options, transport: { ...transport, preview } });
+export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
+  const { url, token, unref, lazy, ...emitterOptions } = options;
+  const transport: Transport = {
+    ...webSocketTransport({
+      url: async () => findConfigured(url, token) ?? (await findOwnCollector()),
+      maxBackoffMs: MAX_BACKOFF_MS,
+      ...defined({ unref, lazy }),
+    }),
+    // Real text goes only to a collector that has proved the agent key, never to one with a token.
+    preview: (request) => (findConfigured(url, token) === undefined ? preview(request) : undefined),
+  };
+  // Deno needs a permission for the host name.
+  const host = ignoreErrors(hostname) ?? '';
+  const defaults = { host: host || 'localhost', accepts: SESSION_COMMANDS };
+  return createEmitter({ ...defaults, ...emitterOptions, transport });
 }
 
-/** Real text goes only to a collector that has proved the agent key, never to one with a token. */
 function preview(request: JsonObject): QuestionPreview | undefined {
   const body = JSON.stringify({ salt: randomUUID(), request });
-  if (findConfigured() !== undefined || Buffer.byteLength(body) > MAX_PREVIEW_BYTES) {
-    return undefined;
-  }
+  if (Buffer.byteLength(body) > MAX_PREVIEW_BYTES) return undefined;
   let isShown = false;
 
   async function post(query: URLSearchParams, signal: AbortSignal): Promise<void> {
@@ -98,16 +112,14 @@ function preview(request: JsonObject): QuestionPreview | undefined {
   };
 }
 
-function findConfigured(): Address | undefined {
-  const { AEP_URL: url = '', AEP_TOKEN: token = '' } = process.env;
-  return url !== '' && token !== '' ? { url, token } : undefined;
+function findConfigured(url: string | undefined, token: string | undefined): Address | undefined {
+  if (url !== undefined) return { url, token };
+  const { AEP_URL = '', AEP_TOKEN = '' } = process.env;
+  const address = { url: AEP_URL, token: token ?? AEP_TOKEN };
+  return address.url !== '' && address.token !== '' ? address : undefined;
 }
 
 /** Rejects with an error for people. Its message has no secret. */
-async function findCollector(): Promise<Address> {
-  return findConfigured() ?? (await findOwnCollector());
-}
-
 async function findOwnCollector(): Promise<AgentKey> {
   const { AEP_URL: url = '' } = process.env;
   const key = await readKey();
@@ -118,7 +130,7 @@ async function findOwnCollector(): Promise<AgentKey> {
   }
   if (key === undefined || !(await isProven(key))) {
     throw new Error(
-      'no collector of this user runs. Start it: aep. If it has its own data folder, set AEP_DATA for this program',
+      'no collector of this user runs. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
     );
   }
   return key;

@@ -1,5 +1,7 @@
 import { type AepEvent, SEVERITIES, type Severity, severityOf } from '@aepkit/envelope';
-import { defined, ignoreErrors } from '@aepkit/utils';
+import { defined } from '@aepkit/utils';
+
+import { notify } from './warnings.js';
 
 /** Maximum number of Events in a {@link Loss}. Its `count` includes all. */
 const MAX_NAMED_LOSSES = 100;
@@ -10,7 +12,7 @@ const MAX_NAMED_LOSSES = 100;
  * - `queue-full`: the queue was full. AEP-0003 §8.4 says which Events are dropped first.
  * - `rejected`: the endpoint rejects the Event for good.
  * - `gave-up`: all `maxAttempts` have failed.
- * - `closed`: the emitter was closed before it could be delivered.
+ * - `closed`: the emitter was closed, or the process exited, before it could be delivered.
  */
 export type LossReason = 'queue-full' | 'rejected' | 'gave-up' | 'closed';
 
@@ -61,7 +63,7 @@ export class Losses {
     this.byReason[reason] += 1;
     this.bySeverity[severity] += 1;
     if (this.#onLoss === undefined) return;
-    if (this.#unreported.size === 0) queueMicrotask(() => this.#report());
+    if (this.#unreported.size === 0) queueMicrotask(() => this.report());
     const { count = 0, events = [] } = this.#unreported.get(reason) ?? {};
     const lost = defined({ id: event.id, type: event.type, severity, session: event.session });
     if (events.length < MAX_NAMED_LOSSES) events.push(lost);
@@ -69,9 +71,9 @@ export class Losses {
     this.#unreported.set(reason, { reason, count: count + 1, events, error });
   }
 
-  #report(): void {
+  report(): void {
     const losses = [...this.#unreported.values()];
     this.#unreported.clear();
-    for (const loss of losses) ignoreErrors(() => this.#onLoss?.(defined(loss)));
+    for (const loss of losses) notify(this.#onLoss, defined(loss));
   }
 }

@@ -1,3 +1,4 @@
+import { createRedactor } from '@aepkit/redaction';
 import { afterEach, expect, it, vi } from 'vitest';
 
 import {
@@ -8,7 +9,7 @@ import {
 } from '../src/index.js';
 import { SESSION_COMMANDS } from '../src/options.js';
 import { target } from './command-target.js';
-import { faults } from './support.js';
+import { faults, redactorOf } from './support.js';
 
 afterEach(() => {
   vi.useRealTimers();
@@ -47,8 +48,8 @@ it('ask offers allow and deny, stays open after an invalid answer, and returns t
 });
 
 it.each([
-  ['redacted', 'terminal', 'deny'],
-  ['metadata', 'terminal', 'deny'],
+  ['redacted', 'nowhere', 'deny'],
+  ['metadata', 'nowhere', 'deny'],
   ['full', undefined, 'allow'],
 ] as const)(
   'at %s, a question with a secret can be allowed only if all of it is shown',
@@ -186,4 +187,45 @@ it('after a cancelled run has ended, the session has a new signal', async () => 
   await deliver();
   expect([signal.aborted, session.signal.aborted]).toEqual([true, false]);
   expect(results('c')).toEqual(['cancelling', 'run.cancelled']);
+});
+
+it('the refusal of a call with an email address names piiInQuestions to both sides', async () => {
+  const { session, answer, events } = await agent({ ceiling: 'redacted' });
+  const call = session.startRun().startTool('send', { to: 'kim@example.com' }).ask();
+  await answer('c1', { option: 'allow' });
+  expect(JSON.stringify(events().at(-1))).toMatch(/control.rejected.*piiInQuestions/);
+  session.emit('attention.timeout', { subject: session.openRequests[0]! });
+  await expect(call).rejects.toThrow(/^nobody could allow send.*piiInQuestions/);
+});
+
+it('piiInQuestions leaves an email address in the question, and nowhere else', async () => {
+  const { session, answer, events } = await agent({ ceiling: 'redacted', piiInQuestions: true });
+  const call = session.startRun().startTool('send', { to: 'kim@example.com' }).ask();
+  await answer('c1', { option: 'allow' });
+  await call;
+  const showing = events().filter((event) => JSON.stringify(event).includes('kim@'));
+  expect(showing.map(({ type }) => type)).toEqual(['attention.requested']);
+});
+
+it.each([
+  ['a rule knows', 'API_TOKEN=a8Kq2LmZ9xTw4Rv7', 'a8Kq2LmZ9xTw4Rv7'],
+  ['is configured', 'open sesame', 'sesame'],
+  ['the session has seen', 'tiger-42-Zq9', 'tiger'],
+])('piiInQuestions still removes a secret that %s, even at full', async (_, text, secret) => {
+  const { session, answer, events } = await agent({
+    ceiling: 'redacted',
+    ceilings: { attention: 'full' },
+    piiInQuestions: true,
+    redactor: createRedactor({ secretValues: ['open sesame'] }),
+  });
+  session.startRun('DB_PASSWORD=tiger-42-Zq9');
+  void session.ask(`Send ${text} to kim@example.com?`);
+  await answer('c1', { option: 'allow' });
+  expect(events().at(-1)?.type).toBe('control.rejected');
+  expect(JSON.stringify(events())).not.toContain(secret);
+});
+
+it("piiInQuestions is refused with a redactor that can't keep personal data", async () => {
+  const redactor = redactorOf(String);
+  await expect(agent({ piiInQuestions: true, redactor })).rejects.toThrow(/keepingPii/);
 });

@@ -1,0 +1,34 @@
+// Our libraries never write to the console, except here: without a handler, Events would be lost
+// and nobody would know.
+import { BoundedMap, ignoreErrors } from '@aepkit/utils';
+
+/** A custom transport can make up any number of error codes. */
+const MAX_CAUSES = 1000;
+
+/** Reports a problem, unless it has reported one with the same `cause`. Never throws. */
+export type Warn = (cause: string, message: string) => void;
+
+export function oncePerCause(report: (message: string) => unknown): Warn {
+  const causes = new BoundedMap<true>(MAX_CAUSES);
+  return (cause, message) => {
+    if (causes.get(cause) === true) return;
+    causes.set(cause, true);
+    notify(report, message);
+  };
+}
+
+/** Shared by the whole process, since a server may create an emitter for each request. */
+// eslint-disable-next-line no-console
+export const warnOnConsole: Warn = oncePerCause((message) => console.warn(`aepkit: ${message}`));
+
+/** Calls one of the program's handlers, and ignores it if that throws or rejects. */
+export function notify<Args extends unknown[]>(
+  handler: ((...args: Args) => unknown) | undefined,
+  ...args: Args
+): void {
+  const result = ignoreErrors(() => handler?.(...args));
+  if (result instanceof Promise) result.catch(() => undefined);
+}
+
+/** Has a function for each emitter with undelivered Events, which reports them as lost. */
+export const exitReports: Set<() => void> = new Set();
