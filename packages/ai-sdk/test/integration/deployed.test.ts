@@ -1,0 +1,92 @@
+// `observe` as it's deployed: against a server without a socket, in a process that ends soon.
+import { once } from 'node:events';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { createServer } from '@aepkit/server';
+import { launch } from '@aepkit/testkit';
+import { tool } from 'ai';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { z } from 'zod';
+
+import { observe } from '../../src/index.js';
+import { call, ENTRIES, mockModel, text } from '../support.js';
+
+const token = 'a-token-for-these-tests-only';
+
+async function listen(handle: RequestListener): Promise<string> {
+  const server = createHttpServer(handle);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+async function serve() {
+  const types: string[] = [];
+  const aep = createServer({ token, onEvent: ({ type }) => types.push(type) });
+  onTestFinished(aep.close);
+  return { types, url: await listen(aep.handle) };
+}
+
+/** Runs a program that makes one call, followed by `ending`. */
+function runProgram(env: Record<string, string>, ending = '') {
+  const input = `
+    import { observe } from '@aepkit/ai-sdk';
+    import { generateText } from 'ai';
+    import { MockLanguageModelV4 } from 'ai/test';
+    const usage = { inputTokens: {}, outputTokens: {} };
+    const doGenerate = { content: [], warnings: [], usage, finishReason: { unified: 'stop' } };
+    const observed = observe({ agent: 'job' });
+    await generateText({ model: new MockLanguageModelV4({ doGenerate }), prompt: 'Hi', ...observed });
+    ${ending}`;
+  const options = { args: ['--input-type=module'], cwd: import.meta.dirname, input };
+  return launch(process.execPath, { ...options, env: { AEP_TOKEN: token, ...env } }).exit;
+}
+
+describe.each(Object.entries(ENTRIES))('%s', (_, generate) => {
+  it('flush waits for a call that has only just begun, and for its Events', async () => {
+    const { url, types } = await serve();
+    const observed = observe({ agent: 'job', url, token });
+    void generate({ model: mockModel([text('Done')]), ...observed });
+    await observed.flush();
+    expect(types.slice(-2)).toEqual(['run.finished', 'session.ended']);
+  });
+
+  it('without a socket, a call that needs approval is denied with the reason', async () => {
+    const { url } = await serve();
+    const [execute, onIssue] = [vi.fn(), vi.fn()];
+    const observed = observe({ agent: 'job', url, token, ask: true, onIssue });
+    const tools = { refund: tool({ inputSchema: z.object({}), execute }) };
+    await generate({ model: mockModel([call('refund')], [text('Sorry')]), tools, ...observed });
+    await observed.flush();
+    expect(execute).not.toHaveBeenCalled();
+    expect(onIssue.mock.calls).toMatchObject([
+      [{ error: { message: expect.stringContaining('offers no WebSocket') } }],
+    ]);
+  });
+});
+
+it('a program that flushes before it exits delivers everything, and prints nothing', async () => {
+  const { url, types } = await serve();
+  const exit = await runProgram({ AEP_URL: url }, 'await observed.flush(); process.exit();');
+  expect([exit.code, exit.stderr, types.at(-1)]).toEqual([0, '', 'session.ended']);
+});
+
+it.each([
+  ['exits at once', {}, 'process.exit();', /Await flush/],
+  [
+    'has a wrong token',
+    { AEP_TOKEN: 'not-the-token-of-this-server' },
+    'await observed.flush();',
+    /401/,
+  ],
+  ['has a malformed URL', { AEP_URL: 'nonsense' }, '', /full URL/],
+])('a program that %s succeeds, with one warning', async (_, env, ending, warning) => {
+  const { code, stderr } = await runProgram({ AEP_URL: (await serve()).url, ...env }, ending);
+  expect([code, stderr.trim().split('\n')]).toEqual([0, [expect.stringMatching(warning)]]);
+});
+
+it('an endpoint that never answers does not keep a program running', async () => {
+  const { code, stderr } = await runProgram({ AEP_URL: await listen(() => undefined) });
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/^aepkit: job: Events were lost.*\n$/)]);
+});
