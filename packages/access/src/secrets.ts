@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto';
 
-import { BoundedMap } from '@aepkit/utils';
+import { groupBy, BoundedMap } from '@aepkit/utils';
 
 /**
  * Returns random bytes in base64url, prefixed with `aepk_`. Redaction and secret scanners recognise
@@ -61,7 +61,7 @@ export class Secrets<T> {
     const holderOf = this.#holderOf;
     if (holderOf === undefined || this.#entries.size < this.#count) return;
     const holders = [...this.#entries.values()].map(({ value }) => holderOf(value));
-    const keysByHolder = Map.groupBy(this.#entries.keys(), (_, index) => holders[index]);
+    const keysByHolder = groupBy(this.#entries.keys(), (_, index) => holders[index]);
     const [oldest] = [...keysByHolder.values()].reduce((a, b) => (b.length > a.length ? b : a));
     if (oldest !== undefined) this.#entries.delete(oldest);
   }

@@ -1,5 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, checkLimit, serial } from '@aepkit/utils';
+import { groupBy, after, backgroundTimers, checkLimit, serial } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { logPath } from './file-names.js';
@@ -123,7 +123,7 @@ abstract class Appender implements AsyncDisposable {
    */
   async #writeWaiting(): Promise<void> {
     const { fsync, onError } = this.#settings;
-    const byPath = [...Map.groupBy(this.#waiting.splice(0), ({ path }) => path)];
+    const byPath = [...groupBy(this.#waiting.splice(0), ({ path }) => path)];
     while (byPath.length > 0) {
       const writes = byPath
         .splice(0, this.#maxOpenFiles)

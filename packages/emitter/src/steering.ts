@@ -3,7 +3,7 @@
 // reported when the program gets there.
 import type { AepEvent } from '@aepkit/envelope';
 import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/producer';
-import { ownString } from '@aepkit/utils';
+import { withResolvers, type Resolvers, ownString } from '@aepkit/utils';
 
 import type { Session } from './emission.js';
 import type { Questions } from './questions.js';
@@ -15,7 +15,7 @@ export class Steering {
   #controller = new AbortController();
   /** The command that has aborted the signal. Without `run`, it is for the whole session. */
   #cancel: { readonly id: string; readonly run: string | undefined } | undefined;
-  #pause: { readonly id: string; readonly end: PromiseWithResolvers<undefined> } | undefined;
+  #pause: { readonly id: string; readonly end: Resolvers<undefined> } | undefined;
   #hasReportedPause = false;
 
   constructor(session: Pick<Session, 'emit'>, questions: Questions) {
@@ -36,7 +36,7 @@ export class Steering {
       // A pause must not keep the program from ending.
       this.#report('cancelling', id);
     } else if (type === 'control.pause') {
-      this.#pause ??= { id, end: Promise.withResolvers() };
+      this.#pause ??= { id, end: withResolvers() };
       this.#report(this.#hasReportedPause ? 'paused' : 'pausing', id);
     } else {
       this.#report('working', id);

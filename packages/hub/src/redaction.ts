@@ -1,5 +1,6 @@
 // A hub with a redaction pipeline is a redacting re-emitter (AEP-0001 §8.2(e), AEP-0003 §6.4). The
 // pipeline is asynchronous, so that it can run in a thread. This file keeps the order meanwhile.
+import { withResolvers } from '@aepkit/utils';
 import type { Principal } from '@aepkit/access';
 import { senderOf } from '@aepkit/access/principal';
 import { captureOf, type WireEvent } from '@aepkit/envelope';
@@ -62,7 +63,7 @@ export class Redaction {
       return await append(honest);
     }
 
-    const { promise: appended, resolve } = Promise.withResolvers<undefined>();
+    const { promise: appended, resolve } = withResolvers<undefined>();
     this.#latest.set(sender, appended);
     let commit: Promise<T>;
     try {

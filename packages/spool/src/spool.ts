@@ -1,3 +1,4 @@
+import { groupBy } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { appendLines, type AppendOutcome, type SpoolLine } from './append-lines.js';
@@ -108,7 +109,7 @@ export class Spool {
    */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
     const { entries } = await this.#use(() => this.#folder.list());
-    const groups = Map.groupBy(entries, ({ label }) => label);
+    const groups = groupBy(entries, ({ label }) => label);
     return new Map(Array.from(groups, ([label, group]) => [label, totalOf(group).lines]));
   }
 

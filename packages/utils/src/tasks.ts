@@ -16,11 +16,11 @@ export function withResolvers<T = void>(): Resolvers<T> {
 
 /** Lets tasks wait until another task wakes them. */
 export class Wakeup {
-  #next: PromiseWithResolvers<void> | undefined;
+  #next: Resolvers<void> | undefined;
 
   /** Resolves at the next call of `wake`. */
   wait(): Promise<void> {
-    this.#next ??= Promise.withResolvers();
+    this.#next ??= withResolvers();
     return this.#next.promise;
   }
 

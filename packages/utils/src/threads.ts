@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, type WorkerOptions } from 'node:worker_threads';
 
 import { CodedError } from './errors.js';
+import { withResolvers, type Resolvers } from './tasks.js';
 
 /** Functions by name. Their arguments and results must be cloneable, as for `postMessage`. */
 type TaskTable<Tasks> = { readonly [Name in keyof Tasks]: (...values: never[]) => unknown };
@@ -81,7 +82,7 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
     if (this.#isClosed) throw new ThreadError('thread-ended', 'the thread is closed');
     this.#running ??= this.#start();
     const { worker, calls } = this.#running;
-    const call = Promise.withResolvers();
+    const call = withResolvers<unknown>();
     this.#lastId += 1;
     worker.postMessage({ id: this.#lastId, task, values } satisfies TaskRequest);
     worker.ref();
@@ -133,7 +134,7 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
 interface Running {
   readonly worker: Worker;
   /** Calls without a response, by id. */
-  readonly calls: Map<number, PromiseWithResolvers<unknown>>;
+  readonly calls: Map<number, Resolvers<unknown>>;
 }
 
 function settle({ worker, calls }: Running, message: Extract<ThreadMessage, { id: number }>): void {

@@ -54,6 +54,22 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
+/** `Map.groupBy`, which Node 20 lacks. */
+export function groupBy<T, Key>(
+  items: Iterable<T>,
+  keyOf: (item: T, index: number) => Key,
+): Map<Key, T[]> {
+  const groups = new Map<Key, T[]>();
+  let index = 0;
+  for (const item of items) {
+    const key = keyOf(item, index++);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
 /** Splits items into groups of neighbours that belong together, and keeps their order. */
 export function groupAdjacent<T>(
   items: readonly T[],

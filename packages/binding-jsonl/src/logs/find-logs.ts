@@ -2,7 +2,7 @@ import { type Dirent, statSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/utils';
+import { groupBy, ignoreErrors } from '@aepkit/utils';
 
 import { JsonlLogsError, readError } from '../errors.js';
 import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '../file-names.js';
@@ -40,9 +40,9 @@ export async function findLogs(
 ): Promise<LogFiles[][]> {
   const groups: LogFiles[][] = [];
   for (const path of paths) {
-    const logs = (await isFolder(path))
-      ? await Array.fromAsync(walkLogs(path, { onLeftOut }))
-      : [{ path, files: [path] }];
+    const logs: Omit<Log, 'realPath'>[] = [];
+    if (await isFolder(path)) for await (const log of walkLogs(path, { onLeftOut })) logs.push(log);
+    else logs.push({ path, files: [path] });
     for (const group of groupBySession(logs)) groups.push(group);
   }
   return groups;
@@ -58,7 +58,7 @@ async function isFolder(path: string): Promise<boolean> {
 
 function* groupBySession(logs: readonly Omit<Log, 'realPath'>[]): Generator<LogFiles[]> {
   // Events about an agent belong to no session, so there is nothing to merge.
-  const bySession = Map.groupBy(logs, ({ path }) =>
+  const bySession = groupBy(logs, ({ path }) =>
     basename(path) === AGENT_LOG_NAME ? path : basename(path),
   );
   for (const name of [...bySession.keys()].sort()) {
@@ -146,7 +146,7 @@ async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
   });
 
   const others = entries.filter((entry) => !entry.isDirectory());
-  const byLog = Map.groupBy(others, (entry) =>
+  const byLog = groupBy(others, (entry) =>
     isRegularFile(folder.path, entry) ? findLogName(entry.name) : undefined,
   );
   const logs: Log[] = [];

@@ -4,6 +4,8 @@ import { type AepEvent, dedupeKey, isAck, type JsonObject, type WireEvent } from
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { FieldSpec } from '@aepkit/taxonomy';
 import {
+  withResolvers,
+  type Resolvers,
   after,
   BoundedMap,
   checkDuration,
@@ -81,7 +83,7 @@ interface TrackedCommand {
   readonly windowMs: number;
   /** Latest outcome. Undefined while the command waits for one. */
   state?: CommandOutcome | undefined;
-  result: PromiseWithResolvers<CommandOutcome>;
+  result: Resolvers<CommandOutcome>;
   cancelTimeout?: () => void;
 }
 
@@ -127,7 +129,7 @@ export class Dispatcher {
       wire,
       target: request.target,
       windowMs: checkDuration('ackWindowMs', request.ackWindowMs ?? this.#windowMs),
-      result: Promise.withResolvers(),
+      result: withResolvers(),
     };
     if (!this.#commands.set(wire.event.id, command)) {
       throw new ControlError(
@@ -241,7 +243,7 @@ export class Dispatcher {
   /** Starts an ack window, with a new promise if the previous one is settled. */
   #startWindow(command: TrackedCommand): SentCommand {
     command.cancelTimeout?.();
-    if (command.state !== undefined) command.result = Promise.withResolvers();
+    if (command.state !== undefined) command.result = withResolvers();
     command.state = undefined;
     command.cancelTimeout = after(systemTimers, command.windowMs, () =>
       this.#settle(command, { type: 'timeout' }),

@@ -1,6 +1,13 @@
 import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
-import { defined, groupAdjacent, ignoreErrors, utf8Length } from '@aepkit/utils';
+import {
+  withResolvers,
+  type Resolvers,
+  defined,
+  groupAdjacent,
+  ignoreErrors,
+  utf8Length,
+} from '@aepkit/utils';
 
 import type { SendOptions } from '../client.js';
 import { abortedError, ClientError, type ClientErrorDetails, rejectionError } from '../errors.js';
@@ -27,7 +34,7 @@ export interface SocketSendOptions extends SendOptions {
 interface Call {
   /** Whether to send the Events only on the current or next connection. */
   readonly once: boolean;
-  readonly settle: PromiseWithResolvers<undefined>;
+  readonly settle: Resolvers<undefined>;
   /** Number of its Events that are neither confirmed nor rejected. */
   left: number;
   /** How many connections have ended without settling it, and when the first one did. */
@@ -82,7 +89,7 @@ export class SendQueue {
     { resend = true, signal }: SocketSendOptions,
   ): Promise<void> {
     if (events.length === 0) return;
-    const call: Call = { once: !resend, settle: Promise.withResolvers(), left: events.length };
+    const call: Call = { once: !resend, settle: withResolvers(), left: events.length };
     const entries = events.map((event, index) => this.#entry(event, index, call));
     const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
     if (this.bytes + bytes > this.#settings.maxQueuedBytes) {

@@ -1,4 +1,5 @@
 // Follows files through their edits, across moves.
+import { groupBy } from '@aepkit/utils';
 import type { Edit } from './rows.js';
 
 type FileEdit = Pick<Edit, 'path' | 'change' | 'movedFrom'>;
@@ -33,7 +34,7 @@ interface Track<Row> {
 export function groupByFile<Row extends FileEdit>(edits: readonly Row[]): FileHistory<Row>[] {
   const histories = follow(edits).flatMap(toHistory);
   const order = new Map(edits.map((edit, index) => [edit, index]));
-  return [...Map.groupBy(histories, ({ path }) => path)].flatMap(([path, same]) => {
+  return [...groupBy(histories, ({ path }) => path)].flatMap(([path, same]) => {
     if (same.length === 1) return same;
     const all = same.flatMap((history) => history.edits);
     all.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));

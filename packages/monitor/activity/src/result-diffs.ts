@@ -2,7 +2,7 @@
 // edits. This isn't in their adapters, because the level `full` and older histories store these
 // results as they are.
 import type { JsonValue } from '@aepkit/envelope';
-import { elementsOf, ownString } from '@aepkit/utils';
+import { groupBy, elementsOf, ownString } from '@aepkit/utils';
 
 import { memberAt, numberAt } from './activity.js';
 import {
@@ -114,7 +114,7 @@ function joinMoves(diffs: readonly FileDiff[]): FileDiff[] {
   const contentOf = ({ hunks }: FileDiff): string =>
     hunks.flatMap(({ lines }) => lines.map((line) => line.slice(1))).join('\n');
   const deleted = diffs.filter(({ change, form }) => change === 'deleted' && form === 'exact');
-  const byContent = Map.groupBy(deleted, contentOf);
+  const byContent = groupBy(deleted, contentOf);
 
   const moved = new Set<FileDiff>();
   const joined = diffs.flatMap((diff) => {

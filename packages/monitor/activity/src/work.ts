@@ -1,4 +1,5 @@
 // Sums up what came of a turn and of its session: tests, changed files and commits.
+import { groupBy } from '@aepkit/utils';
 import type { SessionActivity, Step } from './activity.js';
 import {
   applyGitStep,
@@ -142,7 +143,7 @@ export function isUncommitted({ ledger }: SessionActivity, path: string): boolea
 
 function sumUp({ activity, changed }: Step, turn: Turn | undefined): void {
   const { files, testRuns } = activity.ledger;
-  const latest = [...Map.groupBy(files, ({ path }) => path).values()].flatMap(
+  const latest = [...groupBy(files, ({ path }) => path).values()].flatMap(
     (records) => findLatest(records) ?? [],
   );
   update(activity, latest, testRuns.at(-1));

@@ -1,4 +1,5 @@
 // Reads the diffs in the metadata of a call's result, for both versions of OpenCode and for Kilo.
+import { groupBy } from '@aepkit/utils';
 import {
   compareFiles,
   type DiffText,
@@ -66,7 +67,7 @@ function readText(
 /** Finds the removed indentation from a new line that the input has with its own. */
 function findIndent({ hunks }: DiffText, requested: FileDiff): string | undefined {
   const lines = hunks.flatMap((hunk) => hunk.lines).filter((line) => line.startsWith('+'));
-  const shown = Map.groupBy(lines, (line) => line.slice(1).trim());
+  const shown = groupBy(lines, (line) => line.slice(1).trim());
   // Only added lines are written as they are, and a replacement can begin in the middle of a line.
   const skipped = requested.form.startsWith('replace') ? 1 : 0;
   const given = requested.hunks.flatMap((hunk) =>
