@@ -6,7 +6,7 @@ import {
   type PingFrame,
 } from '@aepkit/envelope/wire';
 import { HubError, type Ingress } from '@aepkit/hub';
-import { after, backgroundTimers, Fifo } from '@aepkit/utils';
+import { jsonWeight, after, backgroundTimers, Fifo } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { toErrorFrame } from './server-frames.js';
@@ -207,10 +207,9 @@ export class InboundQueue {
   }
 
   #handleRejection(batch: Batch, since: number, error: unknown): void {
-    const { overloadTimeoutMs } = this.#host.options;
     if (!(error instanceof HubError)) {
       this.#host.fail('internal-error', error);
-    } else if (error.code === 'overloaded' && performance.now() - since < overloadTimeoutMs) {
+    } else if (error.code === 'overloaded' && this.#mayWait(batch, since)) {
       this.#cancelRetry = after(
         backgroundTimers,
         OVERLOAD_RETRY_MS,
@@ -228,6 +227,18 @@ export class InboundQueue {
       }
       this.#settle(batch);
     }
+  }
+
+  /** Waiting Events are parsed, so many connections with dense ones could fill the heap. */
+  #mayWait({ events }: Batch, since: number): boolean {
+    if (performance.now() - since >= this.#host.options.overloadTimeoutMs) return false;
+    const held = [
+      ...events,
+      ...this.#next.flatMap((next) => (next.type === 'event' ? next.wire : [])),
+    ];
+    return (
+      held.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0) < MAX_BATCH_LENGTH
+    );
   }
 
   /**

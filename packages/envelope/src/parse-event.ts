@@ -1,7 +1,6 @@
 import { formatPath } from '@aepkit/utils';
 
 import { checkEnvelope } from './check-envelope.js';
-import { holdDataWeakly } from './dense-data.js';
 import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
 import { type AepEvent, isCommand, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
@@ -22,6 +21,9 @@ import { isCompact } from './proof.js';
  * limits. Integers in extension attributes are exact: beyond ±(2^53−1) they are `bigint`s. Numbers
  * inside `data` may be rounded in `event`, but not in `json`.
  *
+ * `event` is a plain object. Changing it doesn't change `json`, so call {@link wireEvent}
+ * afterward.
+ *
  * Throws {@link EnvelopeError} with any code except `not-json` and `reserved-name`, and RangeError
  * for an invalid limit.
  *
@@ -39,7 +41,7 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   // text has that length. Then it has no duplicate member, nor anything else that `JSON.parse`
   // hides (see proof.ts).
   if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) {
-    return { event: holdDataWeakly(value as unknown as AepEvent, text), json: text };
+    return { event: value as unknown as AepEvent, json: text };
   }
 
   // Report a duplicate member before any other issue: with it, the text has two meanings, and the
@@ -51,7 +53,6 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   // Events skip the search for one.
   if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
-  holdDataWeakly(event, json);
   // A command must reach its target exactly as it was sent (AEP-0004 §4.4).
   if (json !== text && isCommand(event.type)) return { event, json, received: text };
   return { event, json };
@@ -193,5 +194,5 @@ export function oneLine(text: string): string {
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;
   if (hasRoundedInteger(event)) restoreIntegers(event, json);
-  return holdDataWeakly(event, json);
+  return event;
 }

@@ -2,7 +2,7 @@
 import type { Principal } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { isObject } from '@aepkit/utils';
+import { jsonWeight, isObject } from '@aepkit/utils';
 
 import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
@@ -26,8 +26,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
     } else {
       checkMayEmit(from.principal, wire, index);
     }
-    // An estimate: each character counts as one byte.
-    bytes += wire.json.length;
+    bytes += jsonWeight(wire.json);
   }
 
   for (const policy of hub.policies) policy.check(events, from);

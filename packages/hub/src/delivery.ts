@@ -1,5 +1,6 @@
 // Events and batches that consumers share, so that each is encoded only once. A ceiling is the
 // highest capture level that a consumer receives.
+import { jsonWeight } from '@aepkit/utils';
 import {
   comparePositions,
   headOf,
@@ -57,7 +58,8 @@ export class SharedDelivery implements Delivery {
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    this.#bytes ??= Buffer.byteLength((this.original ?? this.event).json) + DELIVERY_OVERHEAD_BYTES;
+    const { json } = this.original ?? this.event;
+    this.#bytes ??= Math.max(Buffer.byteLength(json), jsonWeight(json)) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
   }
 

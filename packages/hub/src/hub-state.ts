@@ -18,7 +18,8 @@ const DEFAULT_LIMITS = {
   /** Maximum number of positions in one `from`. Default 10,000. */
   maxPositions: 10_000,
   /**
-   * Maximum size of the Events that wait for their commit, in bytes. Each character counts as one.
+   * Maximum size of the Events that wait for their commit, in bytes. Each character counts as one,
+   * and more in an Event that is mostly brackets.
    * One caller gets only a share: see `FairBudget` in `@aepkit/access/fair-budget`.
    * Default 64 MiB.
    */

@@ -79,3 +79,20 @@ export function countJsonValues(
   }
   return values;
 }
+
+/** What an array or object counts for. Ordinary JSON has more characters than this for each. */
+const CONTAINER_WEIGHT = 24;
+
+/**
+ * Returns what a JSON text should count for in a budget of bytes, while it's held in parsed form:
+ * its length, or up to 24 times that if it's mostly brackets. Those in strings count too.
+ */
+export function jsonWeight(text: string): number {
+  let containers = 0;
+  for (const bracket of ['{', '[']) {
+    for (let at = text.indexOf(bracket); at !== -1; at = text.indexOf(bracket, at + 1)) {
+      containers += 1;
+    }
+  }
+  return Math.max(text.length, containers * CONTAINER_WEIGHT);
+}

@@ -3,7 +3,7 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { countJsonValues } from '@aepkit/utils';
+import { jsonWeight, countJsonValues, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { type EventLocation, toRejection } from './rejection.js';
@@ -41,6 +41,8 @@ interface Line {
 const TICK_BYTES = 131_072;
 /** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
 const MAX_BATCH_VALUES = 1_500_000;
+/** The hub weighs a batch only once it's parsed, so many half-parsed ones could fill the heap. */
+const oneDenseBodyAtATime = serial();
 const LF = 0x0a;
 const CR = 0x0d;
 const SPACE = 0x20;
@@ -61,6 +63,18 @@ export async function readEvents(
   }
   const found =
     shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
+  const read = () => parseLines(bytes, found, bounds);
+  const takesTicks = (found.at(-1)?.start ?? 0) >= TICK_BYTES;
+  const isDense = takesTicks && jsonWeight(bytes.toString('latin1')) > bytes.length;
+  const events = await (isDense ? oneDenseBodyAtATime(read) : read());
+  return { events, lines: found.map(({ line }) => line) };
+}
+
+async function parseLines(
+  bytes: Buffer,
+  found: readonly Line[],
+  bounds: EventBounds,
+): Promise<WireEvent[]> {
   const parse = lineParser(bytes, bounds);
   const events: WireEvent[] = [];
   const sessions = new Set<string | undefined>();
@@ -87,7 +101,7 @@ export async function readEvents(
     sessions.add(events.at(-1)?.event.session);
     if (sessions.size > bounds.maxSessions) throw tooManySessions(bounds);
   }
-  return { events, lines: found.map(({ line }) => line) };
+  return events;
 }
 
 /**

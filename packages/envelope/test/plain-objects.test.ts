@@ -23,24 +23,15 @@ function toJson(data: object): string {
   });
 }
 
-async function keepsData(event: AepEvent): Promise<boolean> {
-  const data = new WeakRef(event.data ?? {});
-  await nextTask();
-  collectGarbage();
-  return data.deref() !== undefined;
-}
-
 it.each<[string, (json: string) => AepEvent]>([
   ['a compact text', (json) => parseEvent(json).event],
   ['a text with white space', (json) => parseEvent(` ${json}`).event],
   ['a stored text', parseStored],
-])('an Event from %s keeps dense data in memory only while it is in use', async (_, parse) => {
-  const json = toJson(DENSE);
-  const event = parse(json);
-  expect(await keepsData(event)).toBe(false);
-  expect(event.data).toBe(event.data);
-  expect(JSON.stringify(event)).toBe(json);
-
-  const ordinary = parse(toJson({ text: 'x'.repeat(10_000), ...DENSE }));
-  expect([await keepsData(ordinary), ordinary.data?.list]).toEqual([true, DENSE.list]);
+])('a member that is deleted from the Event of %s stays deleted', async (_, parse) => {
+  const event = parse(toJson({ password: 'hunter2', ...DENSE }));
+  Reflect.deleteProperty(event.data!, 'password');
+  await nextTask();
+  collectGarbage();
+  expect(event.data).toEqual(DENSE);
+  expect(Reflect.set(event, 'data', {})).toBe(true);
 });
