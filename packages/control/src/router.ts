@@ -219,6 +219,12 @@ export class Router implements Commands {
     return result;
   }
 
+  /** Returns the sender of the oldest claim on a session, if there is one. */
+  findClaimant(session: string): string | undefined {
+    const [peer] = this.#claimants.get(session) ?? [];
+    return peer?.claims.get(session);
+  }
+
   /** Returns the sessions claimed by certain senders, or by all, with each agent's capabilities. */
   roster(senders?: readonly string[]): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {

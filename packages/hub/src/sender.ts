@@ -1,5 +1,5 @@
-// The first sender of a session owns it. The hub says who sends, and the log enforces the rule in
-// its commit, since only there can two senders not both be the first.
+// The first sender of a session owns it. The hub says who sends, and a durable log enforces the
+// rule in its commit, where two senders can't both be first. Other logs get `SessionOwners`.
 import { emitsAs, isTrusted, LOCAL_PROGRAMS, senderOf } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 
@@ -54,7 +54,7 @@ export function sessionTakenError(
   const index = events.findIndex(({ event }) => taken.has(event.session));
   return new HubError(
     'session-taken',
-    'the session belongs to another sender. Use the token that started it, or a new session. The owner can move it with: aep access move',
+    "the session belongs to another sender. Use the token that started it, or a new session. A collector's owner can move it with: aep access move",
     { index: Math.max(0, index), sessions },
   );
 }

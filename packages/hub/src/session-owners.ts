@@ -1,0 +1,110 @@
+import { hash } from 'node:crypto';
+
+import type { WireEvent } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
+import type { Commands } from './contracts.js';
+import type { Sender } from './event-log.js';
+import { findWrittenSessions, sessionTakenError } from './sender.js';
+
+const MAX_OPEN_SESSIONS = 100_000;
+const MAX_ENDED_SESSIONS = 20_000;
+const MAX_KEY_LENGTH = 63;
+
+/**
+ * Gives each session to its first sender, for a log that doesn't. It's independent of the log, so a
+ * session keeps its owner after its Events were evicted.
+ *
+ * Memory is bounded, but a flood mustn't free a live session. So ended sessions never displace open
+ * ones, room is made at the cost of whoever has the most, and a connected agent keeps its claim.
+ */
+export class SessionOwners {
+  readonly #open: OwnerTable;
+  readonly #ended: OwnerTable;
+  readonly #commands: Pick<Commands, 'findClaimant'> | undefined;
+
+  constructor(
+    commands: Pick<Commands, 'findClaimant'> | undefined,
+    maxOpen: number = MAX_OPEN_SESSIONS,
+    maxEnded: number = MAX_ENDED_SESSIONS,
+  ) {
+    this.#commands = commands;
+    this.#open = new OwnerTable(maxOpen);
+    this.#ended = new OwnerTable(maxEnded);
+  }
+
+  find(session: string): string | undefined {
+    const key = toKey(session);
+    return this.#open.get(key) ?? this.#ended.get(key) ?? this.#commands?.findClaimant?.(session);
+  }
+
+  /** Records the sessions of a batch as its sender's, or throws HubError `session-taken`. */
+  admit(events: readonly WireEvent[], sender: Sender): void {
+    const { name } = sender;
+    const taken = findWrittenSessions(events, sender).filter(
+      (each) => (this.find(each) ?? name) !== name,
+    );
+    if (taken.length > 0) throw sessionTakenError(taken, events);
+
+    for (const { event } of events) {
+      if (event.session === undefined || event.seq === undefined) continue;
+      const key = toKey(event.session);
+      // A late Event counts as a sign of life, since keeping an owner for too long is harmless.
+      if (event.type === 'session.ended') {
+        this.#open.delete(key);
+        this.#ended.set(key, name);
+      } else {
+        this.#open.set(key, name);
+      }
+    }
+  }
+}
+
+/** A digest is longer than any name that's kept as it is, so the two can't collide. */
+function toKey(session: string): string {
+  return session.length > MAX_KEY_LENGTH ? hash('sha256', session) : session;
+}
+
+interface Owner {
+  readonly name: string;
+  /** Least recently used first. */
+  readonly sessions: BoundedMap<true>;
+}
+
+/** When it's full, it forgets the quietest session of the sender that has the most. */
+class OwnerTable {
+  readonly #maxSessions: number;
+  readonly #bySession = new Map<string, Owner>();
+  readonly #byName = new Map<string, Owner>();
+
+  constructor(maxSessions: number) {
+    this.#maxSessions = maxSessions;
+  }
+
+  get(session: string): string | undefined {
+    return this.#bySession.get(session)?.name;
+  }
+
+  set(session: string, name: string): void {
+    const owner = this.#byName.get(name) ?? { name, sessions: new BoundedMap<true>(Infinity) };
+    if (owner.sessions.touch(session) === true) return;
+    owner.sessions.set(session, true);
+    this.#byName.set(name, owner);
+    this.#bySession.set(session, owner);
+    if (this.#bySession.size <= this.#maxSessions) return;
+
+    let largest = owner;
+    for (const other of this.#byName.values()) {
+      if (other.sessions.size > largest.sessions.size) largest = other;
+    }
+    const [quietest = ''] = largest.sessions.keys();
+    this.delete(quietest);
+  }
+
+  delete(session: string): void {
+    const owner = this.#bySession.get(session);
+    this.#bySession.delete(session);
+    owner?.sessions.delete(session);
+    if (owner?.sessions.size === 0) this.#byName.delete(owner.name);
+  }
+}
