@@ -9,7 +9,7 @@ describe('options of sseBinding', () => {
   const create = (pingIntervalMs: number) => () =>
     sseBinding({ hub: {} as never, access: {} as never, pingIntervalMs });
 
-  it('sseBinding plans its first ping after 15 s', async () => {
+  it('sseBinding plans its first ping after 5 s', async () => {
     const clock = fakeClock();
     const hub = { connect: () => ({ subscribe: vi.fn() }) };
     await sseBinding({
@@ -17,7 +17,7 @@ describe('options of sseBinding', () => {
       access: { admit: () => ({ authenticated: true }) as never, crossOrigin: vi.fn() },
     }).request('/stream', {}, FROM_LOOPBACK);
     vi.advanceTimersToNextTimer();
-    expect(clock.now()).toBe(15_000);
+    expect(clock.now()).toBe(5_000);
   });
 
   it('sseBinding rejects a query string of more than 65,536 characters', async () => {

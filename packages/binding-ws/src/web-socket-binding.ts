@@ -6,7 +6,7 @@ import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import { ignoreErrors, Wakeup } from '@aepkit/utils';
 import { queryParameters, RouteError } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
-import { type WebSocket, WebSocketServer } from 'ws';
+import type { ServerOptions, WebSocket, WebSocketServer } from 'ws';
 
 import {
   resolveBindingOptions,
@@ -17,6 +17,8 @@ import { ServerConnection } from './server-connection.js';
 import { nodeWire, type Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
+const NO_WS =
+  "there is no WebSocket, because ws can't be loaded. Mark it as external in the bundler";
 
 /** Maximum number of fragments of a message. */
 const MAX_FRAGMENTS = 4_096;
@@ -50,7 +52,7 @@ interface Peer {
 /** The WebSocket part of an endpoint. */
 export class WebSocketBinding {
   readonly #options: ResolvedBindingOptions;
-  readonly #server: WebSocketServer;
+  #server: Promise<WebSocketServer> | undefined;
   readonly #peers = new Map<string, Peer>();
   readonly #empty = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
@@ -61,7 +63,14 @@ export class WebSocketBinding {
 
   constructor(options: ResolvedBindingOptions) {
     this.#options = options;
-    this.#server = createUpgradeServer(options);
+  }
+
+  /**
+   * Loads `ws` now, instead of at the first upgrade. Rejects with the remedy if it can't be loaded,
+   * as in an ES module bundle.
+   */
+  async load(): Promise<void> {
+    await this.#loadServer();
   }
 
   /** Number of connections, including those without a `hello`. */
@@ -71,22 +80,34 @@ export class WebSocketBinding {
 
   /**
    * Handles an `upgrade` event of `node:http` or `node:https`. The caller must check the path
-   * first. A rejected upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421 or 503.
+   * first. A rejected upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421, 501 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     // Without a listener, a reset socket would end the process.
     socket.on('error', () => socket.destroy());
+    void this.#upgrade(request, socket, head);
+  };
+
+  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     try {
+      const server = await this.#loadServer();
       const principal = this.#admit(request);
-      this.#server.handleUpgrade(request, socket, head, (ws) =>
-        this.#accept(ws, socket, principal),
-      );
+      server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, principal));
     } catch (thrown) {
       const error = streamRejection(thrown);
       ignoreErrors(() => this.#options.onRejection?.(error.describe(thrown)));
       rejectUpgrade(socket, error);
     }
-  };
+  }
+
+  #loadServer(): Promise<WebSocketServer> {
+    this.#server ??= import('ws')
+      .then((ws) => new ws.WebSocketServer(toServerOptions(this.#options)))
+      .catch(() => {
+        throw new RouteError(501, 'unavailable', NO_WS);
+      });
+    return this.#server;
+  }
 
   /**
    * Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers
@@ -160,7 +181,7 @@ export class WebSocketBinding {
   }
 }
 
-function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer {
+function toServerOptions({ maxMessageBytes }: ResolvedBindingOptions): ServerOptions {
   // `ws` cuts its limits to signed 32-bit integers. So a larger limit becomes 0, which means no
   // limit.
   const wsLimit = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
@@ -178,7 +199,7 @@ function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSo
     // AEP defines no subprotocol.
     handleProtocols: () => false as const,
   };
-  return new WebSocketServer(options);
+  return options;
 }
 
 /** The part of a Node server that upgrades need. HTTP, HTTPS and HTTP/2 servers all have it. */

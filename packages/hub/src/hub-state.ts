@@ -1,7 +1,7 @@
 // Options, counters and state that the hub shares with its connections.
 import type { Principal } from '@aepkit/access';
 import type { JsonObject } from '@aepkit/envelope';
-import { checkDuration, resolveLimits } from '@aepkit/utils';
+import { checkDuration, isNonEmptyString, resolveLimits } from '@aepkit/utils';
 
 import type { Commands, PeerConnection, Policy } from './contracts.js';
 import { HubError } from './errors.js';
@@ -51,8 +51,11 @@ export interface HubIncident {
 export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   /** Storage of the endpoint. */
   readonly log: EventLog;
-  /** Identity of this endpoint. It must differ from that of every endpoint it's connected to. */
-  readonly id: string;
+  /**
+   * Identity of this endpoint. It must differ from that of every endpoint it's connected to.
+   * Default: a new id.
+   */
+  readonly id?: string;
   /** Role in the discovery document. Default `collector`. */
   readonly role?: 'collector' | 'relay';
   /**
@@ -80,7 +83,9 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
 
 /** Every option with its default filled in. */
 export type ResolvedOptions = HubOptions &
-  Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'isRevoked' | 'onIncident'>>;
+  Required<
+    Omit<HubOptions, 'id' | 'commands' | 'control' | 'experimental' | 'isRevoked' | 'onIncident'>
+  >;
 
 /** The counters of a hub, with their initial values. */
 export const INITIAL_COUNTERS = {
@@ -174,7 +179,7 @@ export function notifyCommands(
 
 /** Fills in the defaults. Throws a `TypeError` or `RangeError` for invalid options. */
 export function resolveOptions(options: HubOptions): ResolvedOptions {
-  if (typeof options.id !== 'string' || options.id === '') {
+  if (options.id !== undefined && !isNonEmptyString(options.id)) {
     throw new TypeError('id must be a string that is not empty');
   }
   return {

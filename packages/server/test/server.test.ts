@@ -265,3 +265,55 @@ it("a single binding takes the result of Hono's serve, and a single token", asyn
   await client.send(buildEvent());
   await expect(connect(url).send(buildEvent())).rejects.toMatchObject({ code: 'unauthorized' });
 });
+
+it.each<ServerOptions>([
+  { token: undefined },
+  { token: '' },
+  { tokens: undefined },
+  { tokens: [] },
+])('a missing token throws instead of leaving the server open: %o', (options) => {
+  expect(() => createServer(options)).toThrow(expect.objectContaining({ code: 'invalid-token' }));
+});
+
+it('the socket and its commands are advertised only once upgrades are wired', async () => {
+  const aep = create({ token });
+  const server = createHttpServer(aep.handle).on('upgrade', () => undefined);
+  const url = await originOf(server.listen(0, '127.0.0.1'));
+  async function offered() {
+    const { endpoints, capabilities } = await discover(url);
+    return [endpoints.socket, capabilities?.control, capabilities?.roster].filter(Boolean);
+  }
+  expect(await offered()).toEqual([]);
+  expect(await (await fetch(`${url}/socket`)).text()).toContain('aep.upgrade');
+  server.on('upgrade', aep.upgrade);
+  expect(await offered()).toHaveLength(3);
+});
+
+it("an agent can neither add to another's session nor get its commands", async () => {
+  const tokens = ['ada', 'kim'].map((name) => ({
+    name,
+    token: token + name,
+    scopes: ['emit'] as const,
+  }));
+  const url = await create({ token, tokens }).listen(0);
+  const received: string[] = [];
+  const connectAgent = (agent: string) =>
+    connect(url, {
+      token: token + agent,
+      identity: { agent },
+      capabilities: { control: { accepts: ['control.pause'] } },
+      onCommand: () => received.push(agent),
+    });
+  await using ada = connectAgent('ada');
+  await using kim = connectAgent('kim');
+  await ada.send(buildWire());
+  await expect(kim.send(buildWire())).rejects.toThrow('another sender');
+  await expect(connectHttp(url, { token: `${token}kim` }).send(buildWire())).rejects.toThrow(
+    'another sender',
+  );
+
+  await using person = connect(url, { token });
+  await person.send(buildWire({ id: 'r1', type: 'attention.routed', seq: undefined }));
+  await person.command(buildWire({ id: 'c1', type: 'control.pause', seq: undefined }));
+  await expect.poll(() => received).toEqual(['ada']);
+});

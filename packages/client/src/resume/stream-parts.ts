@@ -32,8 +32,8 @@ export type ClosedReason =
 /** Default limits of a stream. */
 export const STREAM_LIMITS = {
   /**
-   * Time without data until the client reconnects, in milliseconds. Default: 45 s, three heartbeats
-   * of our endpoints.
+   * Time without data until the client reconnects, in milliseconds. Default: 45 s, since heartbeats
+   * may be 30 s apart (AEP-0003 §3.3).
    */
   idleTimeoutMs: 45_000,
   /**
