@@ -1,11 +1,13 @@
 // `npm start`: installs and builds whatever is out of date, starts the collector and opens the
 // page. This file and its imports must run on Node 20, without any dependency.
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 
+import { isCurrent } from '../../../packages/quic/scripts/sources.mjs';
 import { withProgress } from './progress.mjs';
 import { buildStep, installStep, runUnlessCurrent } from './stamp.mjs';
 
@@ -42,6 +44,26 @@ function build() {
   return succeed(spawn(findNode(), ['apps/cli/scripts/quick-build.mjs'], QUIET));
 }
 
+/** The address can come from a flag, or from settings that only `aep` knows how to read. */
+function wantsQuic() {
+  const options = { config: { type: 'string' }, weida: { type: 'string', multiple: true } };
+  const { config, weida } = parseArgs({ options, strict: false }).values;
+  if (weida !== undefined) return weida.join().includes('weida://');
+  const file = config === undefined ? [] : [`--config=${config}`];
+  const { output } = spawnSync(
+    findNode(),
+    ['apps/cli/bin/aep.js', 'config', 'check', ...file],
+    QUIET,
+  );
+  return /weida:\/\/|build:quic/.test(output.join());
+}
+
+async function buildQuic() {
+  for (const script of ['packages/quic/scripts/build.mjs', 'apps/cli/scripts/copy-quic.mjs']) {
+    await succeed(spawn(findNode(), [script], QUIET));
+  }
+}
+
 function prepare(step, label, work) {
   return runUnlessCurrent(step, () => withProgress(process.stderr, label, work));
 }
@@ -59,6 +81,10 @@ function startCollector() {
 try {
   await prepare(installStep(ROOT), 'Installing dependencies', install);
   await prepare(buildStep(ROOT), 'Building aepkit', build);
+  if (!isCurrent(join(ROOT, 'apps/cli/wasm')) && wantsQuic()) {
+    const label = 'Building QUIC, which downloads 350 MB and takes about 3 minutes';
+    await withProgress(process.stderr, label, buildQuic);
+  }
   startCollector();
 } catch (error) {
   console.error(`\n${error.message.trim()}\n`);

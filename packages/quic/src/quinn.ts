@@ -1,10 +1,11 @@
 // Runs the WebAssembly module. rust/src describes its exports.
 import { randomFillSync } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 
 import { QuicError } from './errors.js';
 import { type Identity, toFingerprint } from './identity.js';
 import type { Limits } from './limits.js';
+import { findModuleFile } from './module-file.js';
 
 // The types of Node.js lack it.
 declare const WebAssembly: {
@@ -12,7 +13,6 @@ declare const WebAssembly: {
   Instance: new (module: object, imports: object) => { exports: unknown };
 };
 
-const MODULE_FILE = new URL('../wasm/quinn.wasm', import.meta.url);
 /** Size of the buffer through which all bytes pass. */
 export const BUFFER_BYTES = 65_536;
 /** Size of {@link QuinnOptions.secret}. */
@@ -101,12 +101,13 @@ let compiled: object | undefined;
 
 /** Returns whether the WebAssembly module exists. Only a clone of the repository can lack it. */
 export function isAvailable(): boolean {
-  return existsSync(MODULE_FILE);
+  return findModuleFile() !== undefined;
 }
 
 function compile(): object {
-  if (!isAvailable()) throw new QuicError('unavailable');
-  return new WebAssembly.Module(readFileSync(MODULE_FILE));
+  const file = findModuleFile();
+  if (file === undefined) throw new QuicError('unavailable');
+  return new WebAssembly.Module(readFileSync(file));
 }
 
 /** One instance of the module, which has the state of all connections of a socket. */

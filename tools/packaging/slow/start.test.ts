@@ -1,8 +1,9 @@
 // `npm start` builds with esbuild rather than tsc, so no other test runs what it builds.
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { launchNode, tempDir } from '@aepkit/testkit';
+import { hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
@@ -17,7 +18,7 @@ const PLUGIN = `export default {
 };`;
 
 it(
-  'npm start serves the page from a fresh clone, and prepares nothing the second time (needs signals)',
+  'npm start serves the page from a fresh clone, prepares nothing the second time, and builds QUIC on demand (needs signals)',
   { timeout: 600_000 },
   async () => {
     needs('sh');
@@ -29,12 +30,18 @@ it(
     });
     writeFileSync(dir.file('greeter.mjs'), PLUGIN);
 
-    async function start(): Promise<string> {
+    const cache = { XDG_CACHE_HOME: dir.file('cache') };
+
+    async function start(...more: string[]): Promise<string> {
       const flags = ['--port', '0', '--plugins', dir.file('greeter.mjs')];
       const program = launchNode('apps/cli/scripts/start.mjs', {
-        args: [...flags, '--data', dir.file('data')],
+        args: [...flags, ...more, '--data', dir.file('data')],
         cwd: clone,
-        env: { BROWSER: 'none', XDG_CONFIG_HOME: dir.file('config') },
+        env: {
+          BROWSER: 'none',
+          XDG_CONFIG_HOME: dir.file('config'),
+          ...(more.length > 0 && cache),
+        },
       });
       try {
         const [url] = await program.output(/http:\/\/127\.0\.0\.1:\d+(?=\D)/);
@@ -50,5 +57,26 @@ it(
     const installed = readdirSync(join(clone, 'node_modules/.pnpm'));
     expect(installed.filter((name) => /^node-(?:bin|darwin|linux)-/.test(name))).toHaveLength(1);
     expect(await start()).not.toMatch(/Installing|Building/);
+    if (!hasQuic) return;
+
+    writeFileSync(dir.file('quic.toml'), 'weida = ["weida://127.0.0.1:0"]');
+    const config = ['--config', dir.file('quic.toml')];
+    const check = () =>
+      launchNode('apps/cli/bin/aep.js', {
+        args: ['config', 'check', ...config],
+        cwd: clone,
+        env: cache,
+      }).exit;
+    expect((await check()).stderr).toContain('QUIC is not built');
+    // This clone's module fills the cache, so that nothing is compiled again.
+    const built = join(ROOT, 'packages/quic/wasm');
+    const { sources } = JSON.parse(readFileSync(join(built, 'build.json'), 'utf8'));
+    cpSync(built, dir.file(`cache/aepkit/quic/${sources}`), { recursive: true });
+    expect((await check()).code, 'an aep without the module picks it up').toBe(0);
+
+    for (const flags of [config, ['--weida', 'weida://127.0.0.1:0']]) {
+      rmSync(join(clone, 'apps/cli/wasm'), { recursive: true, force: true });
+      expect(await start(...flags)).toMatch(/Building QUIC.*: done/);
+    }
   },
 );

@@ -3,11 +3,12 @@ import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
+import { hasQuic } from '@aepkit/testkit/quic';
 import { needs, needsCurl } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const PORT = /(?<=--port |PORT=)\d+/;
+const PORT = /(?<=--port |PORT=|serve weida:\/\/127\.0\.0\.1:)\d+/;
 
 needs('sh');
 
@@ -49,8 +50,11 @@ async function createWorkspace() {
 /** Runs the steps in order. Servers take a free port, which replaces theirs in later steps. */
 async function follow(steps, { folder, variables }) {
   const ports = new Map();
+  let fingerprint;
   const withPorts = (text) =>
-    text.replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => ports.get(port) ?? port);
+    text
+      .replace('FINGERPRINT', fingerprint)
+      .replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => ports.get(port) ?? port);
   const run = (command) =>
     launch('env', {
       args: ['-i', ...variables, 'sh', '-c', `exec ${command} 2>&1`],
@@ -68,6 +72,7 @@ async function follow(steps, { folder, variables }) {
       // Log lines are JSON, and the page leaves them out.
       const [greeting] = await server.output(/^[^{\n].*(?=\n)/m);
       ports.set(port, /127\.0\.0\.1:(\d+)/.exec(greeting)?.[1]);
+      fingerprint = /weida:\/\/(\S+)@/.exec(greeting)?.[1];
       expect(greeting, command).toMatch(new RegExp(`^${toPattern(withPorts(output))}$`));
     } else {
       const { code, stdout } = await run(withPorts(command)).exit;
@@ -120,7 +125,9 @@ it.each([
   ['a person', []],
   ['an agent', ['CODEX_THREAD_ID=t']],
 ])('every command in the tour prints what the tour shows, if %s runs it', async (_who, marks) => {
-  const steps = findSteps(await readPage('docs/kit/tour.md'));
+  const steps = findSteps(await readPage('docs/kit/tour.md')).filter(
+    ({ command }) => hasQuic || !command.includes('weida://'),
+  );
   expect(steps).not.toEqual([]);
   const { folder, variables } = await createWorkspace();
   await follow(steps, { folder, variables: [...variables, ...marks] });

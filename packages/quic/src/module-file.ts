@@ -1,0 +1,19 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+
+/** The hash of the crate that this code was written for. A test keeps it current. */
+export const SOURCES_HASH = '5c7cf25df02d82bfefee421c98b42b65b4f6c684b50b1e9f762a74d0cb7770ef';
+
+/**
+ * Returns the file of the WebAssembly module, if there is one. A copy of a clone, such as an
+ * installed `aep` or a tarball, may be older than the build, and finds it in the build's cache.
+ */
+export function findModuleFile(): string | URL | undefined {
+  const { XDG_CACHE_HOME = '' } = process.env;
+  const own = new URL('../wasm/quinn.wasm', import.meta.url);
+  if (existsSync(own)) return own;
+  const cached = join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'aepkit/quic', SOURCES_HASH);
+  // The build writes this file last.
+  return existsSync(join(cached, 'build.json')) ? join(cached, 'quinn.wasm') : undefined;
+}
