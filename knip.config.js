@@ -113,7 +113,10 @@ export default {
       project: ['**/*.mjs'],
     },
     'tools/macos': { entry: ['{run,darwin}.mjs'], project: ['*.mjs'] },
-    'tools/network': { entry: ['{run,uploader,lossy-proxy}.mjs'], project: ['*.mjs'] },
+    'tools/network': {
+      entry: ['{run,uploader,lossy-proxy}.mjs', 'test/**/*.test.ts'],
+      project: ['*.mjs', 'test/**'],
+    },
     'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
     'tools/site': workspace({ entry: ['run.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),

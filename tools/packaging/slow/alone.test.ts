@@ -1,4 +1,5 @@
 import { hasQuic } from '@aepkit/testkit/quic';
+import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
 
 import { type TrialResult, tryOn } from '../src/try.js';
@@ -13,7 +14,10 @@ describe.each(inject('nodes'))('packages on Node $major', ({ major, path }) => {
     it.skip(`Node ${major} doesn't start on this machine. On Linux, install libatomic`);
     return;
   }
-  it.for(packages)('$name works if it is installed alone', async (each, { skip }) => {
+  const supported = packages.filter(({ manifest }) =>
+    semver.intersects(manifest.engines?.node ?? '*', `${major}.x`),
+  );
+  it.for(supported)('$name works if it is installed alone', async (each, { skip }) => {
     skip(each.name === '@aepkit/quic' && !hasQuic, 'needs npm run build:quic');
     const tried = await tryOn(lab, each, { node: path });
     expect(Object.keys(tried.entries)).toEqual(

@@ -7,6 +7,7 @@ import { tarballPath } from './lab-paths.js';
 import { installProject, pnpm } from './pnpm.js';
 import { writeProject } from './project.js';
 import { writeRecipes } from './recipes.js';
+import { writeMatrixProject } from './runtimes.js';
 import { typeScriptConfigs } from './typescript.js';
 import { findPublishedPackages, type Published, readManifest, ROOT } from './workspace.js';
 
@@ -22,6 +23,7 @@ export async function buildLab(lab: string): Promise<readonly Published[]> {
   writeHonoProjects(lab);
   await Promise.all(packages.map((each) => writeProject(each, lab)));
   writeRecipes(lab);
+  writeMatrixProject(lab);
   for (const [name, config] of Object.entries(typeScriptConfigs(packages, lab))) {
     writeFileSync(join(lab, name), JSON.stringify(config));
   }

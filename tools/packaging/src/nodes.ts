@@ -4,8 +4,8 @@ import { delimiter, dirname, join } from 'node:path';
 
 import { download } from './pnpm.js';
 
-/** The oldest and the newest supported Node. All other tests run on Node 24. */
-const VERSIONS = { 22: '22.23.2', 26: '26.10.0' };
+/** The oldest Node of the kit's core, that of the rest, and the newest. Other tests run on 24. */
+const VERSIONS = { 20: '20.20.2', 22: '22.23.2', 26: '26.10.0' };
 
 /** The npm package with the Node binary, by system. */
 const PACKAGES: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ export interface NodeBinary {
 }
 
 /**
- * Downloads the Node versions into `folder`. They take 280 MB, so they aren't dependencies of the
+ * Downloads the Node versions into `folder`. They take 380 MB, so they aren't dependencies of the
  * workspace. On other systems than Linux and macOS, the current Node stands in for them.
  */
 export async function downloadNodes(folder: string): Promise<NodeBinary[]> {

@@ -69,7 +69,7 @@ async function writeReadmePrograms(each: Published, folder: string): Promise<str
     const name = `readme-${index + 1}`;
     const { code } = await transform(program, {
       loader: 'ts',
-      target: 'node22',
+      target: 'node20',
       tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
     });
     writeFileSync(join(folder, `${name}.ts`), program);

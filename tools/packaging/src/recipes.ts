@@ -7,7 +7,7 @@ import { readManifest, ROOT } from './workspace.js';
 
 const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
 
-/** The servers, by the heading of their section. `packages/server` tests the web page. */
+/** The servers, by the heading of their section. `packages/server` tests the other recipes. */
 export const RECIPES: ReadonlyMap<string, string> = new Map(
   PAGE.split(/^## /m).flatMap((section) => {
     const program = /^```js\n([^]*?)^```$/m.exec(section)?.[1];
@@ -32,7 +32,8 @@ export function writeRecipes(lab: string): void {
     ...binding.dependencies,
     ...binding.devDependencies,
   };
-  const dependencies = findInstalledNames(PAGE).map(
+  const ours = PAGE.match(/(?<=from ')@aepkit\/[\w-]+/g) ?? [];
+  const dependencies = [...ours, ...findInstalledNames(PAGE)].map(
     (name) => [name, name.startsWith('@aepkit/') ? '*' : versions[name]] as const,
   );
   const manifest = { name: 'recipes', dependencies: Object.fromEntries(dependencies) };

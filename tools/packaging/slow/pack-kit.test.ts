@@ -1,0 +1,59 @@
+// `npm run pack:kit`, followed by First steps, as a newcomer with Node 20 would run them.
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { launch, tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { expect, inject, it, onTestFinished } from 'vitest';
+
+import { command, retry, succeed } from '../src/command.js';
+import { ROOT } from '../src/workspace.js';
+
+const node = inject('nodes')[0]?.path ?? process.execPath;
+const SCRIPT = join(ROOT, 'tools/scripts/pack-kit.mjs');
+const PAGE = readFileSync(join(ROOT, 'docs/kit/first-steps.md'), 'utf8');
+
+it.each([
+  ['npm install', 'npm ci'],
+  ['pnpm add', 'pnpm install --frozen-lockfile'],
+])(
+  'First steps runs after the printed %s, even if the project has moved',
+  { timeout: 360_000 },
+  async (install, reinstall) => {
+    needs('sh');
+    await using dir = await tempDir();
+    const [before, cwd] = [dir.file('my app'), dir.file('deployed')];
+    const shell = (line: string, folder: string) =>
+      retry(() => succeed('sh', ['-c', line], { cwd: folder }));
+    mkdirSync(before);
+    writeFileSync(join(before, 'package.json'), '{}');
+    const names = /pack:kit (.*)/.exec(PAGE)![1]!.split(' ');
+    const printed = await succeed(node, [SCRIPT, ...names], {
+      cwd: ROOT,
+      env: { ...process.env, INIT_CWD: before },
+    });
+    await shell(
+      printed.split('\n').find((line) => line.includes(install))!,
+      before,
+    );
+    rmSync(join(before, 'node_modules'), { recursive: true });
+    renameSync(before, cwd);
+    await shell(reinstall, cwd);
+
+    const [server, agent, watch] = PAGE.match(/(?<=^```js\n)[^]*?(?=^```$)/gm)!;
+    const env = { AEP_TOKEN: 'a-token-for-first-steps', PORT: '0', AEP_URL: '' };
+    const run = (input = '') => launch(node, { args: ['--input-type=module'], cwd, env, input });
+    const serving = run(server);
+    onTestFinished(async () => void (await serving.stop()));
+    [env.AEP_URL] = await serving.output(/http.*(?=\n)/);
+    expect(await run(agent).exit).toMatchObject({ code: 0, stderr: '' });
+    expect((await run(watch).exit).stdout).toContain('Version 7 is live');
+  },
+);
+
+it('an unknown package is named', async () => {
+  expect(await command(node, [SCRIPT, 'sever'], { cwd: ROOT })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('no package @aepkit/sever'),
+  });
+});
