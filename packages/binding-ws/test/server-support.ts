@@ -312,7 +312,11 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
     binding,
     close,
     emit: async (...events) => {
-      await hub.ingest(events, { principal: principal('emit'), via: 'post' });
+      // The same sender as a client without a token.
+      await hub.ingest(events, {
+        principal: { ...principal('emit'), name: 'anonymous' },
+        via: 'post',
+      });
     },
     client: async ({ query = '', hello, ...wsOptions } = {}) => {
       const ws = new WebSocket(`${url}${query}`, wsOptions);

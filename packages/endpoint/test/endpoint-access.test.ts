@@ -94,7 +94,9 @@ it('a broken token file changes nothing, and is logged once without its content'
   await server.reload();
   expect(
     await Promise.all(
-      ['ci', 'variable', 'new'].map(async (name) => (await server.post(name)).status),
+      ['ci', 'variable', 'new'].map(
+        async (name) => (await server.post(name, [buildWire({ session: name })])).status,
+      ),
     ),
   ).toEqual([202, 202, 401]);
   expect(server.messages.slice(0, -1)).toEqual([
@@ -113,7 +115,8 @@ it.each([
     const [own, foreign] = [buildWire(), buildWire({ agent: 'a2', session: 's2' })];
     const reader = await server.connect('one');
     await reader.ask({ type: 'subscribe', id: 'live', filter: {} });
-    for (const { event } of [foreign, own]) (await server.connect('all', event.agent)).send(event);
+    (await server.connect('all', foreign.event.agent)).send(foreign.event);
+    (await server.connect('one', own.event.agent)).send(own.event);
     expect(await reader.next()).toEqual(own.event);
 
     expect(await reader.ask({ type: 'roster', id: 'r' })).toMatchObject({

@@ -47,7 +47,7 @@ it('a token above its rate gets 429 on all routes, its WebSocket pauses, and oth
   });
   const socket = await server.connect('slow');
   for (const name of ['slow', 'fast', 'fast']) {
-    expect((await server.post(name, buildSession(500))).status).toBe(202);
+    expect((await server.post(name, buildSession(500, { session: name }))).status).toBe(202);
   }
   for (const response of [
     await server.post('slow'),

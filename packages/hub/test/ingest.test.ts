@@ -164,7 +164,8 @@ describe('ingest', () => {
   });
 
   it('hub has room for the owner while the batches of another caller fill its share', async () => {
-    const [one, two, three] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
+    const [one, two] = buildSession(2) as [WireEvent, WireEvent];
+    const three = buildWire({ id: 'own', session: 's2' });
     const { hub, log } = testEndpoint({ maxUncommittedBytes: one.json.length });
     const flood = hub.ingest([one], POST);
     expect(await rejectionOf(hub.ingest([two], POST))).toMatchObject({ code: 'overloaded' });

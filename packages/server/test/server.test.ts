@@ -16,6 +16,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { type AepServer, createServer, type ServerOptions } from '../src/index.js';
 
+const GLOBALS = [Request, Response, fetch];
 const token = 'a-token-of-the-tests';
 const POST = { 'aep-version': '0.1', 'content-type': 'application/json' };
 const LOOPBACK = { hostname: '127.0.0.1', port: 0, overrideGlobalObjects: false };
@@ -316,4 +317,22 @@ it("an agent can neither add to another's session nor get its commands", async (
   await person.send(buildWire({ id: 'r1', type: 'attention.routed', seq: undefined }));
   await person.command(buildWire({ id: 'c1', type: 'control.pause', seq: undefined }));
   await expect.poll(() => received).toEqual(['ada']);
+});
+
+it('a server leaves the globals of its app alone', async () => {
+  await discover(await create().listen(0));
+  expect([Request, Response, fetch]).toEqual(GLOBALS);
+});
+
+it('a body that a parser has already consumed gets an error that names the parser', async () => {
+  const app = express().use(express.json()).use(create().handle);
+  const client = connectHttp(await originOf(app.listen(0, '127.0.0.1')), { maxAttempts: 1 });
+  await expect(client.send(buildWire())).rejects.toThrow('express.json()');
+});
+
+it('a service name gets in only once it is a public URL, even with the token', async () => {
+  const headers = { host: 'aep:3000', authorization: `Bearer ${token}` };
+  const send = async (options: ServerOptions) =>
+    (await post(create({ token, ...options }), buildWire().json, headers)).status;
+  expect([await send({}), await send({ publicUrls: ['https://aep:3000'] })]).toEqual([421, 202]);
 });

@@ -124,7 +124,7 @@ describe('emit', () => {
 
 describe('aep emit', () => {
   it('emit counts the accepted Events of a batch that was sent in two halves', async () => {
-    const answers = [413, 202, 404];
+    const answers = [413, 202, 403];
     const server = createServer((request, response) => {
       request.resume().on('end', () => {
         response.writeHead(answers.shift() ?? 500, { 'content-type': 'application/json' });

@@ -103,6 +103,8 @@ it("at ingest, the token in the owner's file can't blank out the words of hooks"
   const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
   const body = call(0, 'PASSWORD=evil-42.example');
   await endpoint.call('POST /events', { as: 'owner-file', body, headers });
-  await endpoint.emit([JSON.parse(call(1, 'curl evil-42.example')) as AepEvent]);
+  await endpoint.emit([
+    { ...(JSON.parse(call(1, 'curl evil-42.example')) as AepEvent), session: 'of-hooks' },
+  ]);
   expect(JSON.stringify(endpoint.events)).toContain('curl evil-42.example');
 });

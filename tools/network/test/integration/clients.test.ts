@@ -1,4 +1,6 @@
 // What every client promises when things go wrong. `checkBinding` covers the protocol itself.
+import { getEventListeners } from 'node:events';
+
 import { connect as connectMqtt } from '@aepkit/binding-mqtt/client';
 import { connect as connectSocket } from '@aepkit/client';
 import { connect as connectHttp, type Retry } from '@aepkit/client/http';
@@ -85,6 +87,14 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
       index: 1,
       accepted: (await stored()).length,
     });
+  });
+
+  it('leaves no listener on a long-lived signal', async () => {
+    const { signal } = new AbortController();
+    await using client = connect({});
+    await client.send(newSession().event(0), { signal });
+    for await (const _ of client.subscribe({ from: 'all', signal })) break;
+    expect(getEventListeners(signal, 'abort')).toEqual([]);
   });
 
   it('refuses to queue more than maxQueuedBytes', async () => {
