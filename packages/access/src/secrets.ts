@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto';
 
-import { groupBy, BoundedMap } from '@aepkit/utils';
+import { BoundedMap, groupBy } from '@aepkit/utils';
 
 /**
  * Returns random bytes in base64url, prefixed with `aepk_`. Redaction and secret scanners recognise

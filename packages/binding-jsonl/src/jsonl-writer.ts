@@ -1,5 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
-import { groupBy, after, backgroundTimers, checkLimit, serial } from '@aepkit/utils';
+import { after, backgroundTimers, checkLimit, groupBy, serial } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { logPath } from './file-names.js';

@@ -6,7 +6,7 @@ import {
   type PingFrame,
 } from '@aepkit/envelope/wire';
 import { HubError, type Ingress } from '@aepkit/hub';
-import { jsonWeight, after, backgroundTimers, Fifo } from '@aepkit/utils';
+import { after, backgroundTimers, Fifo, jsonWeight } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { toErrorFrame } from './server-frames.js';

@@ -4,8 +4,8 @@ import type { AepEvent, Capture, ExtensionValue, JsonObject, Severity } from '@a
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/producer';
 
+import type { FlushOptions, FlushOutcome } from './flush.js';
 import type { Run, RunOptions } from './run-types.js';
-import type { FlushOptions, FlushOutcome } from './uploader.js';
 
 /** Optional attributes of all Events. */
 export interface EmissionAttributes {

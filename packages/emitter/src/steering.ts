@@ -3,7 +3,7 @@
 // reported when the program gets there.
 import type { AepEvent } from '@aepkit/envelope';
 import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/producer';
-import { withResolvers, type Resolvers, ownString } from '@aepkit/utils';
+import { ownString, type Resolvers, withResolvers } from '@aepkit/utils';
 
 import type { Session } from './emission.js';
 import type { Questions } from './questions.js';

@@ -31,4 +31,4 @@ export function notify<Args extends unknown[]>(
 }
 
 /** Has a function for each emitter with undelivered Events, which reports them as lost. */
-export const exitReports: Set<() => void> = new Set();
+export const exitReports: Set<() => void> = new Set<() => void>();

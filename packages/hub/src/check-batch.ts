@@ -2,7 +2,7 @@
 import type { Principal } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { jsonWeight, isObject } from '@aepkit/utils';
+import { isObject, jsonWeight } from '@aepkit/utils';
 
 import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';

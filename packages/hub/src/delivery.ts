@@ -1,6 +1,5 @@
 // Events and batches that consumers share, so that each is encoded only once. A ceiling is the
 // highest capture level that a consumer receives.
-import { jsonWeight } from '@aepkit/utils';
 import {
   comparePositions,
   headOf,
@@ -10,6 +9,7 @@ import {
   severityOf,
   type WireEvent,
 } from '@aepkit/envelope';
+import { jsonWeight } from '@aepkit/utils';
 
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
 import type { Admission } from './event-log.js';

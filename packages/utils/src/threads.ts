@@ -4,7 +4,7 @@ import { realpathSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, type WorkerOptions } from 'node:worker_threads';
 
 import { CodedError } from './errors.js';
-import { withResolvers, type Resolvers } from './tasks.js';
+import { type Resolvers, withResolvers } from './tasks.js';
 
 /** Functions by name. Their arguments and results must be cloneable, as for `postMessage`. */
 type TaskTable<Tasks> = { readonly [Name in keyof Tasks]: (...values: never[]) => unknown };

@@ -4,15 +4,15 @@ import { type AepEvent, dedupeKey, isAck, type JsonObject, type WireEvent } from
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { FieldSpec } from '@aepkit/taxonomy';
 import {
-  withResolvers,
-  type Resolvers,
   after,
   BoundedMap,
   checkDuration,
   defined,
   own,
   ownString,
+  type Resolvers,
   systemTimers,
+  withResolvers,
 } from '@aepkit/utils';
 
 import { type CommandOutcome, REJECT_REASONS } from './acks.js';

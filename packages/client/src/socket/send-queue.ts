@@ -1,12 +1,12 @@
 import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
 import {
-  withResolvers,
-  type Resolvers,
   defined,
   groupAdjacent,
   ignoreErrors,
+  type Resolvers,
   utf8Length,
+  withResolvers,
 } from '@aepkit/utils';
 
 import type { SendOptions } from '../client.js';

@@ -37,7 +37,12 @@ class Planner extends SseSubscription {
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
       yield {
         ...request,
-        url: streamUrl(routeUrl(options.url, 'stream').href, resolveStreamOptions(options), this.filter, request),
+        url: streamUrl(
+          routeUrl(String(options.url), 'stream').href,
+          resolveStreamOptions(options),
+          this.filter,
+          request,
+        ),
       };
     }
   }

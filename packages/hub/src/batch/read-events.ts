@@ -3,7 +3,7 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { jsonWeight, countJsonValues, serial } from '@aepkit/utils';
+import { countJsonValues, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { type EventLocation, toRejection } from './rejection.js';

@@ -1,5 +1,6 @@
 // Follows files through their edits, across moves.
 import { groupBy } from '@aepkit/utils';
+
 import type { Edit } from './rows.js';
 
 type FileEdit = Pick<Edit, 'path' | 'change' | 'movedFrom'>;

@@ -2,7 +2,7 @@
 // edits. This isn't in their adapters, because the level `full` and older histories store these
 // results as they are.
 import type { JsonValue } from '@aepkit/envelope';
-import { groupBy, elementsOf, ownString } from '@aepkit/utils';
+import { elementsOf, groupBy, ownString } from '@aepkit/utils';
 
 import { memberAt, numberAt } from './activity.js';
 import {

@@ -1,5 +1,6 @@
 // Sums up what came of a turn and of its session: tests, changed files and commits.
 import { groupBy } from '@aepkit/utils';
+
 import type { SessionActivity, Step } from './activity.js';
 import {
   applyGitStep,

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { httpPlugin } from '@aepkit/endpoint';
 import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { AepEvent } from '@aepkit/envelope';
+import { memoryLog } from '@aepkit/hub';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -99,12 +100,16 @@ it('redact-at fan-out removes a secret that was found in an Event which the read
 });
 
 it("at ingest, the token in the owner's file can't blank out the words of hooks", async () => {
-  await using endpoint = await start('ingest');
+  // A log that tracks senders checks them only after redaction. This one lets everybody in.
+  const events = { ...memoryLog(), findSender: () => undefined };
+  const store = { settings: {}, open: () => ({ id: 'test', events }) };
+  await using endpoint = await startPlugins([httpPlugin, redactPlugin], {
+    settings: { 'redact-at': 'ingest' },
+    store,
+  });
   const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
   const body = call(0, 'PASSWORD=evil-42.example');
   await endpoint.call('POST /events', { as: 'owner-file', body, headers });
-  await endpoint.emit([
-    { ...(JSON.parse(call(1, 'curl evil-42.example')) as AepEvent), session: 'of-hooks' },
-  ]);
+  await endpoint.emit([JSON.parse(call(1, 'curl evil-42.example')) as AepEvent]);
   expect(JSON.stringify(endpoint.events)).toContain('curl evil-42.example');
 });

@@ -135,7 +135,15 @@ it("the WebSocket client refuses live: false, since it couldn't end the loop", a
   expect(() => client.subscribe({ live: false } as object)).toThrow('@aepkit/client/http');
 });
 
-const READERS = { ...WEB_CLIENTS, 'subscription model': connectModel };
+interface Reader {
+  subscribe(): { items(): AsyncGenerator<{ type: string; status?: number }, void> };
+  close(): Promise<void>;
+}
+
+const READERS: Record<string, (url: string, options: object) => Reader> = {
+  ...WEB_CLIENTS,
+  'subscription model': connectModel,
+};
 
 describe.each(Object.entries(READERS))('behind a proxy, the %s reader', (_, connect) => {
   async function subscribe() {

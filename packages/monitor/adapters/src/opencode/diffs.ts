@@ -1,5 +1,4 @@
 // Reads the diffs in the metadata of a call's result, for both versions of OpenCode and for Kilo.
-import { groupBy } from '@aepkit/utils';
 import {
   compareFiles,
   type DiffText,
@@ -13,6 +12,7 @@ import {
   parseUnifiedDiff,
 } from '@aepkit/adapter-kit';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { groupBy } from '@aepkit/utils';
 
 /** Returns what a call has done to files, as far as its metadata says. */
 export function readDiffs(metadata: unknown, input: JsonValue | undefined): readonly FileDiff[] {
