@@ -1,6 +1,6 @@
 export { callbackSink } from './callback-sink.js';
 export { HubError } from './errors.js';
-export { memoryLog } from './event-log.js';
+export { followLog, memoryLog } from './event-log.js';
 export { createHub, Hub } from './hub.js';
 export { IngestQueue, type IngestQueueOptions } from './ingest-queue.js';
 export { findWrittenSessions, sessionTakenError } from './sender.js';
@@ -37,6 +37,8 @@ export type {
   CommittedBatch,
   EventLog,
   Exhausted,
+  Follower,
+  FollowHandler,
   LogOffset,
   ReplayFrom,
   ReplayHint,
