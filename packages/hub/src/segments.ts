@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { Fifo } from '@aepkit/utils';
+import { defined, Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
 import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
@@ -224,8 +224,20 @@ function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDe
 }
 
 function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {
-  if (subscriptions.some(({ filter }) => filter.sessions === undefined)) return {};
-  return { sessions: new Set(subscriptions.flatMap(({ filter }) => [...(filter.sessions ?? [])])) };
+  const sessions = unite(subscriptions.map(({ filter }) => filter.sessions));
+  const types = unite(subscriptions.map(({ filter }) => toTypePrefixes(filter)));
+  return defined({ sessions, typePrefixes: types && [...types] });
+}
+
+/** `undefined` stands for all values. */
+function unite(lists: readonly (Iterable<string> | undefined)[]): Set<string> | undefined {
+  return lists.includes(undefined) ? undefined : new Set(lists.flatMap((list = []) => [...list]));
+}
+
+function toTypePrefixes({ source }: LiveSubscription['filter']): string[] | undefined {
+  if (source['type'] === undefined) return undefined;
+  const types = [source['type']].flat().filter((type) => typeof type === 'string');
+  return types.map((type) => type.replace('*', ''));
 }
 
 function isLimited({ senders }: LiveSubscription): boolean {
@@ -240,9 +252,9 @@ async function limitToSenders(
   log: EventLog,
   subscriptions: readonly LiveSubscription[],
 ): Promise<ReplayHint> {
-  const { sessions } = toReplayHint(subscriptions);
+  const { sessions, ...rest } = toReplayHint(subscriptions);
   const own = (await log.findSessions?.(subscriptions[0]?.senders ?? [])) ?? [];
-  return { sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
+  return { ...rest, sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
 }
 
 /** Returns the subscription of a replay that has only one. */

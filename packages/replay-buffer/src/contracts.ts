@@ -71,6 +71,12 @@ export type ReplayFrom =
 export interface ReplayHint {
   /** Only Events of these sessions are wanted. */
   readonly sessions?: ReadonlySet<string>;
+  /**
+   * Only Events whose type starts with one of these strings are wanted. A log may leave out other
+   * Events, and in a replay of `all`, sessions without a wanted one. Gap markers and the replay
+   * depth still count every Event. The strings are untrusted input.
+   */
+  readonly typePrefixes?: readonly string[];
 }
 
 /**
