@@ -60,12 +60,13 @@ export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
 /**
  * Where a replay starts: after the named positions, at the start of every stored session, or after
- * an offset in the order of arrival.
+ * an offset in the order of arrival. With `skipEvicted`, it returns whatever is left after that
+ * offset instead of throwing `replay-evicted`.
  */
 export type ReplayFrom =
   | { readonly type: 'positions'; readonly positions: readonly Position[] }
   | { readonly type: 'all' }
-  | { readonly type: 'offset'; readonly offset: number };
+  | { readonly type: 'offset'; readonly offset: number; readonly skipEvicted?: boolean };
 
 /** Names the Events that are wanted, so that a replay can read less. */
 export interface ReplayHint {
@@ -82,6 +83,7 @@ export interface ReplayHint {
 /**
  * One step of a replay.
  *
+ * - `event`: has the Event's `offset` in a replay from an offset.
  * - `exhausted`: Events after the requested position are missing. `epoch` and `seq` are those of
  *   the next stored Event. This step comes before the Events of its session.
  * - `session-end`: comes after the last Event of a session, also if it has none. `gap`: Events are
@@ -92,7 +94,7 @@ export interface ReplayHint {
  *   `after`.
  */
 export type Replayed =
-  | { readonly type: 'event'; readonly event: WireEvent }
+  | { readonly type: 'event'; readonly event: WireEvent; readonly offset?: number }
   | {
       readonly type: 'exhausted';
       readonly session: string;

@@ -51,14 +51,14 @@ export class Replay {
    * Returns Events in the order of arrival. Admitted Events are numbered without gaps, so a missing
    * number means an evicted Event.
    */
-  *byArrival(after: number): Generator<readonly Replayed[], void, void> {
+  *byArrival(after: number, skipEvicted = false): Generator<readonly Replayed[], void, void> {
     let last = after;
     while (last < this.#upTo) {
       const event = this.#contents.log.after(last, this.#upTo);
-      if (event?.offset !== last + 1 && this.#mayHaveLost(last)) break;
+      if (event?.offset !== last + 1 && !skipEvicted && this.#mayHaveLost(last)) break;
       last = event?.offset ?? this.#upTo;
       if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) {
-        this.#add(event);
+        this.#add(event, event.offset);
       }
       if (this.#isFull()) yield this.#take();
     }
@@ -166,9 +166,11 @@ export class Replay {
     return this.#sessions === undefined || [...this.#sessions].some(hasLost);
   }
 
-  #add(stored: StoredEvent): void {
+  #add(stored: StoredEvent, offset?: number): void {
     const event = stored.wire();
-    this.#steps.push({ type: 'event', event });
+    this.#steps.push(
+      offset === undefined ? { type: 'event', event } : { type: 'event', event, offset },
+    );
     this.#textLength += event.json.length;
   }
 

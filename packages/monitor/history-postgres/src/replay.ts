@@ -60,7 +60,7 @@ export async function* replay(
 ): AsyncGenerator<readonly Replayed[]> {
   switch (from.type) {
     case 'offset':
-      yield* replayLog(query, from.offset, bounds);
+      yield* replayLog(query, from, bounds);
       break;
     case 'positions':
       for (const [session, after] of lowestPositions(from.positions)) {
@@ -101,7 +101,7 @@ export async function deletedPosition(
 
 async function* replayLog(
   query: Query,
-  from: number,
+  from: Extract<ReplayFrom, { type: 'offset' }>,
   { upTo, wanted }: ReplayBounds,
 ): AsyncGenerator<readonly Replayed[]> {
   // Unwanted Events come without `json` and count for the LIMIT. With the conditions in WHERE, one
@@ -110,13 +110,13 @@ async function* replayLog(
     limitBytes(`SELECT pos, CASE WHEN admission = 'admitted' AND ($3::uuid[] IS NULL OR session IN (SELECT session FROM sessions WHERE name_key = ANY ($3)))
     THEN json END AS json FROM events WHERE pos > $1 AND pos <= $2 ORDER BY pos LIMIT ${PAGE_EVENTS}`);
   const names = wanted === undefined ? null : Array.from(wanted, digestName);
-  let after = from;
+  let after = from.offset;
   while (after < upTo) {
     const rows = await query<{ pos: number; json: string | null }>(sql, after, upTo, names);
-    await checkDeleted(query, 'last_pos > $1', after);
+    if (from.skipEvicted !== true) await checkDeleted(query, 'last_pos > $1', after);
     after = rows.at(-1)?.pos ?? upTo;
     yield rows.flatMap(({ pos, json }) =>
-      json === null ? [] : [{ type: 'event', event: new LogEvent(json, pos) }],
+      json === null ? [] : [{ type: 'event', event: new LogEvent(json, pos), offset: pos }],
     );
   }
 }

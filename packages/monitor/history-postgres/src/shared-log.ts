@@ -218,9 +218,10 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   ): Promise<void> {
     const isNext = previous_tag === this.head.tag && this.offset === this.head.pos;
     if (isNext && !admissions.includes('duplicate')) {
+      const offsets = events.map((_, index) => this.offset + index + 1);
       this.offset += events.length;
       this.head = { ...this.head, pos: this.offset, tag: commit_tag };
-      this.emit('commit', { events, admissions, senders, offset: this.offset });
+      this.emit('commit', { events, admissions, senders, offsets, offset: this.offset });
     } else {
       await this.#read(commit_tag);
     }
@@ -261,6 +262,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
           events,
           admissions: rows.map(({ admission }) => admission),
           senders: rows.map(({ sender }) => sender),
+          offsets: rows.map(({ at }) => at),
           offset: this.offset,
         });
       }

@@ -153,6 +153,7 @@ export class GroupCommit {
     this.#inFlight -= 1;
     // The writer gets its next group before this thread is busy with fan-out.
     this.#sendGroups();
+    let last = this.offset;
     this.offset = offset;
     const committed = {
       events: [] as WireEvent[],
@@ -177,7 +178,8 @@ export class GroupCommit {
         resolve(result);
       }
     }
-    if (committed.events.length > 0) this.#announce(committed);
+    const offsets = committed.admissions.map((result) => (result === 'duplicate' ? last : ++last));
+    if (committed.events.length > 0) this.#announce({ ...committed, offsets });
     this.#settled.wake();
   }
 

@@ -38,9 +38,7 @@ const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND ki
  * `replay-evicted` if some of them are deleted.
  */
 export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
-  return from.type === 'offset'
-    ? replayLog(db, from.offset, bounds)
-    : replaySessions(db, from, bounds);
+  return from.type === 'offset' ? replayLog(db, from, bounds) : replaySessions(db, from, bounds);
 }
 
 /**
@@ -49,7 +47,7 @@ export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Re
  */
 function* replayLog(
   db: Database,
-  after: LogOffset,
+  { offset: after, skipEvicted = false }: Extract<ReplayFrom, { type: 'offset' }>,
   { upTo, wanted }: ReplayBounds,
 ): Read<Replayed> {
   const wantedIds =
@@ -61,13 +59,16 @@ function* replayLog(
   const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
     // `deleted` has only hashes of names, so this also throws for a session that is not in
     // `wanted`. The consumer then resumes by position.
-    if (db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined) {
+    if (
+      !skipEvicted &&
+      db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined
+    ) {
       throw evictedError();
     }
     return db.arrays(sql, ...where.values, offset, upTo);
   });
   for (const { json, offset } of rows) {
-    yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset) };
+    yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset), offset };
   }
 }
 
