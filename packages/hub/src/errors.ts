@@ -83,3 +83,36 @@ export class HubError extends CodedError<HubErrorCode> {
     return isStatusError(value, 'HubError');
   }
 }
+
+/** Code of a {@link LogError}. Only `unavailable` is worth a retry. */
+export type LogErrorCode =
+  'unavailable' | 'replay-evicted' | 'corrupt' | 'newer-schema' | 'older-schema' | 'closed';
+
+/** An error of a durable log. The hub adds its `advice` to a 503. */
+export class LogError<Code extends string = LogErrorCode> extends CodedError<Code> {
+  override readonly name: string = 'LogError';
+  /**
+   * The problem and its remedy, if we know one. Unlike `message`, it names no file, host or user,
+   * so any client may see it.
+   */
+  readonly advice: string | undefined;
+
+  constructor(
+    code: NoInfer<Code>,
+    message: string,
+    options?: ErrorOptions & { readonly advice?: string | undefined },
+  ) {
+    super(code, message, options);
+    this.advice = options?.advice;
+  }
+}
+
+/**
+ * Returns the error for a replay whose Events were deleted. A replay must not skip them silently.
+ */
+export function evictedError(): LogError {
+  return new LogError(
+    'replay-evicted',
+    'Events of this replay were deleted. Resume from the last position that you received',
+  );
+}

@@ -10,7 +10,7 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../../src/index.js';
-import { hasPooler, hasPostgres, startPostgres } from '../postgres-server.js';
+import { hasPooler, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { ndjson, post } from '../support.js';
 
 let dir: TempDir;
@@ -96,9 +96,9 @@ describe(
       expect(statements).toHaveLength(2);
     });
 
-    it('asks for an empty database if another program has a table of the same name', async () => {
-      await server.sql('shared', 'CREATE TABLE events ()');
-      expect(await tryStore(urlOf('aepkit', 'shared'))).toContain('an empty database');
+    it('shares a database with a program that has tables of the same names', async () => {
+      await server.sql('shared', 'CREATE TABLE events ()', 'CREATE TABLE state ()');
+      expect(await tryStore(urlOf('aepkit', 'shared'))).toBe('stores');
     });
 
     it('a collector whose clock is a year ahead deletes nothing, even with a new data folder', async () => {

@@ -20,7 +20,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 
 import { type Collector, startCollector } from '../../src/index.js';
 import { cancel, connectOperator, testAgent } from '../postgres-agents.js';
-import { hasPostgres, startPostgres } from '../postgres-server.js';
+import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import {
   asOwner,
   launchCollector,

@@ -16,22 +16,27 @@ import {
   fold,
   reportsAnswer,
   type SentJson,
-  SEQUENCED,
   TIME_COLUMNS,
   toRecency,
 } from '@aepkit/history/rules';
+import { SEQUENCED } from '@aepkit/hub/durable';
+import {
+  digestName,
+  type Head,
+  limitBytes,
+  type Query,
+  unescaped,
+} from '@aepkit/log-postgres/extend';
 
-import type { Query } from './database.js';
-import type { Head } from './shared-log.js';
-import { digestName, jsonb, limitBytes, unescaped } from './sql.js';
+import { jsonb } from './sql.js';
 
 const STEP_EVENTS = 500;
 /** Sessions that one step of a rebuild works on. */
 const STEP_SESSIONS = 10;
 
 /** A command is stored with any source that shares the name of its session. */
-const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id_key IN ($1, $2)
-  AND session + 0 IN (SELECT session FROM sessions WHERE name_key = $3 AND source IS NOT NULL) ORDER BY pos + 0`;
+const ANSWER_EVENTS = `SELECT json, sender FROM aepkit.events WHERE id_key IN ($1, $2)
+  AND session + 0 IN (SELECT session FROM aepkit.sessions WHERE name_key = $3 AND source IS NOT NULL) ORDER BY pos + 0`;
 
 /** A row of the table `facts`: one of `@aepkit/activity`, such as a turn or a call. */
 interface Fact {
@@ -67,36 +72,35 @@ interface StoredActivity {
  * failover has lost the Events that it has read. `won` has no row then, and all other parts depend
  * on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the
  * revision at the start, $2 is `Head.tag`, and $3 the offset reached. `Step.changes` returns $4 to
- * $7. `aep_after` returns a higher revision that follows the clock, so that no revision is used
+ * $7. `next_revision` returns a higher revision that follows the clock, so that no revision is used
  * twice after a failover.
  */
 const SAVE = `
   WITH won AS (
-    UPDATE state SET derived = $3, revision = aep_after(revision) + jsonb_array_length($4)
-    WHERE revision = $1 AND EXISTS (SELECT FROM commits WHERE tag = $2) RETURNING revision
+    UPDATE aepkit.state SET derived = $3, revision = aepkit.next_revision(revision) + jsonb_array_length($4)
+    WHERE revision = $1 AND EXISTS (SELECT FROM aepkit.commits WHERE tag = $2) RETURNING revision
   ), saved AS (
-    INSERT INTO activities SELECT given.*, revision - jsonb_array_length($4) + row_number() OVER ()
+    INSERT INTO aepkit.activities SELECT given.*, revision - jsonb_array_length($4) + row_number() OVER ()
     FROM won, jsonb_to_recordset($4) AS given (session bigint, json text, folder text, project text, branch text, behind boolean)
     ON CONFLICT (session) DO UPDATE SET json = excluded.json, folder = excluded.folder, project = excluded.project,
       branch = excluded.branch, behind = excluded.behind, revision = excluded.revision
   ), cleared AS (
-    DELETE FROM facts WHERE session = ANY ($5) AND EXISTS (SELECT FROM won)
+    DELETE FROM aepkit.facts WHERE session = ANY ($5) AND EXISTS (SELECT FROM won)
   ), added AS (
-    INSERT INTO facts SELECT given.* FROM won, jsonb_populate_recordset(NULL::facts, $6) AS given
+    INSERT INTO aepkit.facts SELECT given.* FROM won, jsonb_populate_recordset(NULL::aepkit.facts, $6) AS given
     ON CONFLICT (session, kind, number) DO UPDATE SET time = excluded.time, data = excluded.data
   )
-  INSERT INTO search SELECT given.* FROM won, jsonb_populate_recordset(NULL::search, $7) AS given`;
+  INSERT INTO aepkit.search SELECT given.* FROM won, jsonb_populate_recordset(NULL::aepkit.search, $7) AS given`;
 
 /**
- * Reads some Events into activities and the search. Returns false if another process does this
- * work. A lease says which one does it. If a process continues after its lease has ended,
- * {@link SAVE} ignores its outdated step.
+ * Reads some Events into activities and the search. If a process continues after its lease has
+ * ended, {@link SAVE} ignores its outdated step.
  */
-export async function derive(query: Query, worker: string, head: Head): Promise<boolean> {
-  const lease =
-    "UPDATE state SET holder = $1, lease = now() + interval '3 s' WHERE holder = $1 OR lease < now() RETURNING derived, revision";
-  const [state] = await query<{ derived: number; revision: number }>(lease, worker);
-  if (state === undefined) return false;
+export async function derive(query: Query, head: Head): Promise<void> {
+  const [state] = await query<{ derived: number; revision: number }>(
+    'SELECT derived, revision FROM aepkit.state',
+  );
+  if (state === undefined) return;
   const step = new Step(query);
   await step.readAgain(state.derived);
   // Limit the step by a range of offsets. With a LIMIT in the query, PostgreSQL may sort all later
@@ -104,7 +108,6 @@ export async function derive(query: Query, worker: string, head: Head): Promise<
   const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
   const derived = await step.read(state.derived, Math.max(state.derived, upTo));
   await query(SAVE, state.revision, head.tag, derived, ...step.changes());
-  return true;
 }
 
 /** Collects the changes of one step in memory, so that one statement can store them. */
@@ -121,8 +124,8 @@ class Step {
 
   /** Reads the next Events of the log, and returns the offset that it has reached. */
   async read(after: number, upTo: number): Promise<number> {
-    const sql = `SELECT pos, session, kind, time, json, arrived_at AS "arrivedAt" FROM events WHERE pos > $1 AND pos <= $2
-      AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos`;
+    const sql = `SELECT pos, session, kind, time, json, arrived_at AS "arrivedAt" FROM aepkit.events WHERE pos > $1 AND pos <= $2
+      AND NOT EXISTS (SELECT FROM aepkit.deleted WHERE session = events.session) ORDER BY pos`;
     const rows = await this.#query<{
       pos: number;
       session: number;
@@ -174,7 +177,7 @@ class Step {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
       // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them,
       // the activity lacks the later ones.
-      const sql = `SELECT epoch, seq, json, arrived_at AS "arrivedAt" FROM events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
+      const sql = `SELECT epoch, seq, json, arrived_at AS "arrivedAt" FROM aepkit.events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
         ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
       const rows = await this.#query<{
         epoch: number;
@@ -212,7 +215,7 @@ class Step {
 
   async #load(condition: string, ...values: readonly unknown[]): Promise<void> {
     const rows = await this.#query<ActivityRow>(
-      `SELECT session, source, name, json, behind FROM activities JOIN sessions USING (session) WHERE ${condition}`,
+      `SELECT session, source, name, json, behind FROM aepkit.activities JOIN aepkit.sessions USING (session) WHERE ${condition}`,
       ...values,
     );
     for (const { session, source, name, json, behind } of rows) {
@@ -268,7 +271,7 @@ class Step {
     );
     if (changed !== undefined) return changed;
     const sql =
-      'SELECT * FROM facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
+      'SELECT * FROM aepkit.facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
     const [stored] = await this.#query<Fact>(sql, session, kind, jsonb(values));
     if (stored !== undefined) this.#put(stored);
     return stored;

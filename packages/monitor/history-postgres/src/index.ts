@@ -1,3 +1,3 @@
-export { checkUrl, openPostgresHistory } from './open-history.js';
+export { openPostgresHistory } from './open-history.js';
 
 export type { PostgresHistory, PostgresOptions } from './open-history.js';

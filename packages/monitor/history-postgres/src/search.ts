@@ -10,10 +10,10 @@ import {
   SentEvent,
   toPathParts,
 } from '@aepkit/history/rules';
+import { limitBytes, type Query } from '@aepkit/log-postgres/extend';
 
-import type { Query } from './database.js';
 import { OF_SENDERS } from './senders.js';
-import { conditions, jsonb, limitBytes } from './sql.js';
+import { conditions, jsonb } from './sql.js';
 
 /** Maximum number of steps for one page. A step is one query for candidates. */
 const PAGE_STEPS = 10;
@@ -24,7 +24,7 @@ const STEP_EVENTS = 500;
 
 /** The key of an id is `digestName`: the beginning of a digest of its JSON text. */
 const EDITING = `(id_key, session) IN (
-  SELECT left(encode(sha256(convert_to((data -> 'event')::text, 'UTF8')), 'hex'), 32)::uuid, session FROM facts, unnest(?::text[]) AS part
+  SELECT left(encode(sha256(convert_to((data -> 'event')::text, 'UTF8')), 'hex'), 32)::uuid, session FROM aepkit.facts, unnest(?::text[]) AS part
   WHERE kind = 'edits' AND strpos('/' || replace(data ->> 'path', chr(92), '/') || '/', part) > 0)`;
 
 /**
@@ -33,9 +33,9 @@ const EDITING = `(id_key, session) IN (
  * for calls, by time for turns. If the Event or a turn has no `run`, the time alone decides.
  */
 const CONTEXT = `SELECT
-  (SELECT data FROM facts WHERE kind = 'calls' AND session + 0 = hit.session
+  (SELECT data FROM aepkit.facts WHERE kind = 'calls' AND session + 0 = hit.session
      AND (md5(data ->> 'startEvent') = md5(hit.id) OR md5(data ->> 'endEvent') = md5(hit.id)) LIMIT 1) || owner AS call,
-  (SELECT data FROM facts WHERE kind = 'turns' AND session = hit.session AND time + 0 <= hit.time
+  (SELECT data FROM aepkit.facts WHERE kind = 'turns' AND session = hit.session AND time + 0 <= hit.time
      AND coalesce(data ->> 'run' = hit.run, true) ORDER BY time + 0 DESC, number DESC LIMIT 1) || owner AS turn
   FROM ROWS FROM (jsonb_to_recordset($1) AS (session bigint, time float8, id text, run text)) WITH ORDINALITY AS hit,
     jsonb_build_object('sessionId', hit.session) AS owner ORDER BY hit.ordinality`;
@@ -59,7 +59,7 @@ interface Sought {
 /** See `History.search` in `@aepkit/history`. */
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
   const { words, limit, floor, top } = planSearch(wanted);
-  const endSql = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
+  const endSql = `SELECT recency FROM aepkit.search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
   const [endRow] = await query<{ recency: number }>(endSql, top, floor);
   const end = endRow?.recency ?? floor;
 
@@ -104,7 +104,7 @@ function readCandidates(
     where.values.push(`%${literal}%`);
     where.sql += ` AND text LIKE $${where.values.length}`;
   }
-  const sql = `SELECT recency, pos, session, time, json, sender FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
+  const sql = `SELECT recency, pos, session, time, json, sender FROM aepkit.search JOIN aepkit.events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
   return query(limitBytes(sql), ...where.values);
 }
 

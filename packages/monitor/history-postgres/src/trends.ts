@@ -9,9 +9,9 @@ import type {
   Wait,
 } from '@aepkit/history';
 import { QUARTER_MS, sizeClass, TOKENS } from '@aepkit/history/rules';
+import { type Query, sqlInteger, unescaped } from '@aepkit/log-postgres/extend';
 
-import type { Query } from './database.js';
-import { conditions, sqlInteger, unescaped } from './sql.js';
+import { conditions } from './sql.js';
 
 /** Number of sessions that one statement reads. */
 const STEP_SESSIONS = 100;
@@ -28,24 +28,24 @@ const number = (member: string): string => `(data ->> '${member}')::float8`;
  * `UNION ALL` adds turns without tokens.
  */
 const USAGE = `
-  SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
+  SELECT used.*, coalesce((SELECT ${number('calls')} FROM aepkit.facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
     SELECT session AS "sessionId", (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'tier' AS tier, data ->> 'currency' AS currency, data ->> 'branch' AS branch, min(time) AS time,
       ${['requests', 'cost', ...TOKENS].map((name) => `sum(${number(name)}) AS "${name}"`).join(', ')}
-    FROM facts WHERE kind = 'usages' AND ${IN_STEP}
+    FROM aepkit.facts WHERE kind = 'usages' AND ${IN_STEP}
     GROUP BY session, turn, model, tier, currency, branch, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, data ->> 'requests' IS NULL,
       ${sizeClass(`${number('inputTokens')} / greatest(${number('requests')}, 1)`)}
     UNION ALL
     SELECT session, number, NULL, NULL, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
-    FROM facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0
+    FROM aepkit.facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0
   ) AS used ORDER BY "sessionId", turn`;
 
 const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${number('settledAt')} AS "settledAt", ${number('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
-  FROM facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
+  FROM aepkit.facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
 
 const NOTABLE_CALLS = `SELECT session AS "sessionId", data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${number('ms')} AS ms,
     CASE WHEN data ->> 'outcome' = 'failed' THEN data ->> 'text' END AS text, (data ->> 'text' IS NOT NULL)::int AS "hasInput",
     data ->> 'outcome' AS outcome, data ->> 'errorLine' AS "errorLine", ${number('exitCode')} AS "exitCode"
-  FROM facts WHERE kind = 'calls' AND ${IN_STEP}
+  FROM aepkit.facts WHERE kind = 'calls' AND ${IN_STEP}
     AND (data ->> 'command' IS NOT NULL OR data ->> 'outcome' = 'failed' OR data ->> 'text' IS NULL) ORDER BY session, number`;
 
 /** Returns the tokens of a period, by session and turn. */
@@ -72,7 +72,7 @@ export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> 
   });
   const sql = `SELECT data ->> 'tool' AS tool, count(*) AS calls, count(*) FILTER (WHERE data ->> 'outcome' = 'failed') AS failed,
       coalesce(sum(${number('ms')}), 0) AS ms, percentile_disc(0.5) WITHIN GROUP (ORDER BY ${number('ms')}) AS "medianMs"
-    FROM facts JOIN sessions USING (session) JOIN activities USING (session) WHERE kind = 'calls' AND ${where.sql} GROUP BY 1 ORDER BY ms DESC, calls DESC`;
+    FROM aepkit.facts JOIN aepkit.sessions USING (session) JOIN aepkit.activities USING (session) WHERE kind = 'calls' AND ${where.sql} GROUP BY 1 ORDER BY ms DESC, calls DESC`;
   return query(sql, ...where.values);
 }
 
@@ -109,7 +109,7 @@ async function* bySession<Row extends SessionOfPeriod>(
   let after: number | undefined = 0;
   while (after !== undefined) {
     const where = conditions({ ...selectSessions(period), 'session > ?': after });
-    const next = `SELECT session AS "sessionId", agent, folder, project, branch FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
+    const next = `SELECT session AS "sessionId", agent, folder, project, branch FROM aepkit.sessions JOIN aepkit.activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
     const sessions = new Map(
       found.map((each) => [each.sessionId, { ...each, agent: unescaped(each.agent) }]),

@@ -1,10 +1,10 @@
 // The one change of stored Events: a copy of a higher capture level takes their place. Source, id
 // and position stay, as they do when an Event is lowered (AEP-0001 §8.2).
 import { captureOf, captureRank, parseStored } from '@aepkit/envelope';
+import { SEQUENCED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 import { deriveAgain } from './derive.js';
-import { SEQUENCED } from './schema.js';
 
 const FIND = `SELECT offset, recency, session, json FROM events
   WHERE id = ? AND source = (SELECT source FROM sources WHERE uri = ?) AND kind = ${SEQUENCED}

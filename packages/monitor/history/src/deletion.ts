@@ -2,13 +2,15 @@
 // from the file. After a crash, the next start continues.
 import { rmSync, statSync } from 'node:fs';
 
+import { ANCHORED, SEQUENCED } from '@aepkit/hub/durable';
+
 import type { Database } from './database.js';
 import { clearDerived } from './derive.js';
 import { HistoryError, toHistoryError } from './errors.js';
 import { hashName, nthHighest } from './positions.js';
 import { listCopies } from './prepare-file.js';
 import { chooseExpired, type Retention, sumBytes, type Unit } from './retention.js';
-import { ANCHORED, LOOSE, NO_SOURCE, readState, SEQUENCED } from './schema.js';
+import { LOOSE, NO_SOURCE, readState } from './schema.js';
 
 /** Events that one step deletes. */
 const STEP_EVENTS = 200;

@@ -17,11 +17,12 @@ import {
   type Turn,
 } from '@aepkit/activity';
 import { type AepEvent, epochOf } from '@aepkit/envelope';
+import { SEQUENCED } from '@aepkit/hub/durable';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';
 import { fold } from './fold.js';
-import { NO_SOURCE, readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
+import { NO_SOURCE, readState, ROW_TABLES, type State } from './schema.js';
 
 /**
  * `rows`: activities with their rows. `search`: these, and the index of words. `recent`: like

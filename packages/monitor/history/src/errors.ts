@@ -1,4 +1,5 @@
-import { CodedError, ownString } from '@aepkit/utils';
+import { LogError } from '@aepkit/hub/durable';
+import { ownString } from '@aepkit/utils';
 
 /**
  * Why a {@link HistoryError} was thrown. The README explains each code.
@@ -22,22 +23,8 @@ export type HistoryErrorCode =
  * An error of this package. Programs match `code`; `message` tells people which file it is and what
  * helps.
  */
-export class HistoryError extends CodedError<HistoryErrorCode> {
+export class HistoryError extends LogError<HistoryErrorCode> {
   override readonly name: string = 'HistoryError';
-  /**
-   * The problem and its remedy, if we know one. Unlike `message`, it names no file, host or user,
-   * so any client may see it.
-   */
-  readonly advice: string | undefined;
-
-  constructor(
-    code: HistoryErrorCode,
-    message: string,
-    options?: ErrorOptions & { readonly advice?: string | undefined },
-  ) {
-    super(code, message, options);
-    this.advice = options?.advice;
-  }
 }
 
 /** A problem of SQLite or of the file system, and for which we know a remedy. */
@@ -126,6 +113,7 @@ export function findProblem(error: unknown): Problem | undefined {
  */
 export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
+  if (error instanceof LogError) return fromFailure(error as LogError);
   const text = error instanceof Error ? error.message : String(error);
   const problem = findProblem(error);
   const advice = problem === undefined ? undefined : ADVICE[problem];
@@ -149,16 +137,6 @@ export function replacedError(path: string): HistoryError {
 /** Returns the error for a call after `close`. */
 export function closedError(path: string): HistoryError {
   return new HistoryError('closed', `${path} is closed. Open it again`);
-}
-
-/**
- * Returns the error for a replay whose Events were deleted. A replay must not skip them silently.
- */
-export function evictedError(): HistoryError {
-  return new HistoryError(
-    'replay-evicted',
-    'Events of this replay were deleted. Resume from the last position that you received',
-  );
 }
 
 /** A {@link HistoryError} in a form that can cross to another thread. */

@@ -1,5 +1,6 @@
 // Entry `@aepkit/history/memory`: the schema, writer and queries of a history, without its file and
 // its thread. The demo runs this in a browser, on SQLite's WebAssembly build.
+import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { addListener } from '@aepkit/utils';
 
 import { Database } from './database.js';
@@ -9,7 +10,6 @@ import { GroupCommit } from './group-commit.js';
 import type { History, HistoryReader } from './history.js';
 import { setMarks } from './marks.js';
 import { migrate } from './migrations.js';
-import { REPLAY_LIMITS } from './options.js';
 import { createQueries } from './read-history.js';
 import { Reader } from './reader.js';
 import { Writer } from './writer.js';

@@ -1,7 +1,6 @@
+import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { checkLimit, resolveLimits } from '@aepkit/utils';
 
-/** Defaults of the options `buffer` and `sessions`. */
-export const REPLAY_LIMITS = { buffer: 10_000, sessions: 1000 };
 const LEAST_MAX_BYTES = 1024 ** 2;
 
 /** How {@link openHistory} opens a store. */

@@ -1,14 +1,9 @@
+import { NEWEST, START } from '@aepkit/hub/durable';
 import { hash } from 'node:crypto';
 
 import type { SeqPosition, StoredPosition } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
-
-/** No offset, time or position is higher. */
-export const NEWEST: number = Number.MAX_SAFE_INTEGER;
-
-/** A place before all rows. */
-export const START: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
 
 /** Some Events of one session. */
 export interface EventRange {

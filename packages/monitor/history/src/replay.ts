@@ -4,21 +4,24 @@
 // work that found no item, so that its caller can pause.
 import { lowestPositions, type SeqPosition } from '@aepkit/envelope';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
-
-import { conditions, type Database, IN_LIST } from './database.js';
-import { evictedError } from './errors.js';
-import { LogEvent } from './event-queries.js';
-import { deletedPosition, findSessionIds, nthHighest, START } from './positions.js';
-import type { Read } from './reader.js';
 import {
+  ANCHORED,
   endOfUnknown,
+  evictedError,
   isExhausted,
+  LogEvent,
   planRuns,
   type ReplayBounds,
   type ReplayRun,
   type ReplayWindow,
-} from './replay-rules.js';
-import { ANCHORED, NO_SOURCE, SEQUENCED } from './schema.js';
+  SEQUENCED,
+  START,
+} from '@aepkit/hub/durable';
+
+import { conditions, type Database, IN_LIST } from './database.js';
+import { deletedPosition, findSessionIds, nthHighest } from './positions.js';
+import type { Read } from './reader.js';
+import { NO_SOURCE } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
 
 /** One of the sources that share the name of a session. */

@@ -1,5 +1,6 @@
 // Saves what is readable of a damaged history.
 import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
+import { SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { replaceHistory } from './backup.js';
@@ -7,7 +8,7 @@ import { type Database, withDatabase } from './database.js';
 import { findProblem, HistoryError } from './errors.js';
 import { migrate } from './migrations.js';
 import { hasContent, locateFile, readSchemaVersion } from './prepare-file.js';
-import { NO_SOURCE, SEQUENCED, UNANCHORED } from './schema.js';
+import { NO_SOURCE } from './schema.js';
 
 /** Result of {@link rescueHistory}. */
 export interface Rescued {

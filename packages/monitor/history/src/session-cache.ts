@@ -2,10 +2,11 @@
 // none and is sorted after one: its anchor.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
+import { SEQUENCED, START } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
-import { hashName, nthHighest, START } from './positions.js';
-import { NO_SOURCE, SEQUENCED } from './schema.js';
+import { hashName, nthHighest } from './positions.js';
+import { NO_SOURCE } from './schema.js';
 
 /** Size at which the cache is full, in characters. */
 const CACHE_CHARS = 32 * 1024 ** 2;

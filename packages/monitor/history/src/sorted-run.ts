@@ -1,8 +1,8 @@
 // A run is a list of Events that one index returns in order. Reading a session merges its runs.
 // A session has one run for each source and each `kind` of position (`KINDS` in event-queries.ts).
 import { compareStored, type StoredPosition } from '@aepkit/envelope';
+import { START } from '@aepkit/hub/durable';
 
-import { START } from './positions.js';
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */

@@ -5,13 +5,14 @@ import { UNKNOWN } from '@aepkit/access/principal';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/activity';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Admission, LogOffset } from '@aepkit/hub';
+import { ANCHORED, SEQUENCED, START, UNANCHORED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
 import type { ResolvedOptions } from './options.js';
-import { nthHighest, START } from './positions.js';
-import { ANCHORED, NO_SOURCE, readState, SEQUENCED, UNANCHORED } from './schema.js';
+import { nthHighest } from './positions.js';
+import { NO_SOURCE, readState } from './schema.js';
 import { type Session, SessionCache } from './session-cache.js';
 
 /**

@@ -1,8 +1,8 @@
 import { compareStored } from '@aepkit/envelope';
+import { START } from '@aepkit/hub/durable';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { START } from '../src/positions.js';
 import { Merge, type SortedRow, sortedRun } from '../src/sorted-run.js';
 
 function runOf(

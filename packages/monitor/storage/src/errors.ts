@@ -1,9 +1,9 @@
-import { HistoryError } from '@aepkit/history';
+import { LogError } from '@aepkit/hub/durable';
 import { RouteError } from '@aepkit/plugin';
 
 /** Returns the error response for an error of the history. Undefined for other errors. */
 export function mapHistoryError(error: unknown): RouteError | undefined {
-  if (!(error instanceof HistoryError)) return undefined;
+  if (!(error instanceof LogError)) return undefined;
   if (error.code !== 'corrupt') {
     const reason = error.advice === undefined ? '' : `: ${error.advice}`;
     return new RouteError(503, 'unavailable', `the history cannot be used${reason}`, {

@@ -4,7 +4,8 @@ import { dirname, resolve } from 'node:path';
 
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
 import { defineStore, wrapErrors } from '@aepkit/endpoint';
-import { type History, HistoryError, openHistory } from '@aepkit/history';
+import { type History, openHistory } from '@aepkit/history';
+import { LogError } from '@aepkit/hub/durable';
 import { defineService, type Log, type Notice } from '@aepkit/plugin';
 import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
 
@@ -95,7 +96,7 @@ function inFolder<T>({ data }: StoreValues, step: () => T): T {
 
 function inDatabase<T>(step: () => T): T {
   const describe = (error: Error): string =>
-    error instanceof HistoryError
+    error instanceof LogError
       ? error.message
       : `${error.message}. Check store and store-password-file`;
   return wrapErrors('data-unusable', 'cannot use the database', step, describe);
@@ -128,7 +129,7 @@ async function rejectSquatted(folder: string): Promise<void> {
 
 /** Checks what needs no connection. */
 async function checkDatabase(values: StoreValues): Promise<void> {
-  const { checkUrl } = await import('@aepkit/history-postgres');
+  const { checkUrl } = await import('@aepkit/log-postgres');
   checkUrl(values.store ?? '');
   await readPassword(values);
 }

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { parseEvent } from '@aepkit/envelope';
 import { HistoryError } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
+import { LOG_SCHEMA, migrate, type Query } from '@aepkit/log-postgres/extend';
 import { buildEvent } from '@aepkit/testkit';
 import { PGlite } from '@electric-sql/pglite';
 import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
@@ -10,9 +11,8 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { topology } from '../../../../control/test/topology.js';
 import { arrive, at, sender, tested, testStore } from '../../../history/test/support.js';
-import { checkDurability, type Query } from '../../src/database.js';
-import { migrate, MIGRATIONS } from '../../src/migrations.js';
 import { historyOn } from '../../src/open-history.js';
+import { HISTORY_SCHEMA } from '../../src/schema.js';
 
 // PostgreSQL in this process, so that these tests need no server.
 const db = await PGlite.create({ extensions: { pg_trgm } });
@@ -23,18 +23,22 @@ const query: Query = async <Row>(sql: string, ...values: readonly unknown[]) => 
   await setImmediate();
   return (await db.query<Row>(sql, [...values])).rows;
 };
-await migrate(query);
+async function createTables(): Promise<void> {
+  await migrate(query, LOG_SCHEMA);
+  await migrate(query, HISTORY_SCHEMA);
+}
+await createTables();
 
 const EMPTY = `
-  ${['events', 'repeats', 'sessions', 'deleted', 'activities', 'facts', 'search', 'commits'].map((table) => `DELETE FROM ${table};`).join('')}
-  INSERT INTO commits VALUES (0); UPDATE head SET pos = 0, events = 0; UPDATE state SET derived = 0, revision = 0, erased = 0; SELECT setval('sessions_session_seq', 1, false)`;
+  ${['events', 'repeats', 'sessions', 'deleted', 'activities', 'facts', 'search', 'commits'].map((table) => `DELETE FROM aepkit.${table};`).join('')}
+  INSERT INTO aepkit.commits VALUES (0); UPDATE aepkit.head SET pos = 0, events = 0; UPDATE aepkit.state SET derived = 0, revision = 0, erased = 0; SELECT setval('aepkit.sessions_session_seq', 1, false)`;
 let current = '';
 
 /** For a test that alters the schema: it starts with a new one, and leaves a new one behind. */
 async function useOwnSchema(): Promise<void> {
   const recreate = async (): Promise<void> => {
-    await db.exec('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
-    await migrate(query);
+    await db.exec('DROP SCHEMA aepkit CASCADE');
+    await createTables();
   };
   await recreate();
   onTestFinished(recreate);
@@ -133,17 +137,6 @@ it('only one sender gets a session that several start at different processes', a
   expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected', 'rejected']);
 });
 
-it('a history warns if the server confirms commits before it has stored them', async () => {
-  const warn = vi.fn();
-  await checkDurability(query, warn);
-  await query('SET synchronous_commit = off');
-  await checkDurability(query, warn);
-  await query('RESET synchronous_commit');
-  expect(warn).toHaveBeenCalledExactlyOnceWith(
-    expect.stringContaining('Set synchronous_commit = on'),
-  );
-});
-
 it('names and content that PostgreSQL cannot store or index stay apart, and are found', async () => {
   await using store = await testStore();
   const names = [
@@ -192,7 +185,7 @@ it('a process notices that the database has lost a commit, even if its offset wa
   await store.history.append([at(0)]);
   await store.history.sync?.();
   expect(onReset).not.toHaveBeenCalled();
-  await query('UPDATE commits SET tag = gen_random_uuid()');
+  await query('UPDATE aepkit.commits SET tag = gen_random_uuid()');
   await store.history.sync?.();
   expect(onReset).toHaveBeenCalledOnce();
 });
@@ -216,10 +209,10 @@ it('a command reaches the target of another process unchanged, and only after it
   const command = parseEvent(
     JSON.stringify(buildEvent({ type: 'control.cancel', session, seq: undefined }), null, 2),
   );
-  await query('ALTER TABLE commits ADD CONSTRAINT is_full CHECK (false) NOT VALID');
+  await query('ALTER TABLE aepkit.commits ADD CONSTRAINT is_full CHECK (false) NOT VALID');
   await expect(owner.commands.route(command, peer)).rejects.toThrow('full');
   expect(send).not.toHaveBeenCalled();
-  await query('ALTER TABLE commits DROP CONSTRAINT is_full');
+  await query('ALTER TABLE aepkit.commits DROP CONSTRAINT is_full');
   // A target that has stopped reading cannot undo a stored command.
   send.mockReturnValue(false);
   expect(await other.commands.route(command, peer)).toMatchObject({ type: 'routed' });
@@ -230,7 +223,7 @@ it('a command reaches the target of another process unchanged, and only after it
 it('retention drops the partitions that it has emptied', async () => {
   await useOwnSchema();
   await using store = await testStore();
-  await db.exec('UPDATE head SET partition_size = 2');
+  await db.exec('UPDATE aepkit.head SET partition_size = 2');
   await arrive(store.history, '2020-01-01', [at(0), at(1), at(2)]);
   await store.history.append([at(0, { session: 'new' })]);
   await store.history.prune({ before: Date.parse('2021-01-01') });
@@ -239,49 +232,25 @@ it('retention drops the partitions that it has emptied', async () => {
   ]);
 });
 
-it('an upgrade rebuilds every session, keeps marks and checkpoints, and shuts out the old deriver', async () => {
-  await useOwnSchema();
-  await using store = await testStore();
-  const { history } = store;
-  const call = (session: string, seq: number) =>
-    at(seq, { session, type: 'tool.requested', data: { tool: { name: 'Read' } } });
-  await history.append(Array.from({ length: 25 }, (_, index) => call(`s${index}`, 0)));
-  await history.mark(1, { name: 'Mine', pinned: true });
-  await history.setCheckpoint('sent to team', 7);
-  await history.caughtUp();
-  await history.close();
-  await db.exec(`UPDATE aep_version SET version = 6; ALTER TABLE state RENAME holder TO worker;
-    ALTER TABLE sessions DROP reviewed_edit, DROP reviewed_at;
-    UPDATE activities SET json = '{}'; UPDATE facts SET data = '{}'`);
-
-  await store.reopen();
-  await store.history.append([call('s0', 1)]);
-  await store.history.caughtUp();
-  expect(await store.history.sessions({ sessionId: 1 })).toMatchObject([
-    { activity: { session: 's0', calls: 2 }, marks: { name: 'Mine', pinned: true } },
-  ]);
-  const calls = await store.history.rows('calls');
-  expect(calls.map(({ tool }) => tool)).toEqual(Array.from({ length: 26 }, () => 'Read'));
-  expect(await store.history.checkpoint('sent to team')).toBe(7);
-  await expect(query('SELECT worker FROM state')).rejects.toThrow('worker');
-});
-
 it('a database that is too old for an upgrade is rejected', async () => {
   await useOwnSchema();
-  await query('UPDATE aep_version SET version = -version');
-  await expect(migrate(query)).rejects.toMatchObject({ code: 'older-schema' });
+  await query('UPDATE aepkit.history_version SET version = -version');
+  await expect(createTables()).rejects.toMatchObject({ code: 'older-schema' });
 });
 
 it('an older version works beside a newer one, unless an upgrade says that it cannot', async () => {
   await useOwnSchema();
   await using store = await testStore();
-  const latest = Math.max(...MIGRATIONS.map(({ to }) => to));
-  const sql = 'ALTER TABLE sessions ADD COLUMN later text;';
-  const next = [...MIGRATIONS, { from: latest, to: latest + 1, sql }];
+  const latest = Math.max(...HISTORY_SCHEMA.migrations.map(({ to }) => to));
+  const sql = 'ALTER TABLE aepkit.sessions ADD COLUMN later text;';
+  const next = [...HISTORY_SCHEMA.migrations, { from: latest, to: latest + 1, sql }];
   await store.history.append([at(0)]);
-  await migrate(query, next);
+  await migrate(query, { ...HISTORY_SCHEMA, migrations: next });
   expect(await store.history.append([at(1)])).toEqual(['admitted']);
   await store.reopen();
-  await migrate(query, [...next, { from: latest + 1, to: latest + 2, sql: '', isBreaking: true }]);
+  await migrate(query, {
+    ...HISTORY_SCHEMA,
+    migrations: [...next, { from: latest + 1, to: latest + 2, sql: '', isBreaking: true }],
+  });
   await expect(store.reopen()).rejects.toMatchObject({ code: 'newer-schema' });
 });

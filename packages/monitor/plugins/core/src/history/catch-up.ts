@@ -1,5 +1,6 @@
 import type { AddRoute } from '@aepkit/api/server';
-import { type Derived, HistoryError, type HistoryReader, RECENT_MS } from '@aepkit/history';
+import { type Derived, type HistoryReader, RECENT_MS } from '@aepkit/history';
+import { LogError } from '@aepkit/hub/durable';
 import { backgroundTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
@@ -54,7 +55,7 @@ async function catchUp(history: HistoryReader, part: Derived): Promise<true> {
   } catch (error) {
     // If the history cannot catch up, respond with older rows. A full disk is such a case, and
     // people then need the list of sessions to delete some.
-    if (!(error instanceof HistoryError)) throw error;
+    if (!(error instanceof LogError)) throw error;
   }
   return true;
 }

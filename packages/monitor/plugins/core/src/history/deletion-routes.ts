@@ -1,6 +1,7 @@
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
-import { type History, HistoryError } from '@aepkit/history';
+import { type History } from '@aepkit/history';
+import { LogError } from '@aepkit/hub/durable';
 import type { StateStore } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 
@@ -12,7 +13,7 @@ export function deletionRoutes(api: AddRoute, history: History, state: StateStor
     } catch (error) {
       // This message says what the person has to do. `mapHistoryError` would replace it with a
       // general one.
-      if (error instanceof HistoryError && error.code === 'unavailable') {
+      if (error instanceof LogError && error.code === 'unavailable') {
         throw new RouteError(503, 'unavailable', error.message);
       }
       throw error;

@@ -8,8 +8,9 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
 import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 
-import { decodePeer, encodePeer, findReplica, notify, RECENT, SharedClaims } from './claims.js';
+import { decodePeer, encodePeer, findReplica, RECENT, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
+import { ReplicaKey } from './replica-key.js';
 import { findSender } from './senders.js';
 import type { SharedLog } from './shared-log.js';
 
@@ -17,7 +18,7 @@ const HEARTBEAT_MS = 1000;
 /** Longest wait for the process that got a forwarded command. */
 const RESPONSE_MS = 5000;
 /** A message is deleted when it is read, so no command is passed on twice. */
-const TAKE_MESSAGES = `WITH taken AS (DELETE FROM messages WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
+const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, sealed FROM taken WHERE at > ${RECENT}`;
 const MOVED: Refused = {
   type: 'refused',
   code: 'no-route',
@@ -33,12 +34,16 @@ type ReplicaMessage =
   | {
       readonly type: 'command';
       readonly id: string;
-      readonly replyTo: string;
       readonly command: string;
       readonly from: string;
     }
   | { readonly type: 'response'; readonly id: string; readonly result: RouteResult }
   | { readonly type: 'probe'; readonly connection: string };
+
+interface SealedMessage {
+  readonly sender: string;
+  readonly sealed: Uint8Array;
+}
 
 /**
  * Routes commands between the processes that share a database. The process that has the target
@@ -59,7 +64,9 @@ export class SharedRouter implements Commands {
   /** Connections of other processes that have to be checked. */
   readonly #probes = new Set<string>();
   readonly #inOrder = serial();
-  readonly #heartbeat = setInterval(() => this.wake(), HEARTBEAT_MS);
+  readonly #heartbeat = setInterval(() => this.#wake(), HEARTBEAT_MS);
+  readonly #key = new ReplicaKey();
+  #lower = (command: WireEvent): WireEvent => command;
   #isClosed = false;
   readonly #sync = coalesced(() => this.#exchange(), this.#inOrder);
 
@@ -72,11 +79,20 @@ export class SharedRouter implements Commands {
       probe: (connection) => this.#probe(connection),
       onChange: (connection) => this.#changed(connection),
     });
-    this.#claims = new SharedClaims(query, this.#router);
+    this.#claims = new SharedClaims(query, this.#router, this.#key.replica, () =>
+      log.notify('commands'),
+    );
+    log.on('notice', (topic) => {
+      if (topic === 'commands') this.#wake();
+    });
     // An Event can start a claim. Store the claim first, so that a client that has seen the Event
     // can send a command through any process.
     log.beforeCommit = () => this.#claims.flush();
-    this.wake();
+    this.#wake();
+  }
+
+  storeAs(lower: (command: WireEvent) => WireEvent): void {
+    this.#lower = lower;
   }
 
   hello(connection: PeerConnection): void {
@@ -111,7 +127,7 @@ export class SharedRouter implements Commands {
    * Exchanges claims and messages soon. The next heartbeat tries again after an error, and the log
    * reports a database that fails.
    */
-  wake(): void {
+  #wake(): void {
     if (!this.#isClosed) this.#sync().catch(() => undefined);
   }
 
@@ -133,7 +149,7 @@ export class SharedRouter implements Commands {
     const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
     if (target === undefined) return await elsewhere(findReplica(decision.connection));
     const sender = { name: senderOf(from.principal), mayAdopt: false, isExempt: () => true };
-    const admissions = await this.#log.append([command], sender);
+    const admissions = await this.#log.append([this.#lower(command)], sender);
     // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the
     // sender gets no ack.
     ignoreErrors(() => target.send(command));
@@ -150,7 +166,6 @@ export class SharedRouter implements Commands {
     this.#post(replica, {
       type: 'command',
       id,
-      replyTo: this.#claims.replica,
       command: command.received ?? command.json,
       from: encodePeer(from),
     });
@@ -166,16 +181,17 @@ export class SharedRouter implements Commands {
     this.#probes.clear();
 
     // Read the messages first, so that the claims are newer than each command in them.
-    const messages = await this.#query<{ json: string }>(TAKE_MESSAGES, this.#claims.replica);
+    const messages = await this.#query<SealedMessage>(TAKE_MESSAGES, this.#key.replica);
     await this.#claims.sync();
     // After an error no response is sent. `#forward` handles that, and lost messages, with its
     // timeout.
-    for (const { json } of messages) {
-      this.#receive(JSON.parse(json) as ReplicaMessage).catch(() => undefined);
+    for (const message of messages) {
+      this.#receive(message).catch(() => undefined);
     }
   }
 
-  async #receive(message: ReplicaMessage): Promise<void> {
+  async #receive({ sender, sealed }: SealedMessage): Promise<void> {
+    const message = JSON.parse(this.#key.open(sender, sealed)) as ReplicaMessage;
     switch (message.type) {
       case 'response':
         this.#waiting.get(message.id)?.(message.result);
@@ -190,7 +206,7 @@ export class SharedRouter implements Commands {
         const command = parseEvent(message.command, { maxBytes: Infinity });
         // A command is forwarded only once, so that it cannot go round in a loop.
         const result = await this.#decide(command, decodePeer(message.from), () => MOVED);
-        this.#post(message.replyTo, { type: 'response', id: message.id, result });
+        this.#post(sender, { type: 'response', id: message.id, result });
         break;
       }
     }
@@ -198,11 +214,12 @@ export class SharedRouter implements Commands {
 
   #post(replica: string, message: ReplicaMessage): void {
     this.#query(
-      'INSERT INTO messages VALUES ($1, now(), $2)',
+      'INSERT INTO aepkit.messages VALUES ($1, $2, now(), $3)',
       replica,
-      JSON.stringify(message),
+      this.#key.replica,
+      this.#key.seal(replica, JSON.stringify(message)),
     ).then(
-      () => notify(this.#query),
+      () => this.#log.notify('commands'),
       () => undefined,
     );
   }
@@ -210,13 +227,13 @@ export class SharedRouter implements Commands {
   #probe(connection: PeerConnection): void {
     if (this.#claims.local.has(this.#claims.idOf(connection))) this.#options.probe?.(connection);
     else this.#probes.add(connection.id);
-    this.wake();
+    this.#wake();
   }
 
   #changed(connection: PeerConnection): void {
     const id = this.#claims.idOf(connection);
     if (!this.#claims.local.has(id)) return;
     this.#claims.change(id);
-    this.wake();
+    this.#wake();
   }
 }

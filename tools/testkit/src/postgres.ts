@@ -11,10 +11,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-import { reservePort, selfSigned } from '@aepkit/testkit';
-import { vi } from 'vitest';
+import { reservePort } from './ports.js';
+import { selfSigned } from './self-signed.js';
 
 const run = promisify(execFile);
 const [INITDB] = globSync(
@@ -32,15 +33,55 @@ const NOBODY = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefin
 const PASSWORD = 'a p@ss/word+%';
 
 /** Whether a PostgreSQL server is installed. */
-export const hasPostgres = INITDB !== undefined;
+export const hasPostgres: boolean = INITDB !== undefined;
 /** Whether PgBouncer is installed. */
-export const hasPooler = PGBOUNCER !== undefined;
+export const hasPooler: boolean = PGBOUNCER !== undefined;
+
+/** A running server. Its superuser is `aepkit`. */
+export interface PostgresServer {
+  /** Address of the database `postgres`, without the password. */
+  readonly url: string;
+  readonly password: string;
+  readonly port: number;
+  /** Path of the certificate of a `hosted` server. */
+  readonly certificate: string;
+  /** Creates an empty database, and returns its name and address. */
+  createDatabase(): Promise<{ name: string; url: string }>;
+  /** Runs statements as the superuser, each in its own transaction. Prints only the values. */
+  sql(database: string, ...statements: readonly string[]): Promise<{ stdout: string }>;
+  /** Starts the server again, as a standby. */
+  becomeStandby(): Promise<void>;
+  /** Starts PgBouncer in transaction mode, with further lines of its settings. */
+  startPooler(more: string): Promise<AsyncDisposable & { port: number }>;
+  /** Makes a copy that gets no later commits, like a standby that lags. */
+  copy(folder: string): Promise<unknown>;
+  /** Receives commits as a standby does. Returns a function that ends this. */
+  connectStandby(): () => void;
+  /** Kills the server, and starts it again, or a copy in its place. */
+  crash(folder?: string): Promise<void>;
+  remove(): Promise<void>;
+}
+
+/** Retries for two minutes. Benchmarks start servers too, so vitest isn't available. */
+async function retry<T>(attempt: () => Promise<T>): Promise<T> {
+  const deadline = performance.now() + 120_000;
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+      await setTimeout(50);
+    }
+  }
+}
 
 /**
  * Starts a PostgreSQL server on loopback, in a new folder. With `hosted`, it has a certificate of
  * its own authority, and admits the user `tls_only` only with TLS.
  */
-export async function startPostgres({ hosted = false } = {}) {
+export async function startPostgres({
+  hosted = false,
+}: { hosted?: boolean } = {}): Promise<PostgresServer> {
   if (INITDB === undefined) {
     throw new Error('PostgreSQL is not installed. On Debian: apt-get install postgresql');
   }
@@ -69,10 +110,7 @@ export async function startPostgres({ hosted = false } = {}) {
     const quit = (): void => void child.kill('SIGQUIT');
     process.once('exit', quit);
     const exit = once(child, 'exit').then(() => process.off('exit', quit));
-    await vi.waitUntil(
-      () => child.exitCode !== null || tool('pg_isready', '-q').catch(() => false),
-      60_000,
-    );
+    await retry(async () => child.exitCode ?? (await tool('pg_isready', '-q')));
     if (child.exitCode !== null) throw new Error('PostgreSQL did not start');
     const stop = async (signal: NodeJS.Signals): Promise<void> => {
       child.kill(signal);
@@ -97,26 +135,37 @@ export async function startPostgres({ hosted = false } = {}) {
     );
     appendFileSync(join(cwd, 'first/postgresql.conf'), 'ssl = on\n');
   }
+  let databases = 0;
   let server = await start('first');
   return {
     url: `postgres://aepkit@127.0.0.1:${port}/postgres`,
     password: PASSWORD,
     port,
     certificate: join(cwd, 'first/server.crt'),
-    /** Runs statements as the superuser, each in its own transaction. */
+    async createDatabase() {
+      databases += 1;
+      const name = `database_${databases}`;
+      await tool('createdb', name);
+      return { name, url: `postgres://aepkit@127.0.0.1:${port}/${name}` };
+    },
     sql: (database: string, ...statements: readonly string[]) =>
       run(
         join(dirname(INITDB), 'psql'),
-        ['-v', 'ON_ERROR_STOP=1', '-d', database, ...statements.flatMap((sql) => ['-c', sql])],
+        [
+          '-At',
+          '-v',
+          'ON_ERROR_STOP=1',
+          '-d',
+          database,
+          ...statements.flatMap((sql) => ['-c', sql]),
+        ],
         options,
       ),
-    /** Starts the server again, as a standby. */
     async becomeStandby() {
       await server.stop('SIGINT');
       write(`${server.folder}/standby.signal`, '');
       server = await start(server.folder);
     },
-    /** Starts PgBouncer in transaction mode, with further lines of its settings. */
     async startPooler(more: string) {
       const poolerPort = await reservePort();
       const users = write('users', `"aepkit" "${PASSWORD}"\n`);
@@ -128,10 +177,7 @@ auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
         stdio: 'ignore',
       });
       const exit = once(child, 'exit');
-      await vi.waitUntil(
-        () => tool('pg_isready', `-q -p ${poolerPort}`).catch(() => false),
-        60_000,
-      );
+      await retry(() => tool('pg_isready', `-q -p ${poolerPort}`));
       return {
         port: poolerPort,
         async [Symbol.asyncDispose]() {
@@ -140,21 +186,15 @@ auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
         },
       };
     },
-    /** Makes a copy that gets no later commits, like a standby that lags. */
     copy: (folder: string) => tool('pg_basebackup', `-D ${folder} --checkpoint fast --no-sync`),
-    /** Receives commits as a standby does. Returns a function that ends this. */
     connectStandby() {
       const receiving = tool('pg_receivewal', '-D . --no-sync --no-loop');
       receiving.catch(() => undefined);
       return () => void receiving.child.kill();
     },
-    /**
-     * Kills the server, and starts it again, or a copy in its place. That fails until the old
-     * connections have ended.
-     */
     async crash(folder = server.folder) {
       await server.stop('SIGKILL');
-      server = await vi.waitFor(() => start(folder), 120_000);
+      server = await retry(() => start(folder));
     },
     async remove() {
       await server.stop('SIGQUIT');

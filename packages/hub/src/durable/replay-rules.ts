@@ -1,4 +1,4 @@
-// Which Events a replay of a session returns (AEP-0003 §5). `@aepkit/history-postgres` follows the
+// Which Events a replay of a session returns (AEP-0003 §5). Every log in a database follows the
 // same rules. A foreign-emitter Event, such as a command, has no position. It is stored at that of
 // its anchor: the highest Event of the session at its arrival. An evicted Event is still stored,
 // but too far back to be replayed.
@@ -8,10 +8,30 @@ import {
   type SeqPosition,
   type StoredPosition,
 } from '@aepkit/envelope';
-import type { Replayed } from '@aepkit/hub';
 
-import { NEWEST, START } from './positions.js';
-import { ANCHORED, SEQUENCED } from './schema.js';
+import type { Replayed } from '../event-log.js';
+
+/** Defaults of the options `buffer` and `sessions`. */
+export const REPLAY_LIMITS = { buffer: 10_000, sessions: 1000 };
+
+/** Values of `events.kind`. A sequenced Event has a position of its own. */
+export const SEQUENCED = 0;
+/**
+ * A foreign-emitter Event, such as a command, is about the session of another source and has no
+ * position. It gets `epoch` and `seq` of its anchor: the highest Event of the session at its
+ * arrival (AEP-0003 §5).
+ */
+export const ANCHORED = 1;
+/**
+ * A foreign-emitter Event of a session that had no Events yet. Queries find it, but replays do not.
+ */
+export const UNANCHORED = 2;
+
+/** No offset, time or position is higher. */
+export const NEWEST: number = Number.MAX_SAFE_INTEGER;
+
+/** A place before all rows. */
+export const START: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
 
 /** Limits of a replay. */
 export interface ReplayBounds {
@@ -26,6 +46,8 @@ export interface ReplayBounds {
   readonly upTo: number;
   /** Names of the only sessions that the consumer wants. */
   readonly wanted: ReadonlySet<string> | undefined;
+  /** As in `ReplayHint`. */
+  readonly typePrefixes?: readonly string[] | undefined;
 }
 
 /** Position and offset of an Event. Null or undefined if the session has no such Event. */

@@ -1,0 +1,34 @@
+import { type AepEvent, type EventHead, parseStored, type WireEvent } from '@aepkit/envelope';
+
+import { LogError } from '../errors.js';
+import type { LogOffset } from '../event-log.js';
+
+/**
+ * An Event from the store. It is parsed at the first read of `event`, because a consumer without a
+ * filter needs only `json`.
+ */
+export class LogEvent implements WireEvent {
+  readonly json: string;
+  readonly offset: LogOffset;
+  readonly head?: EventHead;
+  #event: AepEvent | undefined;
+
+  constructor(json: string, offset: LogOffset, head?: EventHead) {
+    this.json = json;
+    this.offset = offset;
+    if (head !== undefined) this.head = head;
+  }
+
+  get event(): AepEvent {
+    try {
+      this.#event ??= parseStored(this.json);
+      return this.#event;
+    } catch (error) {
+      throw new LogError(
+        'corrupt',
+        'the history contains a string that is not an Event. Restore a backup, or delete its session',
+        { cause: error },
+      );
+    }
+  }
+}

@@ -1,0 +1,11 @@
+// Entry `@aepkit/log-postgres/extend`: for a package that keeps its own tables on top of the log.
+export { POLL_MS, waitFor } from './background.js';
+export { connect, type Database, type Query } from './database.js';
+export { NEEDS_ADMINISTRATOR } from './errors.js';
+export { alterSchema, migrate, type Schema } from './migrations.js';
+export { logOn, type LogParts } from './open-log.js';
+export { deletedPosition } from './replay.js';
+export { tidy } from './retention.js';
+export { FUNCTION, LOG_SCHEMA } from './schema.js';
+export type { Head } from './shared-log.js';
+export { digestName, escaped, limitBytes, sqlInteger, unescaped } from './sql.js';

@@ -1,0 +1,140 @@
+// A row of `aepkit.followers` has the offset that a name has reached, and a lease that says which
+// process continues from there. Only the clock of the database counts.
+import { randomUUID } from 'node:crypto';
+import { EventEmitter } from 'node:events';
+
+import type { Follower, FollowHandler } from '@aepkit/hub';
+import { LogError, LogEvent } from '@aepkit/hub/durable';
+import { systemTimers, within } from '@aepkit/utils';
+
+import { repeat, waitFor } from './background.js';
+import type { Query } from './database.js';
+import type { SharedLog } from './shared-log.js';
+import { escaped, limitBytes } from './sql.js';
+
+const LEASE_MS = 6000;
+/** How long `close` waits for a running handler. */
+const CLOSE_MS = 5000;
+const BATCH_EVENTS = 500;
+
+/** Takes or renews a lease. Returns no row if another process has it. */
+const HOLD = `
+  INSERT INTO aepkit.followers SELECT $1, least($3, pos), $2, now() + interval '${LEASE_MS} ms' FROM aepkit.head
+  ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE followers.holder = $2 OR followers.lease < now() RETURNING name`;
+const RELEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
+
+/** Returns the next Events up to the offset $2, or one row without any. No row without a lease. */
+const NEXT = `
+  SELECT f.pos AS saved, (SELECT expired FROM aepkit.retention), batch.* FROM (SELECT pos FROM aepkit.followers WHERE holder = $1 AND lease > now() LIMIT 1) AS f
+  LEFT JOIN LATERAL (${limitBytes(`SELECT pos, sender, json FROM aepkit.events WHERE pos > f.pos AND pos <= $2
+    AND (SELECT true FROM aepkit.deleted WHERE session = events.session) IS NULL ORDER BY pos LIMIT ${BATCH_EVENTS}`)}) AS batch ON true ORDER BY batch.pos`;
+
+/** If a failover has lost the commit $3, the offset now belongs to Events that nobody has seen. */
+const SAVE = `UPDATE aepkit.followers SET pos = greatest(pos, $2) WHERE holder = $1 AND EXISTS (SELECT FROM aepkit.commits WHERE tag = $3) RETURNING pos`;
+
+interface NextRow {
+  readonly saved: number;
+  readonly expired: number;
+  readonly pos: number | null;
+  readonly sender: string;
+  readonly json: string;
+}
+
+/** Work that one of the processes does at a time. */
+export class Followers {
+  readonly #query: Query;
+  readonly #log: SharedLog;
+  readonly #onError: ((error: unknown) => void) | undefined;
+  readonly #running = new Set<Follower>();
+  readonly #leases = new EventEmitter().setMaxListeners(0);
+  #isClosed = false;
+
+  constructor(query: Query, log: SharedLog, onError: ((error: unknown) => void) | undefined) {
+    this.#query = query;
+    this.#log = log;
+    this.#onError = onError;
+    log.on('notice', (topic) => {
+      if (topic === 'released') this.#leases.emit('released');
+    });
+  }
+
+  /** See `EventLog.follow` in `@aepkit/hub`. */
+  follow(name: string, handler: FollowHandler): Follower {
+    return this.lead(name, async (signal, holder) => {
+      const { offset } = this.#log;
+      const hasMore = await this.#handleNext(name, holder, handler);
+      if (!hasMore && this.#log.offset === offset) await waitFor(this.#log, 'commit', signal);
+    });
+  }
+
+  /**
+   * Repeats `step` while this process has the lease of a name. A process that was frozen or cut off
+   * can be in a step after its lease has ended, so a step has to guard its own writes.
+   */
+  lead(name: string, step: (signal: AbortSignal, holder: string) => Promise<void>): Follower {
+    if (this.#isClosed) throw new LogError('closed', 'the log is closed. Open it again');
+    const holder = randomUUID();
+    const start = this.#log.offset;
+    const work = new AbortController();
+    const lease = new AbortController();
+    let heldUntil = 0;
+
+    const hold = async (): Promise<void> => {
+      const askedAt = performance.now();
+      const held = await this.#query(HOLD, escaped(name), holder, start);
+      heldUntil = held.length > 0 ? askedAt + LEASE_MS : 0;
+      this.#leases.emit(holder);
+      await waitFor(this.#leases, 'released', lease.signal);
+    };
+    const stepOrWait = (): Promise<void> =>
+      performance.now() < heldUntil
+        ? step(work.signal, holder)
+        : waitFor(this.#leases, holder, work.signal);
+    const holding = repeat(hold, lease.signal, this.#onError);
+    const working = repeat(stepOrWait, work.signal, this.#onError);
+
+    const follower = {
+      close: async (): Promise<void> => {
+        work.abort();
+        await within(systemTimers, CLOSE_MS, working);
+        lease.abort();
+        await holding;
+        // If this fails, the lease expires instead.
+        await this.#query(RELEASE, holder).catch(() => undefined);
+        this.#log.notify('released');
+        this.#running.delete(follower);
+      },
+    };
+    this.#running.add(follower);
+    return follower;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(Array.from(this.#running, (follower) => follower.close()));
+  }
+
+  /** Handles one batch, and returns whether there are more. */
+  async #handleNext(name: string, holder: string, handler: FollowHandler): Promise<boolean> {
+    const { offset, head } = this.#log;
+    const rows = await this.#query<NextRow>(NEXT, holder, offset);
+    const last = rows.at(-1);
+    if (last === undefined || last.saved >= offset) return false;
+
+    if (last.pos !== null) {
+      const events = rows.map(({ json, pos }) => new LogEvent(json, pos ?? 0));
+      await handler({ events, senders: rows.map(({ sender }) => sender) });
+    }
+    const reached = last.pos ?? offset;
+    const saved = await this.#query(SAVE, holder, reached, head.tag);
+    if (last.saved < last.expired) {
+      this.#onError?.(
+        new LogError(
+          'replay-evicted',
+          `Events expired before the follower ${name} got them. Keep it running, or keep Events for longer`,
+        ),
+      );
+    }
+    return saved.length > 0 && reached < offset;
+  }
+}

@@ -1,0 +1,173 @@
+import { setMaxListeners } from 'node:events';
+
+import type { RouterOptions } from '@aepkit/control';
+import type { Commands, EventLog } from '@aepkit/hub';
+import { REPLAY_LIMITS } from '@aepkit/hub/durable';
+import { checkLimit, delay, resolveLimits, systemTimers } from '@aepkit/utils';
+
+import { POLL_MS, repeat } from './background.js';
+import { checkDurability, connect, type Database } from './database.js';
+import { Followers } from './followers.js';
+import { migrate } from './migrations.js';
+import { replay } from './replay.js';
+import { expire, tidy } from './retention.js';
+import { LOG_SCHEMA } from './schema.js';
+import { findSessions } from './senders.js';
+import { SharedLog } from './shared-log.js';
+import { SharedRouter } from './shared-router.js';
+import { sqlInteger } from './sql.js';
+
+const RETENTION_MS = 7 * 86_400_000;
+const UPKEEP_MS = 60_000;
+const DURABILITY_MS = 600_000;
+
+/** Options of {@link openPostgresLog}. */
+export interface PostgresLogOptions {
+  /** Without the password: `postgres://aepkit@db.example/aepkit?sslmode=verify-full`. */
+  readonly url: string;
+  /** Default: the variable `PGPASSWORD`. */
+  readonly password?: string | undefined;
+  /** Events per session that a replay by position returns. Default: 10,000. */
+  readonly buffer?: number | undefined;
+  /** Number of recent sessions in a replay of everything. Default: 1,000. */
+  readonly sessions?: number | undefined;
+  /**
+   * How long Events are kept after their commit, in milliseconds, or `Infinity`. If processes
+   * disagree, the shortest time wins. Default: 7 days.
+   */
+  readonly retentionMs?: number | undefined;
+  /** Called when a background task or a follower starts failing. It's retried until it works. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+  /**
+   * Called with advice if the server could lose acknowledged Events. That's checked at the start
+   * and every ten minutes.
+   */
+  readonly onWarning?: ((message: string) => void) | undefined;
+}
+
+/** A log that several processes share. Its functions are bound, so you can pass them around. */
+export interface PostgresLog extends Required<Omit<EventLog, 'findSender' | 'missed'>> {
+  /** Identity of the log, the same in all processes. */
+  readonly id: string;
+  /**
+   * Returns `commands` for the hub of this process, which reach the emitters of all processes.
+   * `createServer` calls it for you. A second call throws TypeError.
+   */
+  readonly createRouter: (options?: Omit<RouterOptions, 'onChange' | 'findSender'>) => Commands;
+  /** Finishes pending appends, hands over its followers, and disconnects. */
+  readonly close: () => Promise<void>;
+}
+
+/** An open log, and what an extension needs to keep its own tables in step with it. */
+export interface LogParts {
+  readonly log: PostgresLog;
+  readonly shared: SharedLog;
+  readonly followers: Followers;
+  /** Runs a task at an interval until the log closes. */
+  readonly every: (ms: number, task: () => Promise<void>) => void;
+  /** Aborts when the log starts closing. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Opens a log in PostgreSQL 15 or later, and creates or upgrades its tables in the schema `aepkit`.
+ * Any number of processes can open the same one.
+ *
+ * Rejects with LogError `unavailable` or `newer-schema`, and with TypeError or RangeError for
+ * invalid options.
+ *
+ * @example
+ * const events = await openPostgresLog({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
+ * const aep = createServer({ token, events });
+ */
+export async function openPostgresLog(options: PostgresLogOptions): Promise<PostgresLog> {
+  const db = connect(options.url, options.password);
+  try {
+    await migrate(db.log, LOG_SCHEMA);
+    return (await logOn(db, options)).log;
+  } catch (error) {
+    await db.close();
+    throw error;
+  }
+}
+
+/** Opens the log in a database that has its tables. Closing the log closes the database. */
+export async function logOn(db: Database, options: PostgresLogOptions): Promise<LogParts> {
+  const { buffer, sessions } = resolveLimits(options, REPLAY_LIMITS);
+  const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(sessions) };
+  const retentionMs = checkLimit('retentionMs', options.retentionMs ?? RETENTION_MS);
+  const { onError, onWarning } = options;
+
+  const [head] = await db.log<{ id: string }>('SELECT id FROM aepkit.head');
+  const shared = new SharedLog(db.log, limits.buffer);
+  db.listen((payload) => shared.receive(payload));
+  await shared.sync();
+  await checkDurability(db.log, onWarning);
+
+  const closing = new AbortController();
+  const { signal } = closing;
+  setMaxListeners(0, signal);
+  const tasks: Promise<void>[] = [];
+  function every(ms: number, task: () => Promise<void>): void {
+    const step = async (): Promise<void> => {
+      if (await delay(systemTimers, ms, signal)) await task();
+    };
+    tasks.push(repeat(step, signal, onError));
+  }
+  every(POLL_MS, shared.sync);
+  every(DURABILITY_MS, () => checkDurability(db.read, onWarning));
+  every(Math.min(UPKEEP_MS, Math.max(POLL_MS, retentionMs)), async () => {
+    if (retentionMs !== Infinity) await expire(db.read, retentionMs, signal);
+    await tidy(db.read);
+  });
+
+  const followers = new Followers(db.log, shared, onError);
+  let router: SharedRouter | undefined;
+  let closed: Promise<void> | undefined;
+
+  function listen(name: 'commit' | 'reset', listener: (...values: never) => void): () => void {
+    shared.on(name, listener);
+    return () => void shared.off(name, listener);
+  }
+
+  async function close(): Promise<void> {
+    closing.abort();
+    await Promise.all([...tasks, followers.close(), router?.close()]);
+    await shared.drained();
+    await db.close();
+  }
+
+  const log: PostgresLog = {
+    id: head?.id ?? '',
+    buffer,
+    durable: true,
+    offset: () => shared.offset,
+    cursor: () => shared.cursor(),
+    resolveCursor: (cursor) => shared.resolveCursor(cursor),
+    append: (batch, sender) => shared.append(batch, sender),
+    findSessions: (senders) => findSessions(db.read, senders),
+    sync: shared.sync,
+    onCommit: (listener) => listen('commit', listener),
+    onReset: (listener) => listen('reset', listener),
+    follow: (name, handler) => followers.follow(name, handler),
+    replay: (from, upTo, hint) =>
+      replay(db.read, from, {
+        ...limits,
+        upTo: Math.min(upTo, shared.offset),
+        wanted: hint?.sessions,
+        typePrefixes: hint?.typePrefixes,
+      }),
+    createRouter(routing = {}) {
+      if (router !== undefined) {
+        throw new TypeError('this log has a router already. Open one log for each server');
+      }
+      router = new SharedRouter(db.log, shared, routing);
+      return router;
+    },
+    close() {
+      closed ??= close();
+      return closed;
+    },
+  };
+  return { log, shared, followers, every, signal };
+}

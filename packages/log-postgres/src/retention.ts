@@ -1,0 +1,29 @@
+import { findClaimed } from './claims.js';
+import type { Query } from './database.js';
+import { digestName, sqlInteger } from './sql.js';
+
+/** Removes some sessions that have no Events left, except for those in $1. No row: none found. */
+const FORGET = `SELECT aepkit.forget(array_agg(session)) FROM (
+    SELECT session FROM aepkit.sessions AS s WHERE (SELECT is_enabled FROM aepkit.retention) AND events = 0 AND name_key <> ALL ($1)
+      AND (SELECT true FROM aepkit.events WHERE session = s.session LIMIT 1) IS NULL LIMIT 1000
+  ) AS empty HAVING count(*) > 0`;
+
+/**
+ * Removes old Events in small steps, and then the sessions that have none left. A session whose
+ * emitter is still connected stays, or another sender could take its name and its commands.
+ */
+export async function expire(query: Query, ageMs: number, signal?: AbortSignal): Promise<void> {
+  async function exhaust(sql: string, value: unknown): Promise<void> {
+    while (signal?.aborted !== true) {
+      const rows = await query(sql, value);
+      if (rows.length === 0) return;
+    }
+  }
+  await exhaust('SELECT WHERE aepkit.expire($1)', sqlInteger(ageMs));
+  await exhaust(FORGET, (await findClaimed(query)).map(digestName));
+}
+
+/** Removes old commits, duplicates, claims and messages, and empty partitions. */
+export async function tidy(query: Query): Promise<void> {
+  await query('SELECT aepkit.tidy()');
+}
