@@ -256,7 +256,7 @@ class MqttConnection {
     const principal = access.admit(this.#caller, 'observe');
     const query = parseStreamTopic(topic);
     if (query === undefined) {
-      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from, capture and live`;
+      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from, capture, live and cursor`;
       throw new RouteError(404, 'not-found', detail);
     }
     if (this.#stream !== undefined) {
@@ -264,7 +264,7 @@ class MqttConnection {
     }
     if (this.#socket.destroyed) return;
 
-    const { filter, from, capture, live } = query;
+    const { filter, from, capture, live, cursor } = query;
     const asText = (text?: string) => (text === undefined ? undefined : { text });
     const connection = hub.connect({ sink: this.#outbox.sink(topic), principal, positions: false });
     try {
@@ -274,6 +274,7 @@ class MqttConnection {
           filter: asText(filter),
           from: asText(from),
           capture,
+          cursor,
           live: live !== '0',
         }),
       );

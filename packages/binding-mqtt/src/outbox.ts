@@ -33,6 +33,7 @@ export class Outbox {
       exhausted: ({ session, epoch, seq }) => {
         this.#sendStatus({ type: 'replay-exhausted', session, epoch, seq });
       },
+      cursor: (cursor) => this.#sendStatus({ type: 'cursor', cursor }),
       close: (reason) => {
         this.#sendStatus({ type: 'closing', reason });
         // If the client does not read, the broker ends this wait after a minute.

@@ -30,13 +30,17 @@ export type Status =
   | ErrorStatus
   /** The endpoint has no earlier Events of a session than this position (AEP-0003 §5). */
   | ({ readonly type: 'replay-exhausted' } & Position)
+  /** The stream has had everything up to this cursor. Empty if that of its topic is stale. */
+  | { readonly type: 'cursor'; readonly cursor: string }
   /** Events come without their text, because the client has no token. */
   | { readonly type: 'withheld' }
   /** The endpoint ends the connection. `reason` is a `CloseReason` of the hub. */
   | { readonly type: 'closing'; readonly reason: string };
 
 /** The parameters of a subscription, as `GET /stream` has them (AEP-0003 §3.3). */
-export type StreamQuery = Readonly<Partial<Record<'filter' | 'from' | 'capture' | 'live', string>>>;
+export type StreamQuery = Readonly<
+  Partial<Record<'filter' | 'from' | 'capture' | 'live' | 'cursor', string>>
+>;
 
 /** Returns the topic of a subscription. Percent-encoding leaves no `/`, `+` or `#` in its query. */
 export function toStreamTopic(query: StreamQuery): string {
@@ -54,6 +58,8 @@ export function parseStreamTopic(topic: string): StreamQuery | undefined {
   if (text === undefined) return undefined;
   const parameters = new URLSearchParams(text);
   const query = Object.fromEntries(parameters);
-  const known = ['filter', 'from', 'capture', 'live'].filter((name) => parameters.has(name));
+  const known = ['filter', 'from', 'capture', 'live', 'cursor'].filter((name) =>
+    parameters.has(name),
+  );
   return known.length === parameters.size ? query : undefined;
 }

@@ -8,7 +8,7 @@ const FULL_BYTES = 65_536;
 
 /** Returns the line of a notice: its name, and a value for some names. */
 function encodeNotice(
-  name: 'withheld' | 'exhausted' | 'ping' | 'closing',
+  name: 'withheld' | 'exhausted' | 'cursor' | 'ping' | 'closing',
   ...value: [unknown?]
 ): Uint8Array {
   return Buffer.from(`${JSON.stringify([name, ...value])}\n`);
@@ -59,6 +59,10 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
 
   exhausted({ session, epoch, seq }: Exhausted): void {
     this.#push(encodeNotice('exhausted', { session, epoch, seq }));
+  }
+
+  cursor(cursor: string): void {
+    if (this.#bytes < FULL_BYTES || cursor === '') this.#push(encodeNotice('cursor', cursor));
   }
 
   /** Says that the Events lack their text, because the caller is not known. */

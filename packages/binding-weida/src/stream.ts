@@ -27,7 +27,7 @@ export const STREAM_LIMITS = {
 
 /** Maximum size of a request for a stream in bytes. It has room for thousands of positions. */
 const MAX_REQUEST_BYTES = 1_048_576;
-const MEMBERS = ['filter', 'capture', 'from', 'live'];
+const MEMBERS = ['filter', 'capture', 'from', 'live', 'cursor'];
 
 interface StreamDeps {
   readonly hub: Pick<Hub, 'connect'>;
@@ -77,7 +77,7 @@ function parseRequest(body: Buffer): SubscribeRequest {
     const detail = `the request must be a JSON object with any of ${MEMBERS.join(', ')}`;
     throw new HubError('invalid-filter', detail);
   }
-  const { filter, capture, from, live = true } = value;
+  const { filter, capture, from, cursor, live = true } = value;
   if (typeof live !== 'boolean') throw new HubError('invalid-filter', 'live: expected a boolean');
   return defined({
     id: 'stream',
@@ -85,6 +85,7 @@ function parseRequest(body: Buffer): SubscribeRequest {
     capture: capture as string | undefined,
     from: from === undefined ? undefined : { value: from },
     live,
+    cursor: typeof cursor === 'string' ? cursor : undefined,
   });
 }
 

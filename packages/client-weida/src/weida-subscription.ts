@@ -8,6 +8,7 @@ import {
   toStreamFailure,
 } from '@aepkit/client/resume';
 import { decodeUtf8, type Position } from '@aepkit/envelope';
+import { isCursor } from '@aepkit/envelope/wire';
 import {
   type BufferedLine,
   elementsOf,
@@ -92,7 +93,7 @@ export class WeidaSubscription extends StreamSubscription {
   #encodeRequest({ resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
     const { capture, live = true } = this.#options;
     const from = { live: undefined, all: 'all', positions }[resume];
-    const others = JSON.stringify({ capture, from, live });
+    const others = JSON.stringify({ capture, from, live, cursor: this.cursor });
     return this.filter === undefined ? others : `{"filter":${this.filter},${others.slice(1)}`;
   }
 
@@ -111,6 +112,7 @@ export class WeidaSubscription extends StreamSubscription {
   /** A later version may add notices, so an unknown one is ignored. */
   #readNotice([name, value]: readonly unknown[]): void {
     if (name === 'ping') this.receivePing();
+    if (name === 'cursor' && isCursor(value)) this.receiveCursor(value);
     if (name === 'withheld') this.push({ type: 'withheld' });
     if (name === 'closing' && typeof value === 'string') this.receiveClosing(value.slice(0, 100));
     if (name !== 'exhausted' || !isObject(value)) return;

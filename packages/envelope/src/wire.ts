@@ -1,5 +1,6 @@
 // Entry `@aepkit/envelope/wire`: what surrounds Events on a WebSocket and in an event stream.
 // Servers and clients both need it, and neither may depend on the other.
+export { CURSOR, formatCursor, isCursor, parseCursor } from './cursor.js';
 export { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from './capabilities.js';
 export { decodeMessage } from './decode-message.js';
 export { CLOSE_CODES, encodeFrame, exactJson } from './frame.js';

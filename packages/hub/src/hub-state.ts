@@ -4,6 +4,7 @@ import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, isNonEmptyString, resolveLimits } from '@aepkit/utils';
 
 import type { Commands, PeerConnection, Policy } from './contracts.js';
+import type { Cursors } from './cursors.js';
 import { HubError } from './errors.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
@@ -146,6 +147,7 @@ export interface HubState {
   readonly counters: Counters;
   readonly uncommitted: UncommittedBytes;
   readonly fanout: Fanout;
+  readonly cursors: Cursors;
   readonly policies: Policy[];
   redaction?: Redaction;
   /**

@@ -1,6 +1,6 @@
 export { callbackSink } from './callback-sink.js';
 export { HubError } from './errors.js';
-export { followLog, memoryLog } from './event-log.js';
+export { followLog, memoryLog, splitCursor } from './event-log.js';
 export { createHub, Hub } from './hub.js';
 export { IngestQueue, type IngestQueueOptions } from './ingest-queue.js';
 export { findWrittenSessions, sessionTakenError } from './sender.js';

@@ -27,6 +27,8 @@ export interface ReplaySegment {
    */
   readonly from: ReplayFrom | undefined;
   readonly upTo: LogOffset;
+  /** The cursor for `upTo`, if a subscription wants it at the end. */
+  readonly cursor?: string | undefined;
 }
 
 /**

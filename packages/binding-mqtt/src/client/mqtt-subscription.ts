@@ -47,7 +47,9 @@ export class MqttSubscription extends StreamSubscription<Message> {
     const { token, capture } = this.#options;
     const from = { live: undefined, all: 'all', positions: JSON.stringify(positions) }[resume];
     const live = this.#options.live === false ? '0' : undefined;
-    const topic = toStreamTopic(defined({ filter: this.filter, from, capture, live }));
+    const topic = toStreamTopic(
+      defined({ filter: this.filter, from, capture, live, cursor: this.cursor }),
+    );
     try {
       const link = new Link(this.#url, token, signal);
       const rejection = await link.subscribe(topic);
@@ -64,6 +66,7 @@ export class MqttSubscription extends StreamSubscription<Message> {
       if (Buffer.isBuffer(message)) this.receiveText(message);
       else if (message.type === 'withheld') this.push(message);
       else if (message.type === 'replay-exhausted') this.receiveGapMarker(message);
+      else if (message.type === 'cursor') this.receiveCursor(message.cursor);
       else if (message.type === 'closing') this.receiveClosing(message.reason);
     };
   }

@@ -11,8 +11,10 @@ import type { ResumeMode } from './resume-plan.js';
  *   or the endpoint has no replay buffer.
  * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events
  *   of other sessions may be missing.
+ * - `stale-cursor`: the endpoint can't continue at the cursor, because it has lost or dropped
+ *   Events since. The subscription resumes by position instead.
  */
-export type GapReason = 'exhausted' | 'not-stored' | 'not-listed';
+export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-cursor';
 
 /**
  * An Event. `position` is absent if the Event has none.

@@ -129,6 +129,8 @@ export class Memory {
   /** Number of the current connection. */
   #connection = 0;
   #beganLive = false;
+  /** Whether the connection is replaying from a cursor, which goes by arrival, not by position. */
+  #isAtCursor = false;
 
   /** Throws `RangeError` for an invalid limit. */
   constructor(options: MemoryOptions = {}) {
@@ -161,12 +163,24 @@ export class Memory {
   /** Starts a connection. `resume` and `positions` are those of its request. */
   connected(resume: ResumeMode, positions: readonly Position[]): void {
     this.#resume = resume;
+    this.#isAtCursor = false;
     this.#asked = new Map(positions.map((position) => [position.session, position]));
     this.#connection += 1;
     for (const progress of this.#sessions.values()) {
       progress.replay = 'nothing';
       progress.resumed = progress.high;
     }
+  }
+
+  /** The endpoint replays from a cursor instead of the request. {@link caughtUp} ends that. */
+  resumedAtCursor(): void {
+    this.#resume = 'live';
+    this.#isAtCursor = true;
+  }
+
+  /** Ends a replay from a cursor. */
+  caughtUp(): void {
+    this.#isAtCursor = false;
   }
 
   /**
@@ -241,7 +255,10 @@ export class Memory {
       seen.connection = this.#connection;
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
-    if (position === undefined || this.#resume !== 'all') return 'new';
+    if (position === undefined) return 'new';
+    // A saved cursor can be a little behind the saved positions.
+    if (this.#isAtCursor && isForgotten(position, progress)) return 'duplicate';
+    if (this.#resume !== 'all') return 'new';
     return this.#isBeforeStart(position, progress) ? 'duplicate' : 'new';
   }
 
@@ -255,14 +272,15 @@ export class Memory {
       return given !== undefined && comparePositions(position, given) <= 0;
     }
 
-    const { replay, forgotten, low } = progress;
+    const { replay, low } = progress;
     if (replay === 'over') return false;
-    if (forgotten !== undefined && comparePositions(position, forgotten) <= 0) return true;
+    if (isForgotten(position, progress)) return true;
     return low !== undefined && comparePositions(position, low) < 0;
   }
 
   /** Whether a known Event cannot come from the replay of this connection. */
   #isLive(position: Position | undefined, progress: SessionProgress | undefined): boolean {
+    if (this.#isAtCursor) return false;
     if (this.#resume === 'live' || progress?.replay === 'over') return true;
     if (this.#resume === 'all' || position === undefined) return false;
     const asked = this.#asked.get(position.session);
@@ -316,6 +334,10 @@ export class Memory {
     if (comparePositions(reached, progress.high) > 0) progress.high = reached;
     return progress;
   }
+}
+
+function isForgotten(position: Position, progress: SessionProgress | undefined): boolean {
+  return progress?.forgotten !== undefined && comparePositions(position, progress.forgotten) <= 0;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { comparePositions, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
+import { isCursor } from '@aepkit/envelope/wire';
 import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 
 import { ClientError } from '../errors.js';
@@ -13,6 +14,13 @@ export interface PositionStore {
   load(): Promise<readonly SavedPosition[]> | readonly SavedPosition[];
   /** Called with the positions that have changed since the last call. Calls never overlap. */
   save(changed: readonly SavedPosition[]): Promise<void> | void;
+  /**
+   * Returns the last cursor that `saveCursor` got. With these two, a restart gets exactly what it
+   * has missed, including new sessions. A cursor is only good for the filter that it came with.
+   */
+  loadCursor?(): Promise<string | undefined> | string | undefined;
+  /** Called about once a second while Events arrive, and never during `save`. */
+  saveCursor?(cursor: string): Promise<void> | void;
 }
 
 /**
@@ -24,6 +32,9 @@ export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
   readonly #changed = new Map<string, SavedPosition>();
   readonly #store: PositionStore | undefined;
+  /** The cursor that was loaded, or an empty string. */
+  loadedCursor = '';
+  #unsavedCursor: string | undefined;
   #saving: Promise<void> | undefined;
   /** The error of the store. After it, nothing more is saved. */
   #failure: Error | undefined;
@@ -45,6 +56,8 @@ export class ProcessedPositions {
         throw new TypeError('load must return a list of saved positions');
       }
       for (const position of saved) this.#positions.set(sessionKey(position), position);
+      const cursor = await this.#store?.loadCursor?.();
+      if (isCursor(cursor)) this.loadedCursor = cursor;
       return saved;
     } catch (cause) {
       throw new ClientError('store-failed', 'cannot load positions. Repair or empty their store', {
@@ -72,6 +85,13 @@ export class ProcessedPositions {
     if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
   }
 
+  /** Starts to save a cursor. All Events before it have been processed. */
+  reached(cursor: string): void {
+    if (this.#store === undefined || this.#failure !== undefined) return;
+    this.#unsavedCursor = cursor;
+    this.#saving ??= this.#save(this.#store);
+  }
+
   /** Returns all positions. */
   list(): SavedPosition[] {
     return [...this.#positions.values()];
@@ -89,10 +109,13 @@ export class ProcessedPositions {
     // `store.save` throws immediately and the last line clears it.
     await Promise.resolve();
     try {
-      while (this.#changed.size > 0) {
+      while (this.#changed.size > 0 || this.#unsavedCursor !== undefined) {
+        const cursor = this.#unsavedCursor;
+        this.#unsavedCursor = undefined;
         const changed = [...this.#changed.values()];
         this.#changed.clear();
-        await store.save(changed);
+        if (changed.length > 0) await store.save(changed);
+        if (cursor !== undefined) await store.saveCursor?.(cursor);
       }
     } catch (cause) {
       this.#failure = new ClientError(

@@ -197,6 +197,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
 
   /** The stream stayed up long enough to get a ping, so the backoff resets. */
   protected receivePing(): void {
+    this.giveUpCursor();
     this.reconnector.reset();
   }
 

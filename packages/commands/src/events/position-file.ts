@@ -33,11 +33,19 @@ export function defaultPositionFile(
 export async function sessionPositions({ path, isResumed }: PositionFile): Promise<PositionStore> {
   const saved = isResumed ? await readPositions(path, 'positions', isSessionPositions) : [];
   const positions = new Map(saved.map((position) => [identify(position), position]));
+  const isCursor = (value: unknown) => value === undefined || typeof value === 'string';
+  let logCursor = isResumed ? await readPositions(path, 'logCursor', isCursor) : undefined;
+  const write = () => writePositions(path, { positions: [...positions.values()], logCursor });
   return {
     load: () => Promise.resolve(saved),
     save(changed) {
       for (const position of changed) positions.set(identify(position), position);
-      return writePositions(path, { positions: [...positions.values()] });
+      return write();
+    },
+    loadCursor: () => logCursor,
+    saveCursor(cursor) {
+      logCursor = cursor;
+      return write();
     },
   };
 }

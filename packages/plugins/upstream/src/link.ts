@@ -45,7 +45,9 @@ const LINK: Principal = {
 export type LinkState = 'connecting' | 'open' | 'rejected';
 
 /** Options of {@link Link}. */
-export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'maxSessions'> {
+export interface LinkOptions extends Pick<OpenUpstreamOptions, 'maxSessions'> {
+  /** How far each session is stored from earlier runs. */
+  readonly positions: readonly SavedPosition[];
   readonly upstream: Upstream;
   /** Whether the user's own collector gets their owner token. Default true. */
   readonly asOwner?: boolean;
@@ -72,6 +74,7 @@ export class Link {
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #positions: readonly SavedPosition[];
+  #cursor: string | undefined;
   /** The problem that was logged last. Further attempts with the same problem log nothing. */
   #reported: string | undefined;
   /** Counts since the stream last opened. Each check for a loop also resets `redelivered`. */
@@ -127,7 +130,15 @@ export class Link {
     const stream = openUpstream(await inspect(), {
       token: upstream.token,
       id: chain.id,
-      positions: this.#positions,
+      positions: {
+        load: () => this.#positions,
+        // The stream is asked for its positions when it ends.
+        save: () => undefined,
+        loadCursor: () => this.#cursor,
+        saveCursor: (cursor) => {
+          this.#cursor = cursor;
+        },
+      },
       maxSessions,
     });
     const ended = new AbortController();

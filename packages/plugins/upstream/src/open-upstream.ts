@@ -7,7 +7,6 @@ import {
   discover,
   type Discovery,
   type PositionStore,
-  type SavedPosition,
 } from '@aepkit/client/http';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
@@ -96,7 +95,7 @@ export interface OpenUpstreamOptions {
   /** Identity of this endpoint. */
   readonly id: string;
   /** How far each session was read before. */
-  readonly positions: readonly SavedPosition[];
+  readonly positions: PositionStore;
   /**
    * Maximum number of sessions whose position is remembered. The Events of further sessions arrive
    * again after a break.
@@ -114,13 +113,7 @@ export function openUpstream(
   { token, id, positions, maxSessions }: OpenUpstreamOptions,
 ): UpstreamStream {
   const common = defined({ ...RETRY_MS, maxSessions, token, endpoints });
-  // Nothing is saved here: `Link` asks the stream for its positions when it ends.
-  const store: PositionStore = { load: () => positions, save: () => undefined };
-  const wanted = {
-    from: 'all',
-    redeliveries: true,
-    ...(positions.length === 0 ? {} : { positions: store }),
-  } as const;
+  const wanted = { from: 'all', redeliveries: true, positions } as const;
   if (endpoints.socket !== undefined) {
     const client = connect(url, {
       ...common,
