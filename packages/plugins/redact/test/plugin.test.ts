@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 
+import { string } from '@aepkit/config';
 import { httpPlugin } from '@aepkit/endpoint';
 import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { AepEvent } from '@aepkit/envelope';
@@ -102,7 +103,10 @@ it('redact-at fan-out removes a secret that was found in an Event which the read
 it("at ingest, the token in the owner's file can't blank out the words of hooks", async () => {
   // A log that tracks senders checks them only after redaction. This one lets everybody in.
   const events = { ...memoryLog(), findSender: () => undefined };
-  const store = { settings: {}, open: () => ({ id: 'test', events }) };
+  const store = {
+    settings: { data: string({ help: 'Unused.' }) },
+    open: () => ({ id: 'test', events }),
+  };
   await using endpoint = await startPlugins([httpPlugin, redactPlugin], {
     settings: { 'redact-at': 'ingest' },
     store,
