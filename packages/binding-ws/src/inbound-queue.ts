@@ -105,6 +105,9 @@ export class InboundQueue {
   stop(): void {
     this.#isStopped = true;
     this.#batches.length = 0;
+    // The socket may linger, and parsed Events take far more memory than their text.
+    this.#next = [];
+    this.#offered = undefined;
     while (this.#messages.length > 0) this.#take();
     this.#cancelRetry?.();
   }

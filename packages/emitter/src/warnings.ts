@@ -30,5 +30,11 @@ export function notify<Args extends unknown[]>(
   if (result instanceof Promise) result.catch(() => undefined);
 }
 
+/**
+ * Causes that an emitter has recovered from. Their warning turned out harmless, so it doesn't cover
+ * a later loss.
+ */
+export const passedCauses: BoundedMap<true> = new BoundedMap<true>(MAX_CAUSES);
+
 /** Has a function for each emitter with undelivered Events, which reports them as lost. */
 export const exitReports: Set<() => void> = new Set<() => void>();

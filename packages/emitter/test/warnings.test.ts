@@ -22,10 +22,10 @@ function setup() {
 
 it('without a handler, each cause is a warning once, however many emitters meet it', async () => {
   const { fail, warnings } = setup();
-  for (const code of ['unauthorized', 'network', 'unauthorized']) await fail(code);
+  for (const code of ['lockout', 'outage', 'lockout']) await fail(code);
   expect(warnings()).toEqual([
-    expect.stringContaining('because of unauthorized'),
-    expect.stringContaining('because of network'),
+    expect.stringContaining('because of lockout'),
+    expect.stringContaining('because of outage'),
   ]);
 });
 
@@ -34,7 +34,7 @@ it.each(['onIssue', 'onLoss'])(
   async (name) => {
     const { fail, warnings } = setup();
     let calls = 0;
-    await fail('network', { [name]: () => Promise.reject(new Error(`call ${++calls}`)) });
+    await fail('outage', { [name]: () => Promise.reject(new Error(`call ${++calls}`)) });
     expect([calls, warnings()]).toEqual([1, []]);
   },
 );
@@ -49,4 +49,16 @@ it("a full queue is a warning, and so is an Event that a run can't report", asyn
     expect.stringMatching(/wasn't reported.*inputTokens/),
     expect.stringContaining('maxQueuedEvents'),
   ]);
+});
+
+it("the warning about a failure that has passed doesn't silence a later loss", async () => {
+  const { agent, fail, warnings } = setup();
+  const { emitter, transport } = collect({ agent });
+  transport.fail(new TransportError('a blip', { retryable: true, code: 'blip' }));
+  emitter.emitAgent('agent.idle');
+  await emitter.flush({ timeoutMs: 0 });
+  transport.fail(undefined);
+  await emitter.close();
+  await fail('blip');
+  expect(warnings().at(-1)).toContain('Events were lost');
 });

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 
 import { createServer } from '@aepkit/server';
 import { launch } from '@aepkit/testkit';
-import { tool } from 'ai';
+import { streamText, tool } from 'ai';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
@@ -89,4 +89,19 @@ it.each([
 it('an endpoint that never answers does not keep a program running', async () => {
   const { code, stderr } = await runProgram({ AEP_URL: await listen(() => undefined) });
   expect([code, stderr]).toEqual([0, expect.stringMatching(/^aepkit: job: Events were lost.*\n$/)]);
+});
+
+it('flush gives up on a stream that nobody reads, and sees the end of one that is consumed', async () => {
+  const { url, types } = await serve();
+  const observed = observe({ agent: 'job', url, token, onIssue: vi.fn() });
+  const start = () => streamText({ model: mockModel([text('Done')]), prompt: 'Hi', ...observed });
+  const unread = start();
+  onTestFinished(async () => unread.consumeStream());
+  await observed.flush({ timeoutMs: 1 });
+
+  const result = start();
+  void result.consumeStream();
+  void result.textStream.cancel();
+  await observed.flush();
+  expect(types).toContain('session.ended');
 });

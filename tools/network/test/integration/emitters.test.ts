@@ -119,11 +119,11 @@ describe.each(Object.entries(ASKERS))('an emitter that asks over %s', (_, create
     for await (const question of client.subscribe({ filter, from: 'all' })) {
       await expect.poll(async () => JSON.stringify(await client.roster())).toContain(session);
       await client.command(dispatcher.respond(question, { option: 'allow' }).wire);
-break;
+      break;
     }
   }
 
-  it.each([426, 403, 502])(
+  it.each([426, 401, 403, 502])(
     'posts if upgrades get %i, and says why it cannot ask',
     async (status) => {
       const { proxy, session, stored } = await start(create, { accepts });
