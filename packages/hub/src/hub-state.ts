@@ -9,6 +9,7 @@ import { HubError } from './errors.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
 import type { Redaction } from './redaction.js';
+import type { SessionOwners } from './session-owners.js';
 import type { UncommittedBytes } from './uncommitted-bytes.js';
 
 const DEFAULT_LIMITS = {
@@ -50,8 +51,11 @@ export interface HubIncident {
 
 /** Options of a {@link Hub}. `Infinity` turns a limit off. */
 export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
-  /** Storage of the endpoint. */
-  readonly log: EventLog;
+  /**
+   * Storage of the endpoint. One that leaves senders to the hub can hand it the `owners` that it
+   * has restored.
+   */
+  readonly log: EventLog & { readonly owners?: SessionOwners };
   /**
    * Identity of this endpoint. It must differ from that of every endpoint it's connected to.
    * Default: a new id.

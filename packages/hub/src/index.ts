@@ -4,6 +4,8 @@ export { followLog, memoryLog, splitCursor } from './event-log.js';
 export { createHub, Hub } from './hub.js';
 export { IngestQueue, type IngestQueueOptions } from './ingest-queue.js';
 export { findWrittenSessions, sessionTakenError } from './sender.js';
+export { SessionOwners } from './session-owners.js';
+export { withoutAnswerText } from './stored-command.js';
 
 export type {
   Ceiling,

@@ -7,6 +7,8 @@ import type { Commands } from './contracts.js';
 import type { Sender } from './event-log.js';
 import { findWrittenSessions, sessionTakenError } from './sender.js';
 
+type Claims = Pick<Commands, 'findClaimant'>;
+
 const MAX_OPEN_SESSIONS = 100_000;
 const MAX_ENDED_SESSIONS = 20_000;
 const MAX_KEY_LENGTH = 63;
@@ -21,31 +23,30 @@ const MAX_KEY_LENGTH = 63;
 export class SessionOwners {
   readonly #open: OwnerTable;
   readonly #ended: OwnerTable;
-  readonly #commands: Pick<Commands, 'findClaimant'> | undefined;
 
-  constructor(
-    commands: Pick<Commands, 'findClaimant'> | undefined,
-    maxOpen: number = MAX_OPEN_SESSIONS,
-    maxEnded: number = MAX_ENDED_SESSIONS,
-  ) {
-    this.#commands = commands;
+  constructor(maxOpen: number = MAX_OPEN_SESSIONS, maxEnded: number = MAX_ENDED_SESSIONS) {
     this.#open = new OwnerTable(maxOpen);
     this.#ended = new OwnerTable(maxEnded);
   }
 
-  find(session: string): string | undefined {
+  /** Returns the owner of a session, if it has one. */
+  find(session: string, claims?: Claims): string | undefined {
     const key = toKey(session);
-    return this.#open.get(key) ?? this.#ended.get(key) ?? this.#commands?.findClaimant?.(session);
+    return this.#open.get(key) ?? this.#ended.get(key) ?? claims?.findClaimant?.(session);
   }
 
   /** Records the sessions of a batch as its sender's, or throws HubError `session-taken`. */
-  admit(events: readonly WireEvent[], sender: Sender): void {
+  admit(events: readonly WireEvent[], sender: Sender, claims?: Claims): void {
     const { name } = sender;
     const taken = findWrittenSessions(events, sender).filter(
-      (each) => (this.find(each) ?? name) !== name,
+      (each) => (this.find(each, claims) ?? name) !== name,
     );
     if (taken.length > 0) throw sessionTakenError(taken, events);
+    this.record(events, name);
+  }
 
+  /** Records the sessions of Events that were admitted earlier, such as before a restart. */
+  record(events: readonly WireEvent[], name: string): void {
     for (const { event } of events) {
       if (event.session === undefined || event.seq === undefined) continue;
       const key = toKey(event.session);
@@ -88,6 +89,7 @@ class OwnerTable {
   set(session: string, name: string): void {
     const owner = this.#byName.get(name) ?? { name, sessions: new BoundedMap<true>(Infinity) };
     if (owner.sessions.touch(session) === true) return;
+    this.delete(session);
     owner.sessions.set(session, true);
     this.#byName.set(name, owner);
     this.#bySession.set(session, owner);

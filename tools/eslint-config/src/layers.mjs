@@ -32,7 +32,7 @@ export const KIT = [
       'binding-ws',
     ],
   },
-  { packages: ['emitter', 'conformance', 'log-postgres', 'server'] },
+  { packages: ['emitter', 'conformance', 'log-postgres', 'log-jsonl', 'server'] },
   { packages: ['ai-sdk', 'endpoint'] },
   { packages: ['plugin-identity', 'plugin-redact', 'plugin-upstream', 'plugin-weida'] },
   { packages: ['commands'] },

@@ -1,0 +1,53 @@
+// The format of a file. Each batch ends with a marker, so that a torn one is ignored as a
+// whole. A marker is an Event too, which keeps the files readable for any tool. Nobody can forge
+// one, because it has no session, and senders' Events without a session aren't stored.
+import { createReadStream } from 'node:fs';
+
+import { readJsonl } from '@aepkit/binding-jsonl/reader';
+import { AEP_VERSION, createId, type WireEvent } from '@aepkit/envelope';
+import type { LogOffset } from '@aepkit/hub';
+import { isCount } from '@aepkit/utils';
+
+const SENDER = 'aepkit.sender';
+const AFTER = 'aepkit.after';
+
+export interface StoredBatch {
+  readonly events: readonly WireEvent[];
+  readonly sender: string;
+  /** The offset before the commit that the batch was part of. */
+  readonly after: LogOffset;
+}
+
+export function toLines({ events, sender, after }: StoredBatch): WireEvent[] {
+  if (events.length === 0) return [];
+  const event = {
+    aep: AEP_VERSION,
+    id: createId(),
+    type: 'agent.heartbeat',
+    time: new Date().toISOString(),
+    source: 'aep://localhost/agent/aepkit',
+    agent: 'aepkit',
+    data: { [SENDER]: sender, [AFTER]: after },
+  } as const;
+  return [...events, { event, json: JSON.stringify(event) }];
+}
+
+/** Yields the complete batches of a file. `isDamaged`: one of its lines couldn't be read. */
+export async function* readBatches(
+  path: string,
+): AsyncGenerator<StoredBatch & { readonly isDamaged: boolean }> {
+  const events: WireEvent[] = [];
+  let isDamaged = false;
+  for await (const line of readJsonl(createReadStream(path), { maxLineBytes: Infinity })) {
+    if (line.type !== 'event') {
+      isDamaged = true;
+    } else if (line.event.event.session !== undefined) {
+      events.push(line.event);
+    } else {
+      const { [SENDER]: sender, [AFTER]: after } = line.event.event.data ?? {};
+      if (typeof sender !== 'string' || !isCount(after)) continue;
+      yield { events: events.splice(0), sender, after, isDamaged };
+      isDamaged = false;
+    }
+  }
+}
