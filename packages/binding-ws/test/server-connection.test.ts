@@ -34,7 +34,7 @@ describe('the opening', () => {
           filters: ['attr-match'],
           replay: { buffer: 10_000, all: true },
           capture: ['none', 'metadata', 'redacted', 'full'],
-          experimental: {},
+          experimental: { 'aepkit.cursor': {} },
         },
       },
     ]);

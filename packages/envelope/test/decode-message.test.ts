@@ -52,6 +52,7 @@ describe('decodeMessage', () => {
       'unsubscribed',
       'roster',
       'error',
+      'aepkit-cursor',
       'replay-exhausted',
       'closing',
       'ping',

@@ -41,7 +41,7 @@ class Planner extends SseSubscription {
           routeUrl(String(options.url), 'stream').href,
           resolveStreamOptions(options),
           this.filter,
-          request,
+          { ...request, cursor: this.cursor },
         ),
       };
     }
@@ -182,6 +182,7 @@ describe('SseSubscription', () => {
     expect(hash).toBe('');
     expect(Object.fromEntries(searchParams)).toEqual({
       keep: '1',
+      'aepkit.cursor': '',
       filter: '{"agent":"é&=+#"}',
       capture: 'none',
       live: '0',

@@ -89,6 +89,33 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
     });
   });
 
+  it.each([
+    ['its cursor', '', ['missed']],
+    ['a stale cursor, with a gap', 'x', ['stale-cursor', 'before', 'missed']],
+  ])('resumes at %s', async (_, damage, expected) => {
+    const agent = createId();
+    const send = (subject: string) =>
+      client.send(buildWire({ id: createId(), session: createId(), agent, subject }));
+    await using client = connect({});
+    await send('before');
+    const saved = Promise.withResolvers<string>();
+    const positions = { load: () => [], save: vi.fn(), saveCursor: saved.resolve };
+    const first = client.subscribe({ filter: { agent }, positions });
+    await Promise.all([Array.fromAsync(first), saved.promise.then(() => first.close())]);
+    await send('missed');
+
+    const loadCursor = async () => damage + (await saved.promise);
+    const seen = [];
+    for await (const item of client
+      .subscribe({ filter: { agent }, from: 'all', positions: { ...positions, loadCursor } })
+      .items()) {
+      if (item.type === 'gap') seen.push(item.reason);
+      if (item.type === 'event') seen.push(item.event.event.subject);
+      if (seen.length === expected.length) break;
+    }
+    expect(seen.sort()).toEqual(expected.toSorted());
+  });
+
   it('leaves no listener on a long-lived signal', async () => {
     const { signal } = new AbortController();
     await using client = connect({});

@@ -1,0 +1,39 @@
+import { systemTimers, within } from '@aepkit/utils';
+
+import type { CheckResult } from '../endpoint/target.js';
+import { CHECKS, type LogCheck } from './checks.js';
+import { type LogTarget, Trial } from './trial.js';
+
+type Outcome = Pick<CheckResult, 'result' | 'detail'>;
+
+/**
+ * Tests an `EventLog` of `@aepkit/hub`, and yields a result for each rule. Rules about an optional
+ * member, such as `cursor` or `sync`, are skipped for a log without it.
+ *
+ * @example
+ * for await (const { name, result, detail } of checkLog({ open: () => openMyLog(url) })) {
+ *   console.log(name, result, detail ?? '');
+ * }
+ */
+export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> {
+  const { timeoutMs = 60_000 } = target;
+  const late: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
+  for (const check of CHECKS) {
+    const trial = new Trial(target);
+    const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? late;
+    await within(systemTimers, timeoutMs, trial.close());
+    yield { name: check.name, rule: check.rule, section: 'aepkit', ...outcome };
+  }
+}
+
+async function runCheck({ needs = [], run }: LogCheck, trial: Trial): Promise<Outcome> {
+  try {
+    const log = await trial.open();
+    const missing = needs.find((member) => (log[member] ?? false) === false);
+    if (missing !== undefined) return { result: 'skipped', detail: `the log has no ${missing}` };
+    await run(log, trial);
+    return { result: 'passed' };
+  } catch (error) {
+    return { result: 'failed', detail: error instanceof Error ? error.message : String(error) };
+  }
+}

@@ -1,0 +1,200 @@
+import { deepStrictEqual as same, ok, rejects } from 'node:assert';
+
+import { parseEvent, type WireEvent } from '@aepkit/envelope';
+import { isCursor } from '@aepkit/envelope/wire';
+import { type CommittedBatch, createHub, type EventLog, followLog, type Hub } from '@aepkit/hub';
+
+import type { Trial } from './trial.js';
+
+export interface LogCheck {
+  readonly name: string;
+  readonly rule: string;
+  /** The optional members that it's about. */
+  readonly needs?: readonly (keyof EventLog)[];
+  readonly run: (log: EventLog, trial: Trial) => Promise<void>;
+}
+
+const ALL = { type: 'all' } as const;
+const TAKEN = { code: 'session-taken' };
+
+const seqs = (events: readonly WireEvent[]) => events.map(({ event }) => event.seq);
+const committed = (batches: readonly CommittedBatch[]) =>
+  batches.flatMap(({ events }) => seqs(events));
+
+function sendAs(hub: Hub, name: string, events: readonly WireEvent[]): Promise<unknown> {
+  const principal = { name, scopes: new Set(['emit'] as const), authenticated: true };
+  return hub.ingest(events, { principal, via: 'post' });
+}
+
+/** Takes a cursor from one log, and resumes at it in the one that `next` returns. */
+async function checkResume(
+  log: EventLog,
+  trial: Trial,
+  next: () => Promise<EventLog>,
+): Promise<void> {
+  await log.append(trial.events(0));
+  const cursor = log.cursor?.();
+  ok(isCursor(cursor) && cursor !== '', 'the cursor is malformed');
+  await log.append(trial.events(2, 1));
+  const resumed = await next();
+  await resumed.append(trial.events(3));
+  const offset = await resumed.resolveCursor?.(cursor);
+  ok(offset !== undefined, 'the cursor was refused');
+  same(seqs(await trial.replay(resumed, { type: 'offset', offset })), [2, 1, 3]);
+}
+
+export const CHECKS: readonly LogCheck[] = [
+  {
+    name: 'commit-order',
+    rule: 'Listeners get batches in call order, before their append resolves',
+    async run(log, trial) {
+      const batches = trial.watch(log);
+      const before = log.offset();
+      await Promise.all([[3, 1], [0], [2]].map((each) => log.append(trial.events(...each))));
+      same(committed(batches), [3, 1, 0, 2]);
+      same(batches.at(-1)?.offset, log.offset());
+      ok(log.offset() > before, "the offset didn't grow");
+    },
+  },
+  {
+    name: 'duplicates',
+    rule: 'A repeated Event reaches listeners, but is stored once',
+    async run(log, trial) {
+      const batches = trial.watch(log);
+      same(await log.append(trial.events(0, 0)), ['admitted', 'duplicate']);
+      same(await log.append(trial.events(0, 1)), ['duplicate', 'admitted']);
+      same(committed(batches), [0, 0, 0, 1]);
+      same(seqs(await trial.replay(log, ALL)), [0, 1]);
+    },
+  },
+  {
+    name: 'exact-text',
+    rule: 'An Event is replayed with the text that it came with',
+    async run(log, trial) {
+      const data = String.raw`, "data":{"z":1.0,"n":12345678901234567890,"s":"\u0000 é 😀"}}`;
+      const texts = trial.events(0).map(({ json }) => json.slice(0, -1) + data);
+      await log.append(texts.map((text) => parseEvent(text)));
+      const replayed = await trial.replay(log.durable === true ? await trial.restart() : log, ALL);
+      same(
+        replayed.map(({ json }) => json),
+        texts,
+      );
+    },
+  },
+  {
+    name: 'replay-order',
+    rule: 'A replay goes by position, or from an offset by arrival, and ends at upTo',
+    async run(log, trial) {
+      const offset = log.offset();
+      await log.append(trial.events(0, 2, 1));
+      const upTo = log.offset();
+      await log.append(trial.events(3));
+      const positions = [{ session: trial.session, epoch: 0, seq: 0 }];
+      same(seqs(await trial.replay(log, ALL, upTo)), [0, 1, 2]);
+      same(seqs(await trial.replay(log, { type: 'positions', positions }, upTo)), [1, 2]);
+      same(seqs(await trial.replay(log, { type: 'offset', offset }, upTo)), [0, 2, 1]);
+    },
+  },
+  {
+    name: 'senders',
+    rule: "Behind a hub, only a session's first sender can add to it",
+    async run(log, trial) {
+      const hub = createHub({ log });
+      await sendAs(hub, 'ada', trial.events(0));
+      await rejects(sendAs(hub, 'kim', trial.events(0)), TAKEN);
+      await rejects(sendAs(hub, 'kim', trial.events(1)), TAKEN);
+      await sendAs(hub, 'ada', trial.events(2));
+      same(seqs(await trial.replay(log, ALL)), [0, 2]);
+    },
+  },
+  {
+    name: 'cursor',
+    rule: 'A cursor resumes exactly where it was taken',
+    needs: ['cursor'],
+    run: (log, trial) => checkResume(log, trial, () => Promise.resolve(log)),
+  },
+  {
+    name: 'forged-cursor',
+    rule: "A cursor that the log didn't issue is refused without an error",
+    needs: ['cursor'],
+    async run(log, trial) {
+      await log.append(trial.events(0));
+      const real = log.cursor?.() ?? '';
+      for (const forged of [
+        '',
+        ':',
+        '1',
+        'other:1',
+        `x${real}`,
+        `${real}000000`,
+        real.padEnd(200, '9'),
+      ]) {
+        same(await log.resolveCursor?.(forged), undefined, `it accepted ${forged}`);
+      }
+    },
+  },
+  {
+    name: 'restart',
+    rule: 'Events, their deduplication and their senders survive a restart',
+    needs: ['durable'],
+    async run(before, trial) {
+      await sendAs(createHub({ log: before }), 'ada', trial.events(0, 1));
+      const log = await trial.restart();
+      const hub = createHub({ log });
+      await rejects(sendAs(hub, 'kim', trial.events(3)), TAKEN);
+      same(await sendAs(hub, 'ada', trial.events(1, 2)), { admissions: ['duplicate', 'admitted'] });
+      same(seqs(await trial.replay(log, ALL)), [0, 1, 2]);
+    },
+  },
+  {
+    name: 'restart-cursor',
+    rule: 'A cursor survives a restart',
+    needs: ['durable', 'cursor'],
+    run: (log, trial) => checkResume(log, trial, () => trial.restart()),
+  },
+  {
+    name: 'shared',
+    rule: 'After sync, all processes have seen the same commits in the same order',
+    needs: ['sync'],
+    async run(log, trial) {
+      const other = await trial.open();
+      const here = trial.watch(log);
+      const there = trial.watch(other);
+      await Promise.all(
+        [log, other, log, other].map((each, seq) => each.append(trial.events(seq))),
+      );
+      await Promise.all([log.sync?.(), other.sync?.()]);
+      same(committed(here), committed(there));
+      same(committed(here).sort(), [0, 1, 2, 3]);
+      same(await other.append(trial.events(0)), ['duplicate']);
+    },
+  },
+  {
+    name: 'shared-cursor',
+    rule: 'A cursor from one process works in another',
+    needs: ['sync', 'cursor'],
+    run: (log, trial) => checkResume(log, trial, () => trial.open()),
+  },
+  {
+    name: 'follow',
+    rule: 'One follower of a name gets each Event, and the next carries on where it stopped',
+    needs: ['sync'],
+    async run(log, trial) {
+      const handled: WireEvent[] = [];
+      const follow = (each: EventLog) =>
+        followLog(each, trial.session, ({ events }) => handled.push(...events));
+      const first = follow(log);
+      await log.append(trial.events(0));
+      await trial.until(() => handled.length >= 1);
+      const other = await trial.open();
+      const second = follow(other);
+      await other.append(trial.events(0, 1));
+      await trial.until(() => handled.length >= 2);
+      await first.close();
+      await log.append(trial.events(2));
+      await trial.until(() => handled.length >= 3);
+      await second.close();
+      same(seqs(handled), [0, 1, 2]);
+    },
+  },
+];

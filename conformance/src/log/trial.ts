@@ -1,0 +1,93 @@
+import { createId, type WireEvent, wireEvent } from '@aepkit/envelope';
+import type { CommittedBatch, EventLog, LogOffset, ReplayFrom } from '@aepkit/hub';
+import { delay, systemTimers } from '@aepkit/utils';
+
+const POLL_INTERVAL_MS = 10;
+
+/** A log, with the method that closes it if it has one. */
+export type OpenLog = EventLog & { close?(): Promise<void> };
+
+/** The log that {@link checkLog} tests. */
+export interface LogTarget {
+  /**
+   * Opens the log, always on the same storage, which the checks fill. A `durable` log is closed and
+   * opened again, and one with `sync` is opened twice at once.
+   */
+  readonly open: () => OpenLog | Promise<OpenLog>;
+  /** Time for each check, in milliseconds. Default: 60,000. */
+  readonly timeoutMs?: number;
+}
+
+/** One check's logs, and a session of its own. */
+export class Trial {
+  readonly session: string = createId();
+  readonly #target: LogTarget;
+  readonly #logs: OpenLog[] = [];
+  #isOver = false;
+
+  constructor(target: LogTarget) {
+    this.#target = target;
+  }
+
+  async open(): Promise<OpenLog> {
+    const log = await this.#target.open();
+    this.#logs.push(log);
+    return log;
+  }
+
+  async restart(): Promise<OpenLog> {
+    await this.#closeLogs();
+    return await this.open();
+  }
+
+  /** The same `seq` always gives the same id. */
+  events(...seqs: number[]): WireEvent[] {
+    const { session } = this;
+    const from = { source: 'aep://localhost/agent/aep-conformance', agent: 'aep-conformance' };
+    return seqs.map((seq) =>
+      wireEvent({
+        aep: '0.1',
+        id: `${session}-${seq}`,
+        type: 'progress.status',
+        time: new Date().toISOString(),
+        ...from,
+        session,
+        seq,
+      }),
+    );
+  }
+
+  /** Returns the replayed Events of this session. */
+  async replay(
+    log: EventLog,
+    from: ReplayFrom,
+    upTo: LogOffset = log.offset(),
+  ): Promise<WireEvent[]> {
+    const events = [];
+    for await (const chunk of log.replay(from, upTo, { sessions: new Set([this.session]) })) {
+      events.push(...chunk.flatMap((step) => (step.type === 'event' ? step.event : [])));
+    }
+    return events.filter(({ event }) => event.session === this.session);
+  }
+
+  /** Returns a list that the log's commits are added to. */
+  watch(log: EventLog): CommittedBatch[] {
+    const batches: CommittedBatch[] = [];
+    log.onCommit((batch) => batches.push(batch));
+    return batches;
+  }
+
+  /** Repeats `step` until it returns true. */
+  async until(step: () => boolean | Promise<boolean>): Promise<void> {
+    while (!this.#isOver && !(await step())) await delay(systemTimers, POLL_INTERVAL_MS);
+  }
+
+  async close(): Promise<void> {
+    this.#isOver = true;
+    await this.#closeLogs();
+  }
+
+  async #closeLogs(): Promise<void> {
+    for (const log of this.#logs.splice(0)) await log.close?.();
+  }
+}

@@ -1,0 +1,53 @@
+import { openHistory } from '@aepkit/history';
+import { type EventLog, memoryLog } from '@aepkit/hub';
+import { openFileLog } from '@aepkit/log-jsonl';
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { checkLog, type LogTarget } from '../../src/log.js';
+
+const SHARED = ['shared', 'shared-cursor', 'follow'];
+
+async function check(open: LogTarget['open']) {
+  const results = await Array.fromAsync(checkLog({ open }));
+  return {
+    failed: results.filter(({ result }) => result === 'failed'),
+    skipped: results.filter(({ result }) => result === 'skipped').map(({ name }) => name),
+  };
+}
+
+it.each([
+  ['memory', () => memoryLog(), ['restart', 'restart-cursor', ...SHARED]],
+  ['files', openFileLog, SHARED],
+  ['SQLite', openHistory, SHARED],
+])('the log in %s keeps the contract', async (_, open, skipped) => {
+  await using dir = await tempDir();
+  expect(await check(() => open({ path: dir.file('log') }))).toEqual({ failed: [], skipped });
+});
+
+it.each<[string, (log: EventLog) => Partial<EventLog>]>([
+  ['commit-order', (log) => ({ append: (batch) => log.append(batch.toReversed()) })],
+  [
+    'duplicates',
+    (log) => ({ append: async (batch) => (await log.append(batch)).map(() => 'admitted') }),
+  ],
+  [
+    'exact-text',
+    (log) => ({
+      append: (batch) =>
+        log.append(batch.map(({ event }) => ({ event, json: JSON.stringify(event) }))),
+    }),
+  ],
+  ['replay-order', (log) => ({ replay: (from) => log.replay(from, Infinity) })],
+  ['senders', () => ({ findSender: () => undefined })],
+  ['cursor', (log) => ({ resolveCursor: async () => log.offset() })],
+  ['forged-cursor', () => ({ resolveCursor: async (cursor) => Number(cursor.split(':')[1]) })],
+  ['restart', () => ({ durable: true })],
+  ['restart-cursor', () => ({ durable: true })],
+])('the check %s catches a log that breaks its rule', async (name, mistake) => {
+  const { failed } = await check(() => {
+    const log = memoryLog();
+    return { ...log, ...mistake(log) };
+  });
+  expect(failed).toContainEqual(expect.objectContaining({ name }));
+});

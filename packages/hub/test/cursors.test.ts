@@ -1,0 +1,98 @@
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { buildWire } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { expect, it } from 'vitest';
+
+import { createHub, type Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
+import { EVERYTHING, POST, settle, TestSink } from './support.js';
+
+const emit = (hub: Hub, session: string, more = {}) =>
+  hub.ingest([buildWire({ id: session, session, ...more })], POST);
+
+async function subscribe(hub: Hub, request: Partial<SubscribeRequest>, principal = EVERYTHING) {
+  const cursors: string[] = [];
+  const sink = Object.assign(new TestSink(), { cursor: (cursor: string) => cursors.push(cursor) });
+  hub.connect({ sink, principal }).subscribe({ id: 's', ...request });
+  await settle();
+  return { sink, cursors, sessions: () => sink.events.map(({ event }) => event.session) };
+}
+
+const takeCursor = async (hub: Hub) => (await subscribe(hub, { cursor: '' })).cursors[0]!;
+
+it('a cursor replaces from, and is repeated to say so', async () => {
+  const hub = createHub();
+  await emit(hub, 'before');
+  const cursor = await takeCursor(hub);
+  await emit(hub, 'missed');
+  const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
+  expect([sessions(), cursors]).toEqual([['missed'], [cursor, await takeCursor(hub)]]);
+});
+
+it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
+  ['is malformed', async () => 'a\nb'],
+  ['is from another log', () => takeCursor(createHub())],
+  ['lies ahead', async (_, cursor) => `${cursor}9`],
+  ['is followed by evicted Events', (hub, cursor) => emit(hub, 'evicted').then(() => cursor)],
+  [
+    'is followed by a gap of an upstream',
+    async (hub, cursor) => {
+      hub.missed({ session: 'other', epoch: 0, seq: 5 });
+      return cursor;
+    },
+  ],
+])('a cursor that %s is refused, and from applies', async (_, spoil) => {
+  const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 1 })) });
+  const cursor = await spoil(hub, await takeCursor(hub));
+  await emit(hub, 'stored');
+  const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
+  expect([sessions(), cursors.at(-2)]).toEqual([['stored'], '']);
+});
+
+it("another's cursor widens neither the sessions nor the ceiling of a token", async () => {
+  const hub = createHub();
+  const cursor = await takeCursor(hub);
+  for (const session of ['own', 'other'])
+    await emit(hub, session, {
+      type: 'progress.status',
+      capture: 'full',
+      data: { message: 'secret' },
+    });
+  const principal = { ...EVERYTHING, only: { session: ['own'] }, ceiling: 'metadata' } as const;
+  const { sessions, sink } = await subscribe(hub, { cursor }, principal);
+  expect(sessions()).toEqual(['own']);
+  expect(sink.events[0]?.json).not.toContain('secret');
+});
+
+it('a hub without replay of all has no cursors', async () => {
+  const hub = createHub({ replayAll: false });
+  expect([hub.info().capabilities.experimental, await takeCursor(hub)]).toEqual([{}, undefined]);
+});
+
+it('cursors follow Events, come seldom without a match, and never unasked or while the log rests', async () => {
+  const clock = fakeClock();
+  const hub = createHub();
+  const requests = [{ cursor: '' }, { cursor: '', filter: { value: { session: 'none' } } }, {}];
+  const consumers = await Promise.all(requests.map((request) => subscribe(hub, request)));
+  const counts = () => consumers.map(({ cursors }) => cursors.length);
+  await emit(hub, 's1');
+  await clock.advance(1000);
+  expect(counts()).toEqual([2, 1, 0]);
+  await clock.advance(60_000);
+  expect([counts(), clock.pending()]).toEqual([[2, 2, 0], 0]);
+});
+
+it('a slow consumer gets no cursor past its queue, and is disconnected instead of losing Events', async () => {
+  const clock = fakeClock();
+  const hub = createHub({ maxQueueBytes: 1000 });
+  const { sink, cursors } = await subscribe(hub, { cursor: '' });
+  sink.room = 0;
+  for (const session of 'abcdefgh') {
+    await emit(hub, session);
+    await clock.advance(5000);
+  }
+  expect([cursors.length, hub.stats().dropped, sink.seen.at(-1)]).toMatchObject([
+    1,
+    0,
+    { reason: 'slow-consumer' },
+  ]);
+});
