@@ -295,6 +295,21 @@ describe(
       },
     );
 
+    it('a secret in a command reaches its target at another collector, but is not stored', async () => {
+      const secret = `ghp_${'aB3x'.repeat(9)}`;
+      const agent = testAgent('typed', TOKEN);
+      await agent.connect(replica(0).url);
+      const command = cancel('typed', { capture: 'full', data: { reason: `use ${secret}` } });
+      await connectOperator(replica(1).url, TOKEN).command(command);
+      await expect.poll(() => agent.received, PATIENT).toEqual([command]);
+      const { stdout } = await server.sql(
+        'postgres',
+        "SELECT json FROM aepkit.events WHERE type = 'control.cancel'",
+      );
+      expect(stdout).toContain(command.event.id);
+      expect(stdout).not.toContain(secret);
+    });
+
     it.each(numbers(ROUNDS))(
       'Allow on the page of one collector reaches a laptop that is connected to another (%i)',
       async (round) => {

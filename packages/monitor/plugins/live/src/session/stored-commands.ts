@@ -11,7 +11,7 @@ const MAX_CONTENT_BYTES = 65_536;
  * Returns a command as it may be stored: with what a person typed at the capture level. A command
  * without such text stays as it is.
  */
-export function lowerCommand(command: WireEvent, options: AdapterOptions): WireEvent {
+export function lowerCommand(command: WireEvent, options: Omit<AdapterOptions, 'host'>): WireEvent {
   const { type, agent, session = '', data } = command.event;
   if (data === undefined) return command;
 
