@@ -9,6 +9,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -199,6 +200,37 @@ auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
     async remove() {
       await server.stop('SIGQUIT');
       rmSync(cwd, { recursive: true, force: true, maxRetries: 3 });
+    },
+  };
+}
+
+/** Result of {@link blackholeProxy}. */
+export interface BlackholeProxy extends AsyncDisposable {
+  readonly url: string;
+  /** Stops forwarding on the open connections without closing them. New ones work. */
+  silence(): void;
+}
+
+/** Starts a proxy that imitates a failover in which the old server vanishes without a word. */
+export async function blackholeProxy(target: string): Promise<BlackholeProxy> {
+  const url = new URL(target);
+  const { port, hostname } = url;
+  const sockets: Socket[] = [];
+  const proxy = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+    const server = connect(Number(port), hostname).setNoDelay();
+    for (const socket of [client, server]) sockets.push(socket.on('error', () => undefined));
+    client.pipe(server).pipe(client);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  url.port = String((proxy.address() as AddressInfo).port);
+  return {
+    url: url.href,
+    silence() {
+      for (const socket of sockets) socket.unpipe().resume();
+    },
+    async [Symbol.asyncDispose]() {
+      for (const socket of sockets) socket.destroy();
+      await once(proxy.close(), 'close');
     },
   };
 }

@@ -1,0 +1,390 @@
+import { type WireEvent, wireEvent } from '@aepkit/envelope';
+import type { EventLog, FollowHandler, PeerConnection, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { createServer } from '@aepkit/server';
+import { buildSession, buildWire } from '@aepkit/testkit';
+import {
+  blackholeProxy,
+  hasPostgres,
+  type PostgresServer,
+  startPostgres,
+} from '@aepkit/testkit/postgres';
+import { skipUnless } from '@aepkit/testkit/system';
+import { withResolvers } from '@aepkit/utils';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { connect, type Database, type Query } from '../../src/database.js';
+import { openPostgresLog, type PostgresLogOptions } from '../../src/index.js';
+import { logOn } from '../../src/open-log.js';
+import { expire, tidy } from '../../src/retention.js';
+
+const PATIENT = { timeout: 60_000 };
+const TOKEN = 'a-token-for-this-test-only';
+const ALL = { type: 'all' } as const;
+
+let server: PostgresServer;
+let url: string;
+let db: Database;
+
+async function open(options: Partial<PostgresLogOptions> = {}) {
+  const log = await openPostgresLog({ url, password: server.password, ...options });
+  onTestFinished(log.close);
+  return log;
+}
+
+/** Opens a further log, whose statements go through `query`. */
+async function openThrough(query: Query) {
+  const { log } = await logOn(
+    { read: query, log: query, listen: () => undefined, close: () => Promise.resolve() },
+    { url },
+  );
+  onTestFinished(log.close);
+  return log;
+}
+
+const at = (session: string, seq: number, more = {}) => buildWire({ session, seq, ...more });
+const label = ({ event }: WireEvent) => `${event.session}${event.seq}`;
+const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
+const after = (session: string, seq: number): ReplayFrom => ({
+  type: 'positions',
+  positions: [{ session, epoch: 0, seq }],
+});
+const collect =
+  (seen: string[]): FollowHandler =>
+  ({ events }) =>
+    seen.push(...events.map(label));
+
+function peer(id: string) {
+  return {
+    id,
+    role: 'both',
+    principal: { name: 'me', authenticated: true, scopes: new Set(['control'] as const) },
+    capabilities: { control: { accepts: ['control.cancel'] } },
+    send: vi.fn(() => true),
+  } satisfies PeerConnection;
+}
+
+async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Promise<string[]> {
+  const chunks = await Array.fromAsync(log.replay(from, log.offset(), hint));
+  return chunks.flat().flatMap((step) => {
+    if (step.type === 'event') return label(step.event);
+    if (step.type === 'exhausted') return `gap until ${step.seq}`;
+    return step.gap === true ? 'gap' : [];
+  });
+}
+
+async function expireUpTo(offset: number): Promise<void> {
+  await db.read("UPDATE aepkit.commits SET at = now() - interval '2 days' WHERE pos <= $1", offset);
+  await expire(db.read, 86_400_000);
+  await tidy(db.read);
+}
+
+describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }, () => {
+  skipUnless(
+    hasPostgres || process.env.CI !== undefined,
+    'needs PostgreSQL. On Debian: apt-get install postgresql',
+  );
+  beforeAll(async () => {
+    server = await startPostgres();
+  }, 120_000);
+  afterAll(() => server.remove(), 60_000);
+  beforeEach(async () => {
+    ({ url } = await server.createDatabase());
+    db = connect(url, server.password);
+    onTestFinished(() => db.close());
+  }, 60_000);
+
+  it('processes that start at once share one log, beside tables of the same names', async () => {
+    await db.read('CREATE TABLE events (); CREATE TABLE sessions ()');
+    // The default search path of the user aepkit would hide unqualified names.
+    const own = { url: `${url}?options=-csearch_path%3Dpublic` };
+    const logs = await Promise.all([open(own), open(own), open(own)]);
+    expect(new Set(logs.map(({ id }) => id)).size).toBe(1);
+    await logs[0].append([at('a', 0)]);
+    await logs[1].sync();
+    expect(await replayed(logs[1], ALL)).toEqual(['a0']);
+  });
+
+  it.each([0, -1, Number.NaN])('a retention of %d is refused', async (retentionMs) => {
+    await expect(open({ retentionMs })).rejects.toThrow(RangeError);
+  });
+
+  it('a log warns if the server confirms commits before it has stored them', async () => {
+    const onWarning = vi.fn();
+    await open({ onWarning });
+    await open({ onWarning, url: `${url}?options=-csynchronous_commit%3Doff` });
+    expect(onWarning).toHaveBeenCalledExactlyOnceWith(
+      expect.stringContaining('Set synchronous_commit = on'),
+    );
+  });
+
+  it('a cursor works in another process, even from the middle of a commit, unless it was changed', async () => {
+    const [writer, reader] = [await open(), await open()];
+    const cursors = new Map<number, string>();
+    reader.onCommit(({ offset }) => cursors.set(offset, reader.cursor()));
+    await writer.append(buildSession(1500));
+    await reader.sync();
+    expect(cursors.size).toBeGreaterThan(1);
+    for (const [offset, cursor] of cursors) expect(await writer.resolveCursor(cursor)).toBe(offset);
+
+    const foreign = await open(await server.createDatabase());
+    for (const cursor of [
+      '',
+      '\0',
+      writer.cursor().slice(1),
+      '9'.repeat(30) + writer.cursor(),
+      foreign.cursor(),
+    ]) {
+      expect(await writer.resolveCursor(cursor)).toBeUndefined();
+    }
+  });
+
+  it('after a restore, lost cursors are refused, and followers get the Events at reused offsets', async () => {
+    const log = await open();
+    const seen: string[] = [];
+    log.follow('mail', collect(seen));
+    await log.append([at('a', 0)]);
+    const kept = log.cursor();
+    await server.copy('backup');
+    await log.append([at('lost', 0)]);
+    const lost = log.cursor();
+    await expect.poll(() => seen, PATIENT).toContain('lost0');
+
+    await server.crash('backup');
+    await vi.waitFor(log.sync, PATIENT);
+    await log.append([at('new', 0)]);
+    expect([log.offset(), await log.resolveCursor(kept), await log.resolveCursor(lost)]).toEqual([
+      2,
+      1,
+      undefined,
+    ]);
+    await expect.poll(() => seen, PATIENT).toContain('new0');
+  });
+
+  it('a session replays after 1,200 newer ones, and short sessions share their queries', async () => {
+    const events = Array.from({ length: 1201 }, (_, index) => at(`s${index}-`, 0));
+    await (await open()).append(events);
+    const query = vi.fn(db.read);
+    const log = await openThrough(query as Query);
+    expect(await replayed(log, ALL, { sessions: new Set(['s0-']) })).toEqual(['s0-0']);
+    expect(await replayed(log, ALL)).toEqual(events.slice(201).map(label));
+    expect(query.mock.calls.length).toBeLessThan(200);
+  });
+
+  it('a replay reads only the wanted types, but its gap marker counts all of them', async () => {
+    const log = await open({ buffer: 2 });
+    await log.append([
+      at('a', 0),
+      at('a', 1),
+      at('a', 2),
+      at('a', 3, { type: 'x.acme.tool.done' }),
+      at('b', 0),
+    ]);
+    const hint = { typePrefixes: ['x.acme.', '%', '\0"'] };
+    expect(await replayed(log, ALL, hint)).toEqual(['a3']);
+    expect(await replayed(log, { type: 'offset', offset: 0 }, hint)).toEqual(['a3']);
+    expect(await replayed(log, after('a', 0), hint)).toEqual(['gap until 2', 'a3']);
+  });
+
+  it('retention removes old Events, commits and duplicates, and every replay reports the gap', async () => {
+    const log = await open();
+    const old = buildSession(1500, { session: 'a' });
+    await log.append(old);
+    await log.append(old.slice(0, 1));
+    const [offset, cursor] = [log.offset(), log.cursor()];
+    await log.append(buildSession(1, { session: 'a', first: 1500 }));
+    const running = log.replay(ALL, log.offset())[Symbol.asyncIterator]();
+    await running.next();
+    await expireUpTo(offset);
+
+    const evicted = { code: 'replay-evicted' };
+    await expect(running.next()).rejects.toMatchObject(evicted);
+    await expect(replayed(log, { type: 'offset', offset: 1499 })).rejects.toMatchObject(evicted);
+    expect(await log.resolveCursor(cursor)).toBe(offset);
+    expect(await replayed(log, { type: 'offset', offset })).toEqual(['a1500']);
+    expect(await replayed(log, { type: 'offset', offset: 0, skipEvicted: true })).toEqual([
+      'a1500',
+    ]);
+    expect(await replayed(log, after('a', 1498))).toEqual(['gap until 1500', 'a1500']);
+    expect(await replayed(log, after('a', 1499))).toEqual(['a1500']);
+    expect(await db.read('SELECT FROM aepkit.repeats')).toHaveLength(0);
+    expect(await db.read('SELECT FROM aepkit.commits')).toHaveLength(2);
+  });
+
+  it('retention frees a session only if it has no Events left and no connected emitter', async () => {
+    const log = await open();
+    const router = log.createRouter();
+    router.hello(peer('c'));
+    router.seen(peer('c'), at('idle', 0));
+    await log.append([at('idle', 0), at('idle', 1), at('busy', 0), at('gone', 0)], sender('me'));
+    await log.append([at('busy', 1)], sender('me'));
+    await expireUpTo(4);
+    expect((await log.findSessions(['me'])).toSorted()).toEqual(['busy', 'idle']);
+    expect(await replayed(log, after('idle', 0))).toEqual(['gap']);
+    await expect(log.append([at('idle', 2)], sender('thief'))).rejects.toMatchObject({
+      code: 'session-taken',
+    });
+  });
+
+  it('retention runs by itself, and a follower that was away for too long is told', async () => {
+    const onError = vi.fn();
+    const log = await open({ retentionMs: 1000, onError });
+    await log.follow('mail', () => undefined).close();
+    await log.append([at('a', 0)]);
+    await expect.poll(() => db.read('SELECT FROM aepkit.sessions'), PATIENT).toEqual([]);
+    log.follow('mail', () => undefined);
+    await expect
+      .poll(() => onError.mock.calls, PATIENT)
+      .toMatchObject([[{ code: 'replay-evicted' }]]);
+  });
+
+  it('a follower starts at the end, skips duplicates, retries, and hands over when it closes', async () => {
+    const [first, second] = [await open(), await open()];
+    const [early, late] = [[], []];
+    await first.append([at('a', 0)]);
+    first.follow('mail', vi.fn(collect(early)).mockRejectedValueOnce(new Error('down')));
+    const twice = at('a', 1);
+    await second.append([twice, twice]);
+    await expect.poll(() => early, PATIENT).toEqual(['a1']);
+    await first.close();
+    expect(await db.read('SELECT FROM aepkit.followers WHERE lease > now()')).toEqual([]);
+
+    await second.append([at('a', 2)]);
+    second.follow('mail', collect(late));
+    await expect.poll(() => late, PATIENT).toEqual(['a2']);
+    expect(() => first.follow('mail', collect(early))).toThrow('closed');
+  });
+
+  it('a slow follower keeps its lease, and another process repeats its batch once it dies', async () => {
+    const second = await open();
+    const query = vi.fn(db.log);
+    const first = await openThrough(query as Query);
+    const stuck = withResolvers<undefined>();
+    onTestFinished(() => stuck.resolve(undefined));
+    const slow = vi.fn(() => stuck.promise);
+    first.follow('mail', slow);
+    await first.append([at('a', 0)]);
+    await vi.waitUntil(() => slow.mock.calls.length, PATIENT);
+
+    const seen: string[] = [];
+    second.follow('mail', collect(seen));
+    const [held] = await db.read<{ lease: Date; holder: string }>('TABLE aepkit.followers');
+    const renewed =
+      'SELECT FROM aepkit.followers WHERE holder = $1 AND $2 < now() AND now() < lease';
+    await expect.poll(() => db.read(renewed, held?.holder, held?.lease), PATIENT).toHaveLength(1);
+    expect(seen).toEqual([]);
+    query.mockRejectedValue(new Error('killed'));
+    await expect.poll(() => seen, PATIENT).toEqual(['a0']);
+  });
+
+  it("a command's secret reaches its target in another process, but never the database", async () => {
+    await open();
+    const query = vi.fn(db.log);
+    const [near, far] = [await openThrough(query as Query), await openThrough(query as Query)];
+    const router = far.createRouter();
+    await using aep = createServer({
+      token: TOKEN,
+      events: Object.assign(far, { createRouter: () => router }),
+    });
+    aep.hub.storeCommandsAs(({ event }) => wireEvent({ ...event, data: { reason: 'removed' } }));
+    const target = peer('c');
+    router.hello(target);
+    router.seen(target, at('s1', 0));
+    await far.append([at('s1', 0)], sender('me'));
+
+    const command = buildWire({
+      type: 'control.cancel',
+      seq: undefined,
+      capture: 'full',
+      data: { reason: 'hunter2' },
+    });
+    await near.createRouter().route(command, peer('operator'));
+    await expect.poll(() => target.send.mock.calls, PATIENT).toEqual([[command]]);
+    const sent = query.mock.calls.join();
+    expect(sent).toContain('"reason":"removed"');
+    expect(sent).not.toContain('hunter2');
+  });
+
+  it('claims are read once, come back after the database has lost them, and are cleared', async () => {
+    const owner = (await open()).createRouter();
+    const query = vi.fn(db.log);
+    const other = (await openThrough(query as Query)).createRouter();
+    const claim = (id: string): void => {
+      owner.hello(peer(id));
+      owner.seen(peer(id), at(id, 0));
+    };
+    const roster = () =>
+      expect.poll(
+        () =>
+          other
+            .roster()
+            .map(({ session }) => session)
+            .sort(),
+        PATIENT,
+      );
+    claim('first');
+    await roster().toEqual(['first']);
+    query.mockClear();
+    claim('second');
+    await roster().toEqual(['first', 'second']);
+    expect(JSON.stringify([query.mock.calls, query.mock.settledResults])).not.toContain('/first');
+
+    await db.read('DELETE FROM aepkit.replicas');
+    owner.closed(peer('first'));
+    claim('third');
+    await roster().toEqual(['second', 'third']);
+    await db.read("UPDATE aepkit.claims SET at = now() - interval '1 hour'");
+    await tidy(db.read);
+    expect(await db.read('SELECT FROM aepkit.claims')).toHaveLength(2);
+  });
+
+  it('a log notices a silent database, and then writes and listens again', async () => {
+    const proxy = await blackholeProxy(url);
+    onTestFinished(async () => await proxy[Symbol.asyncDispose]());
+    const log = await open({ url: proxy.url });
+    const listening = connect(proxy.url, server.password);
+    onTestFinished(() => listening.close());
+    const notices: string[] = [];
+    listening.listen((payload) => notices.push(payload));
+    const notify = (text: string) => db.read(`NOTIFY aepkit, '${text}'`).then(() => notices);
+    await expect.poll(() => notify('before'), PATIENT).toContain('before');
+
+    await log.sync();
+    proxy.silence();
+    await expect(log.append([at('a', 0)])).rejects.toThrow('gone silent');
+    await vi.waitFor(() => log.append([at('a', 0)]), PATIENT);
+    await expect.poll(() => notify('after'), PATIENT).toContain('after');
+  });
+
+  it('createServer answers 503 with the reason for a full disk or a lost database, and recovers', async () => {
+    await using aep = createServer({ token: TOKEN, events: await open() });
+    const base = await aep.listen(0);
+    async function post(): Promise<string> {
+      const headers = {
+        authorization: `Bearer ${TOKEN}`,
+        'aep-version': '0.1',
+        'content-type': 'application/json',
+      };
+      const response = await fetch(`${base}/events`, {
+        method: 'POST',
+        headers,
+        body: buildWire().json,
+      });
+      return `${response.status} ${await response.text()}`;
+    }
+    await db.read(`CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+      CREATE TRIGGER fail BEFORE INSERT ON aepkit.commits EXECUTE FUNCTION fail()`);
+    expect(await post()).toMatch(/^503 .*the disk of the database is full/);
+    await db.read('DROP FUNCTION fail CASCADE');
+    expect(await post()).toMatch(/^202/);
+
+    const name = new URL(url).pathname.slice(1);
+    const disconnect = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '${name}'`;
+    await vi.waitFor(
+      () => server.sql('postgres', disconnect, `ALTER DATABASE ${name} RENAME TO lost`),
+      PATIENT,
+    );
+    await expect.poll(post, PATIENT).toMatch(/^503 .*the database does not exist/);
+    await server.sql('postgres', `ALTER DATABASE lost RENAME TO ${name}`);
+    await expect.poll(post, PATIENT).toMatch(/^202/);
+  });
+});

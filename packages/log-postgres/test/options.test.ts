@@ -1,0 +1,27 @@
+import { inspect } from 'node:util';
+
+import { reservePort } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { openPostgresLog } from '../src/index.js';
+import { ReplicaKey } from '../src/replica-key.js';
+
+it.each([
+  ['postgres://me:hunter2@127.0.0.1/db', 'must not contain the password'],
+  ['postgres://me@127.0.0.1/db?password=hunter2', 'must not contain the password'],
+  ['postgres://me:hunter2/@[', 'must have the form'],
+  ['mysql://me:hunter2@127.0.0.1/db', 'must have the form'],
+  ['postgres://me@127.0.0.1:PORT/db', 'no database listens'],
+])('opening %s fails without showing the password', async (template, reason) => {
+  const url = template.replace('PORT', String(await reservePort()));
+  const text = await openPostgresLog({ url, password: 'hunter2' }).catch(inspect);
+  expect(text).toContain(reason);
+  expect(text).not.toContain('hunter2');
+});
+
+it('only its recipient can open a message between processes', () => {
+  const [sender, recipient] = [new ReplicaKey(), new ReplicaKey()];
+  const sealed = sender.seal(recipient.replica, 'hunter2 ✓');
+  expect(recipient.open(sender.replica, sealed)).toBe('hunter2 ✓');
+  expect(() => new ReplicaKey().open(sender.replica, sealed)).toThrow('authenticate');
+});
