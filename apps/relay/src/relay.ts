@@ -2,7 +2,9 @@ import { type Endpoint, type GivenValues, httpPlugin, startEndpoint } from '@aep
 import type { Log } from '@aepkit/plugin';
 import { identityPlugin } from '@aepkit/plugin-identity';
 import { redactPlugin } from '@aepkit/plugin-redact';
+import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
+import { weidaPlugin } from '@aepkit/plugin-weida';
 
 import { memoryStore } from './memory-store.js';
 
@@ -10,8 +12,15 @@ import { memoryStore } from './memory-store.js';
 export const RELAY = {
   role: 'relay',
   store: memoryStore,
-  plugins: [httpPlugin, redactPlugin, identityPlugin, upstreamPlugin],
-  optional: ['identity', 'redact', 'upstream'],
+  plugins: [
+    httpPlugin,
+    redactPlugin,
+    identityPlugin,
+    weidaPlugin,
+    subscriptionsPlugin,
+    upstreamPlugin,
+  ],
+  optional: ['identity', 'redact', 'subscriptions', 'upstream', 'weida'],
 } as const;
 
 /** Settings for {@link startRelay}. */

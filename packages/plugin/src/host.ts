@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 
 import type { Access, Principal, Scope } from '@aepkit/access';
 import type { JsonValue, Position } from '@aepkit/envelope';
-import type { Hub } from '@aepkit/hub';
+import type { EventLog, Hub } from '@aepkit/hub';
 import type { RejectedRequest, RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
 
@@ -112,8 +112,13 @@ export type UpgradeHandler = (
   head: Buffer,
 ) => void | Promise<void>;
 
+/** A log without the methods that write. To add Events, go through the hub. */
+export type ReadableLog = Omit<EventLog, 'append' | 'missed'>;
+
 /** What every store tells a plugin. */
 export interface HostStore {
+  /** The log itself. Unlike the hub, it applies neither a token's restrictions nor its ceiling. */
+  readonly events: ReadableLog;
   /** Maximum number of sessions in a full replay. */
   readonly sessions: number;
   /** Returns how far each session is stored from earlier runs. */

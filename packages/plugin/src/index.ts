@@ -3,6 +3,7 @@ export type {
   HostStore,
   Log,
   Metric,
+  ReadableLog,
   RouteHandler,
   RouteOptions,
   StoredSession,

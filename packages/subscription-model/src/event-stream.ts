@@ -51,8 +51,8 @@ export interface StreamReader {
 }
 
 /**
- * The published events of a producer, in order, and how far back they can be read. Created by
- * `memoryStream` or `eventLogStream`.
+ * The published events of a producer, in order, and how far back they can be read. Use
+ * `memoryStream`, or implement it over your own storage.
  */
 export interface EventStream {
   /** Returns the position after the newest event. */

@@ -2,7 +2,6 @@ export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
 export { ConsumerError, FilterError, MessageError, StreamError } from './errors.js';
-export { eventLogStream } from './event-log-stream.js';
 export { decodeEventMessage, encodeEventMessage, eventToMessage } from './event-message.js';
 export { memoryStream } from './event-stream.js';
 export { DELIVERY_MODES } from './message.js';
@@ -22,13 +21,6 @@ export type {
   WireError,
   WireErrorCode,
 } from './errors.js';
-export type {
-  EventLogLike,
-  EventLogStreamOptions,
-  LogAdmission,
-  LogBatch,
-  LogStep,
-} from './event-log-stream.js';
 export type {
   EventStream,
   MemoryStreamOptions,

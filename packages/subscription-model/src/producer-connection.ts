@@ -1,5 +1,5 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
-import { decodeUtf8 } from '@aepkit/envelope';
+import { createId, decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';
@@ -7,6 +7,7 @@ import {
   DEFAULT_VERSION,
   isControlType,
   type Message,
+  MESSAGE_VERSION,
   supportedVersions,
   type Version,
   versionOf,
@@ -103,8 +104,7 @@ export class ConnectionCore implements ProducerConnection, Link {
           : { reason: parsed.code, path: parsed.path };
       this.reject(parsed.parts, wireError(parsed.wireCode, parsed.message, details));
     } else {
-      const error =
-        parsed.type === 'session.opened' ? this.#open(parsed) : this.#dispatch(parsed, input);
+      const error = this.#handle(parsed, input);
       if (error !== undefined) this.reject(parsed, error);
     }
   }
@@ -166,6 +166,22 @@ export class ConnectionCore implements ProducerConnection, Link {
     ignoreErrors(() => this.options.close?.());
   }
 
+  #handle(message: Message, input: string | Uint8Array): WireError | undefined {
+    if (message.type === 'session.opened') return this.#open(message);
+    const needsSession =
+      message.type === 'subscription.requested' &&
+      message.session_id === undefined &&
+      this.sessions.size === 0;
+    return (needsSession ? this.#openFor(message) : undefined) ?? this.#dispatch(message, input);
+  }
+
+  /** Either side may open a session (C2), so we do it for a consumer that starts as in §3. */
+  #openFor(request: Message): WireError | undefined {
+    const version = this.version.spec_version ?? MESSAGE_VERSION;
+    const payload = { session_id: `sess_${createId()}`, version };
+    return this.#open({ ...request, payload }, { type: 'session.opened', payload });
+  }
+
   /** Passes a message to its session or to `onMessage`, or returns why it cannot. */
   #dispatch(message: Message, input: string | Uint8Array): WireError | undefined {
     const id =
@@ -175,7 +191,10 @@ export class ConnectionCore implements ProducerConnection, Link {
     // An event may come without a session. A control message needs one.
     const isControl = isControlType(message.type);
     if (session === undefined && (isControl || id !== undefined)) {
-      return wireError('session_error', 'no such session');
+      return wireError(
+        'session_error',
+        'no such session. Send session.opened first, with session_id and version in its payload, and use that session_id in later messages',
+      );
     }
     if (session?.ended === true) return wireError('session_error', 'the session has ended');
 
@@ -195,7 +214,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   /** Opens a session, or returns why it cannot. */
-  #open(message: Message): WireError | undefined {
+  #open(message: Message, announcement?: Outgoing): WireError | undefined {
     const id = ownString(message.payload, 'session_id') ?? '';
     const version = ownString(message.payload, 'version');
     const { maxIdLength, maxSessions } = this.#core.settings;
@@ -224,7 +243,8 @@ export class ConnectionCore implements ProducerConnection, Link {
     }
     const session = new ProducerSession(this.#core, this, id, message.source);
     this.sessions.set(id, session);
-    session.open(message);
+    if (announcement !== undefined) session.send(announcement);
+    if (!session.ended) session.open(message);
     return undefined;
   }
 }

@@ -52,6 +52,11 @@ export interface ProducerOptions<I = unknown>
    * downgraded. Default: all.
    */
   readonly modes?: readonly DeliveryMode[];
+  /**
+   * Rejects a request for an unsupported mode with this message, instead of downgrading it.
+   * Default: `false`.
+   */
+  readonly rejectDowngrade?: string | false;
   /** Lifetime of a subscription in milliseconds. Default: `Infinity`. */
   readonly lifetimeMs?: number;
   /**
@@ -99,6 +104,7 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
     ...resolveFilterLimits(options),
     ...resolveLimits(options, DEFAULT_LIMITS),
     modes,
+    rejectDowngrade: options.rejectDowngrade ?? false,
     stream: options.stream ?? memoryStream(),
     // Not in `DEFAULT_LIMITS`, because `resolveLimits` limits names that end in `Ms` to the 24.8
     // days of one timer.

@@ -259,8 +259,8 @@ export class ProducerSession implements Session {
   }
 
   /**
-   * Returns why a valid filter gets no subscription: a limit (S-O33), missing permission (C7), or a
-   * cursor without replay support (§5).
+   * Returns why a valid filter gets no subscription: a limit (S-O33), missing permission (C7), an
+   * unsupported mode, or a cursor without replay support (§5).
    */
   #check(filter: Filter): WireError | undefined {
     const { settings, index, opening } = this.core;
@@ -284,6 +284,11 @@ export class ProducerSession implements Session {
         'unauthorized',
         allowed === false ? 'you are not allowed to use this filter' : allowed,
       );
+    }
+    if (settings.rejectDowngrade !== false && !this.#modes().includes(filter.mode)) {
+      return wireError('subscription_rejected', settings.rejectDowngrade, {
+        reason: 'mode not supported',
+      });
     }
     if (filter.fromCursor === undefined || this.link.replay) return undefined;
     return wireError('subscription_rejected', 'replay not supported', {

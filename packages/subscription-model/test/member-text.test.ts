@@ -1,15 +1,7 @@
-import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import {
-  type EventItem,
-  type EventLogLike,
-  eventLogStream,
-  type LogBatch,
-  SubscriptionConsumer,
-  SubscriptionProducer,
-} from '../src/index.js';
+import { type EventItem, SubscriptionConsumer, SubscriptionProducer } from '../src/index.js';
 import { memberText, onOneLine, withMember } from '../src/message-text.js';
 import { message, rig } from './support.js';
 
@@ -125,29 +117,5 @@ describe('what comes as text', () => {
     );
     peer.receive(new TextEncoder().encode(text));
     expect(items.map((item) => memberText(item.text, 'payload'))).toEqual([HUGE, HUGE]);
-  });
-
-  it('data of an Event in a log reaches consumers unchanged', () => {
-    let commit: (batch: LogBatch) => void = () => undefined;
-    const log: EventLogLike = {
-      offset: () => 0,
-      onCommit: (listener) => {
-        commit = listener;
-        return () => undefined;
-      },
-      replay: () => ({}) as never,
-    };
-    const { peer } = rig({ stream: eventLogStream(log, { id: 'log' }) });
-    const one = peer().open();
-    one.subscribe({ types: '*' });
-    const { event, json } = buildWire({ id: 'e-1', data: { n: 1 } });
-    const spelled = json.replace('{"n":1}', HUGE);
-    expect(spelled).not.toBe(json);
-    commit({ events: [{ event, json: spelled }], admissions: ['admitted'], offset: 1 });
-    expect(memberText(one.texts.at(-1) ?? '', 'payload')).toBe(HUGE);
-    expect(one.all.at(-1)).toMatchObject({
-      source: event.source,
-      delivery: { mode: 'best_effort', cursor: 'log:0+1' },
-    });
   });
 });

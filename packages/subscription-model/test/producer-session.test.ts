@@ -68,6 +68,20 @@ describe('a session', () => {
     }
   });
 
+  it('producer opens a session for a consumer that starts with subscription.requested', () => {
+    const { peer, producer } = rig();
+    const one = peer();
+    one.say('subscription.requested', { types: '*' }, { session_id: undefined });
+    producer.publish({ type: 'task.progress', payload: {} });
+    const session_id = one.all[0]?.session_id;
+    expect(one.all).toMatchObject([
+      { type: 'session.opened', payload: { session_id, version: '0.1' } },
+      { type: 'session.ready', session_id },
+      { type: 'subscription.created', session_id },
+      { type: 'task.progress' },
+    ]);
+  });
+
   it('producer rejects messages in a session that is unknown, not ready or ended [S-120, S-121, S-125]', () => {
     const { peer, producer, publish } = rig();
     const one = peer();
@@ -78,6 +92,7 @@ describe('a session', () => {
       session_id: 'sess_1',
       payload: { acknowledged_event_id: id },
     });
+    expect(errorOf(unknown).message).toContain('Send session.opened first');
     expect(errorOf(unknown)).toMatchObject({ code: 'session_error', retryable: false });
     one.open();
     one.subscribe({ types: '*' });

@@ -34,7 +34,15 @@ export const KIT = [
   },
   { packages: ['emitter', 'conformance', 'log-postgres', 'log-jsonl', 'server'] },
   { packages: ['ai-sdk', 'endpoint'] },
-  { packages: ['plugin-identity', 'plugin-redact', 'plugin-upstream', 'plugin-weida'] },
+  {
+    packages: [
+      'plugin-identity',
+      'plugin-redact',
+      'plugin-subscriptions',
+      'plugin-upstream',
+      'plugin-weida',
+    ],
+  },
   { packages: ['commands'] },
 ];
 
@@ -57,7 +65,6 @@ export const MONITOR = [
       'plugin-live',
       'plugin-notify',
       'plugin-otlp-export',
-      'plugin-subscriptions',
       'plugin-tailscale',
       'plugin-uplink',
     ],

@@ -3,7 +3,7 @@ import { connect } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
 import type { Capture } from '@aepkit/envelope';
 import type { DeliveryMode } from '@aepkit/subscription-model';
-import { defined } from '@aepkit/utils';
+import { defined, formatCount } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
 import type { Endpoint } from '../endpoint.js';
@@ -23,6 +23,7 @@ export interface TailRequest {
   readonly key?: string;
   readonly positionFile: PositionFile | undefined;
   readonly signal: AbortSignal;
+  readonly say: (message: string) => void;
 }
 
 /** Yields the Events of a collector, and what happens to the connection. */
@@ -46,7 +47,7 @@ export async function* subscribe(
 /** The filters of that model lack attributes such as `severity`, so ours is applied here. */
 async function* subscribeByModel(
   { url, token }: Endpoint,
-  { filter, capture, live, follow, delivery, positionFile, signal }: TailRequest,
+  { filter, capture, live, follow, delivery, positionFile, signal, say }: TailRequest,
 ): AsyncGenerator<ResumeItem> {
   const { decodeEventMessage } = await import('@aepkit/subscription-model');
   const model = await import('@aepkit/subscription-model/client');
@@ -62,6 +63,7 @@ async function* subscribeByModel(
     signal,
   });
 
+  let acknowledged = 0;
   for await (const item of subscription.items()) {
     // Node 22 responds with 400 to an upgrade at an unknown path.
     if (item.type === 'rejected' && (item.status === 404 || item.code === 'invalid-request')) {
@@ -74,10 +76,14 @@ async function* subscribeByModel(
     const event = decodeEventMessage(item.text);
     if (event === undefined) throw notServed(url);
     if (matches(event)) yield { type: 'event', event, replaces: false };
+    if (item.message.delivery?.mode !== 'best_effort') acknowledged += 1;
+  }
+  if (acknowledged > 0) {
+    say(`${formatCount(acknowledged, 'Event')} acknowledged, up to cursor ${subscription.cursor}`);
   }
 }
 
 function notServed(url: string): CliError {
-  const remedy = 'Start it with: aep collector --subscriptions. Or leave out --delivery';
+  const remedy = 'Start it with --subscriptions, or leave out --delivery';
   return new CliError(`${url} does not serve the subscription model. ${remedy}`, EXIT.usage);
 }

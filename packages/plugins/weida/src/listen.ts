@@ -1,5 +1,7 @@
 // The part of the plugin that needs weida. An endpoint loads it only if it has an address.
 import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 import { weidaBinding } from '@aepkit/binding-weida';
 import { type Finding, type Host, toBatchLimits } from '@aepkit/plugin';
@@ -42,7 +44,7 @@ export async function listen(host: Host, values: WeidaValues): Promise<Server> {
   const { hub, access, log } = host;
   const keyFile = findServerKeyFile(values);
   const server = await serve(toAddresses(values), {
-    identity: keyFile === undefined ? undefined : await loadIdentity(keyFile, { create: true }),
+    identity: keyFile === undefined ? undefined : await openKey(keyFile),
     // An unknown key fails in the handshake, so that it cannot occupy a connection.
     clients: (fingerprint) => access.findPeer({ fingerprint }) !== undefined,
     // As on the port, the access rules decide what other users may do.
@@ -64,6 +66,11 @@ export async function listen(host: Host, values: WeidaValues): Promise<Server> {
   const reachable = server.addresses.find((address) => isQuic(address) && !ANY_HOST.test(address));
   if (reachable !== undefined) host.advertise('weida', reachable);
   return server;
+}
+
+async function openKey(file: string): Promise<Identity> {
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  return await loadIdentity(file, { create: true });
 }
 
 function toAddresses({ weida }: WeidaValues): string[] {

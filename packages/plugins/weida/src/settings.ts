@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 
 import { list, type Setting, string } from '@aepkit/config';
+import { dataFolder } from '@aepkit/config/folders';
 import type { PluginValues } from '@aepkit/plugin';
 
 /** Types of the settings of the plugin. */
@@ -17,7 +18,7 @@ export const settings: WeidaSettings = {
     help: 'Also sends and receives Events by weida: at the path of a Unix socket, or over QUIC at `weida://HOST:PORT`.',
   }),
   'weida-key': string({
-    help: 'PEM file with the key for `weida://`. If it is missing, it is created. Without this setting, a collector uses `weida-key.pem` in its data folder.',
+    help: 'PEM file with the key for `weida://`. If it is missing, it is created. Without this setting, a collector uses `weida-key.pem` in its data folder, and a relay `relay-weida-key.pem` in the default data folder.',
   }),
 };
 
@@ -33,5 +34,6 @@ export function findServerKeyFile({
   if (!weida.some(isQuic)) return undefined;
   if (file !== undefined) return file;
   if (data !== undefined) return join(data, 'weida-key.pem');
-  throw new Error('weida:// needs a key. Name a file for it with weida-key');
+  // A relay must not be able to pass for the user's collector.
+  return join(dataFolder(), 'relay-weida-key.pem');
 }

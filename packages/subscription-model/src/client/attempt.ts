@@ -179,7 +179,6 @@ function findEnding(item: ConsumerItem, isOpening: boolean): Ending | undefined 
     case 'message-rejected':
       return isOpening ? describeRejection(item.error) : undefined;
     case 'expired':
-      // If events were lost, the next attempt learns that from the rejection of its cursor.
       return ended(item.reason);
     case 'session-ended':
       return isOpening && item.error !== undefined

@@ -40,14 +40,14 @@ export interface CursorStore {
 export interface SubscribeOptions {
   /** A filter as defined by this draft, without its delivery options. Default: `{ types: '*' }`. */
   readonly filter?: FilterSource;
-  /** Default: `replayable`. */
+  /** Default: `replayable`. A relay without `--store` only accepts `best_effort`. */
   readonly delivery?: DeliveryMode;
   /**
    * Where to start without a saved cursor: after a cursor, or `all` for everything that an aepkit
-   * collector has stored. Default: only new events.
+   * endpoint has stored. Default: only new events.
    */
   readonly from?: 'all' | { readonly cursor: string };
-  /** Highest capture level that an aepkit collector may send. Default: as stored. */
+  /** Highest capture level that an aepkit endpoint may send. Default: as stored. */
   readonly capture?: Capture;
   /**
    * `false` ends the subscription after the replay. If the producer doesn't mark its end, the

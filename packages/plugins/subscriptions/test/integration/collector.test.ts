@@ -19,6 +19,7 @@ import { buildSession, buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { subscriptionsPlugin } from '../../src/index.js';
+import { take } from '../support.js';
 
 const RIGHTS = {
   all: 'emit,observe',
@@ -77,12 +78,6 @@ function subscribe(name: Name, options: SubscribeOptions = {}) {
 const only = (session: string | string[]) => ({ types: '*', session_id: session });
 const replay = (name: Name, options: SubscribeOptions = {}) =>
   Array.fromAsync(subscribe(name, { from: 'all', live: false, ...options }));
-
-async function take<T>(items: AsyncIterable<T>, count: number): Promise<T[]> {
-  const taken: T[] = [];
-  for await (const item of items) if (taken.push(item) === count) break;
-  return taken;
-}
 
 async function ownerApi() {
   return createClient({ url, token: await ownerTokenOf(collector) });

@@ -1,34 +1,34 @@
 import { mayAccess, type Principal, senderOf } from '@aepkit/access/principal';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import type { History } from '@aepkit/history';
 import type { Host } from '@aepkit/plugin';
 import type { EventStream } from '@aepkit/subscription-model';
 
-import { HistoryStream, type HistoryView } from './history-stream.js';
+import { cursorsOf, type LogCursors } from './cursor.js';
+import { LogStream, type LogView } from './log-stream.js';
 
-/** A connection that reads the history. */
+/** A connection that reads the log. */
 export interface Reader {
   readonly caller: Principal;
   /** The highest capture level that it has asked for. */
   readonly capture: Capture | undefined;
-  /** Called if the history cannot be read. */
+  /** Called if the log cannot be read. */
   readonly onFailure: () => void;
 }
 
 interface SharedStream {
-  readonly stream: HistoryStream;
+  readonly stream: LogStream;
   readonly readers: Set<Reader>;
 }
 
-/** Readers who may see the same share a stream, so each new Event is read once for all of them. */
+/** Readers who may see the same share a stream, so each new Event is encoded only once. */
 export class Streams {
-  readonly #host: Pick<Host, 'id' | 'hub' | 'log'>;
-  readonly #history: History;
+  readonly #host: Host;
+  readonly #cursors: LogCursors;
   readonly #byView = new Map<string, SharedStream>();
 
-  constructor(host: Pick<Host, 'id' | 'hub' | 'log'>, history: History) {
+  constructor(host: Host) {
     this.#host = host;
-    this.#history = history;
+    this.#cursors = cursorsOf(host.store.events);
   }
 
   /** Returns the stream for a reader. Call `leave` once when it has gone. */
@@ -52,7 +52,7 @@ export class Streams {
     return { stream, leave };
   }
 
-  #createView(caller: Principal, ceiling: Capture | undefined): HistoryView {
+  #createView(caller: Principal, ceiling: Capture | undefined): LogView {
     return {
       senders: caller.only?.sender,
       isVisible: (event) => mayAccess(caller, event),
@@ -60,13 +60,14 @@ export class Streams {
     };
   }
 
-  #create(view: HistoryView): SharedStream {
-    const { id, log } = this.#host;
+  #create(view: LogView): SharedStream {
+    const { store, log } = this.#host;
     const readers = new Set<Reader>();
     const onError = (error: unknown): void => {
       if (readers.size > 0) log.error({ err: error }, 'a consumer could not be served');
       for (const reader of [...readers]) reader.onFailure();
     };
-    return { stream: new HistoryStream({ history: this.#history, id, view, onError }), readers };
+    const stream = new LogStream({ log: store.events, cursors: this.#cursors, view, onError });
+    return { stream, readers };
   }
 }

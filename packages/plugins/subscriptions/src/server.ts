@@ -1,10 +1,9 @@
-// The part of the plugin that a collector loads only if it is on.
+// The part of the plugin that an endpoint loads only if it is on.
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
-import type { History } from '@aepkit/history';
 import { callbackSink, type Connection, HubError } from '@aepkit/hub';
 import { type Host, RouteError, type UpgradeHandler } from '@aepkit/plugin';
 import {
@@ -27,13 +26,20 @@ const MAX_MESSAGE_BYTES = 131_072;
 const MAX_SESSIONS = 4;
 const MAX_SUBSCRIPTIONS_PER_SESSION = 25;
 
+/** Both of the stronger modes promise durability (§4 of the model). */
+const IN_MEMORY = {
+  modes: ['best_effort'],
+  rejectDowngrade:
+    'this endpoint keeps Events only in memory. Ask for the delivery mode best_effort, or start the relay with --store',
+} as const;
+
 /** The caller of an upgrade, and its own ceiling. */
 interface Admitted {
   readonly caller: Principal;
   readonly capture: Capture | undefined;
 }
 
-/** Serves the history to consumers of the subscription model. */
+/** Serves the log to consumers of the subscription model. */
 export class SubscriptionServer {
   readonly #host: Host;
   readonly #streams: Streams;
@@ -43,9 +49,9 @@ export class SubscriptionServer {
   readonly #socketClosed = new Wakeup();
 
   /** @param queueBytes maximum size of the Events that one connection has not acknowledged */
-  constructor(host: Host, history: History, queueBytes: number) {
+  constructor(host: Host, queueBytes: number) {
     this.#host = host;
-    this.#streams = new Streams(host, history);
+    this.#streams = new Streams(host);
     this.#queueBytes = queueBytes;
   }
 
@@ -84,6 +90,13 @@ export class SubscriptionServer {
     );
     const info = requestInfo(request, query.get('access_token'));
     const caller = this.#host.access.admit(info, 'observe', { queryToken: true });
+    if (caller.only?.sender !== undefined && this.#host.store.events.findSessions === undefined) {
+      throw new RouteError(
+        403,
+        'unauthorized',
+        'the token is limited to its own sessions, but this endpoint stores no senders. Use another token, or start the relay with --store',
+      );
+    }
     const capture = query.get('capture');
     if (capture === undefined || isCapture(capture)) return { caller, capture };
     throw new RouteError(400, 'invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
@@ -127,10 +140,11 @@ export class SubscriptionServer {
     caller: Principal,
     ending: AbortController,
   ): SubscriptionProducer {
-    const { id, log } = this.#host;
+    const { id, log, store } = this.#host;
     return new SubscriptionProducer({
       source: `harness:${id}`,
       stream,
+      ...(store.events.durable === true ? {} : IN_MEMORY),
       maxSessions: MAX_SESSIONS,
       maxSubscriptionsPerSession: MAX_SUBSCRIPTIONS_PER_SESSION,
       maxUnacknowledgedBytes: Math.floor(this.#queueBytes / MAX_SESSIONS),

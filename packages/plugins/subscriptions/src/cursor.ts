@@ -1,0 +1,57 @@
+import { createId } from '@aepkit/envelope';
+import type { EventLog } from '@aepkit/hub';
+import type { ReadableLog } from '@aepkit/plugin';
+
+/** A place in the log. */
+export interface Place {
+  /** Offset of the last Event before it. */
+  readonly offset: number;
+  /**
+   * The consumer knows that Events up to this offset may be gone. Without it, one deleted session
+   * would make every replay from the beginning fail.
+   */
+  readonly knownUpTo: number;
+}
+
+export type LogCursors = Required<Pick<EventLog, 'cursor' | 'resolveCursor'>>;
+
+const EARLIEST = /^(?:earliest(?::|$))+/;
+const CURSOR = /^(?<offset>\d{1,15})(?:~(?<knownUpTo>\d{1,15}))?@(?<logCursor>.{1,200})$/;
+
+/** Returns the log's own cursors. If it has none, ours last until it restarts or is reset. */
+export function cursorsOf(log: ReadableLog): LogCursors {
+  if (log.cursor !== undefined && log.resolveCursor !== undefined) return log as LogCursors;
+  let id = createId();
+  log.onReset?.(() => {
+    id = createId();
+  });
+  return {
+    cursor: () => id,
+    resolveCursor: (cursor) => Promise.resolve(cursor === id ? log.offset() : undefined),
+  };
+}
+
+/**
+ * A log only has cursors between commits, and we need one after each Event. So ours is an offset
+ * plus a later cursor of the log, which proves that the offset still refers to the same Event.
+ */
+export function formatCursor({ offset, knownUpTo }: Place, logCursor: string): string {
+  return knownUpTo > offset ? `${offset}~${knownUpTo}@${logCursor}` : `${offset}@${logCursor}`;
+}
+
+/**
+ * Returns undefined unless the log vouches for the cursor. `earliest` stands for everything that is
+ * still stored, and `earliest:CURSOR` for the part of it after a cursor. Both are always valid.
+ */
+export async function parseCursor(text: string, log: LogCursors): Promise<Place | undefined> {
+  const place = await parseExact(text.replace(EARLIEST, ''), log);
+  return EARLIEST.test(text) ? { offset: place?.offset ?? 0, knownUpTo: Infinity } : place;
+}
+
+async function parseExact(text: string, log: LogCursors): Promise<Place | undefined> {
+  const { offset, knownUpTo = 0, logCursor } = CURSOR.exec(text)?.groups ?? {};
+  if (logCursor === undefined) return undefined;
+  const place = { offset: Number(offset), knownUpTo: Number(knownUpTo) };
+  const vouchedUpTo = (await log.resolveCursor(logCursor)) ?? -1;
+  return Math.max(place.offset, place.knownUpTo) <= vouchedUpTo ? place : undefined;
+}

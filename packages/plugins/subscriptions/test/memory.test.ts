@@ -1,0 +1,65 @@
+import { memoryLog } from '@aepkit/hub';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { buildSession, buildWire } from '@aepkit/testkit';
+import { expect, it, vi } from 'vitest';
+
+import { serve, take } from './support.js';
+
+it.each(['at_least_once', 'replayable'] as const)(
+  'a log in memory refuses %s, and names --store [S-080]',
+  async (delivery) => {
+    const { subscribe } = await serve(memoryLog());
+    await expect(Array.fromAsync(subscribe({ delivery, live: false }))).rejects.toThrow('--store');
+  },
+);
+
+it('a log without senders refuses a token that is limited to its own sessions', async () => {
+  const { subscribe, authorize } = await serve(memoryLog());
+  const headers = await authorize({ name: 'ann', scopes: ['observe'], ownSessions: true });
+  await expect(Array.fromAsync(subscribe({ live: false }, headers))).rejects.toThrow('no senders');
+});
+
+it('a live consumer gets all of a batch that is larger than the buffer', async () => {
+  const log = memoryLog(new ReplayBuffer({ perSession: 2 }));
+  const subscription = (await serve(log)).subscribe();
+  await subscription.opened;
+  await log.append(buildSession(4));
+  const messages = await take(subscription, 4);
+  expect(messages.map(({ delivery }) => delivery?.sequence)).toEqual([1, 2, 3, 4]);
+});
+
+it.each([0, 3])(
+  'an eviction %i Events after the cursor is reported as a gap [S-098]',
+  async (count) => {
+    const log = memoryLog(new ReplayBuffer({ perSession: 3 }));
+    const { head, replay } = await serve(log);
+    const cursor = await head();
+    await log.append([...buildSession(count), ...buildSession(4, { session: 'a' })]);
+    const filter = { types: '*', session_id: 'a' };
+    expect(await replay(cursor, { filter })).toEqual(['gap', 'a', 'a', 'a']);
+    expect(await replay('earliest', { filter })).toEqual(['a', 'a', 'a']);
+  },
+);
+
+it('with a log that has no cursors, only the same process accepts ours', async () => {
+  const { cursor: _cursor, resolveCursor: _resolveCursor, ...log } = memoryLog();
+  const [first, second] = [await serve(log), await serve(log)];
+  const cursor = await first.head();
+  await log.append([buildWire({ session: 'a' })]);
+  expect(await first.replay(cursor)).toEqual(['a']);
+  expect(await second.replay(cursor)).toEqual(['gap', 'a']);
+});
+
+it('a consumer is disconnected when too many Events are waiting for redaction', async () => {
+  const log = memoryLog();
+  const { host, subscribe } = await serve(log);
+  const subscription = subscribe();
+  await subscription.opened;
+  vi.spyOn(host.hub, 'lower').mockReturnValue(new Promise(() => undefined));
+  const large = buildWire({ data: { text: 'x'.repeat(1_000_000) } });
+  for (let count = 0; count < 40; count += 1) await log.append([large]);
+  expect(await take(subscription.items(), 2)).toMatchObject([
+    { type: 'open' },
+    { type: 'closed', detail: 'unavailable' },
+  ]);
+});

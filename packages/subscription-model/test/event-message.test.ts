@@ -1,0 +1,54 @@
+import { parseEvent } from '@aepkit/envelope';
+import { buildEvent } from '@aepkit/testkit';
+import { describe, expect, it } from 'vitest';
+
+import { decodeEventMessage, encodeEventMessage, eventToMessage } from '../src/index.js';
+import { parseMessage } from '../src/message.js';
+
+describe('an Event as a message', () => {
+  it('eventToMessage returns a valid message', () => {
+    const made = eventToMessage(buildEvent({ id: 'e-1', run: 'r1', cause: 'e-0' }));
+    expect(made).toEqual({
+      aep_version: '0.1',
+      id: expect.stringContaining('e-1'),
+      type: 'tool.requested',
+      source: 'aep://test/agent/a1/session/s1',
+      created_at: '2026-01-01T00:00:00.000Z',
+      payload: { tool: { name: 'shell' } },
+      session_id: 's1',
+      task_id: 'r1',
+      causation_id: 'e-0',
+    });
+    expect(parseMessage(JSON.stringify(made))).toEqual(made);
+    expect(eventToMessage(buildEvent({ data: undefined })).payload).toEqual({});
+  });
+
+  it.each([',"data":{"big":18014398509481985,"text":"\\u00e9"},"more":1}', '}'])(
+    'an Event that ends with %s survives as a message, byte for byte',
+    (end) => {
+      const json = JSON.stringify(buildEvent({ data: undefined })).slice(0, -1) + end;
+      const text = encodeEventMessage(parseEvent(json));
+      expect(parseMessage(text)).toMatchObject(eventToMessage(parseEvent(json).event));
+      expect(decodeEventMessage(text)?.json).toBe(json);
+    },
+  );
+
+  it('eventToMessage returns an id that no other source can have', () => {
+    const [one, two] = ['aep://a', 'aep://b'].map(
+      (source) => eventToMessage(buildEvent({ id: 'same', source })).id,
+    );
+    expect(one).not.toBe(two);
+  });
+
+  it('eventToMessage never returns a control message, and makes every type valid here', () => {
+    expect(eventToMessage(buildEvent({ type: 'session.started' })).type).toBe(
+      'agent.session.started',
+    );
+    expect(eventToMessage(buildEvent({ type: 'x.acme-corp.3d.done' })).type).toBe(
+      'x.acme_corp.x3d.done',
+    );
+    expect(eventToMessage(buildEvent({ type: 'x.acme.build.done' })).type).toBe(
+      'x.acme.build.done',
+    );
+  });
+});
