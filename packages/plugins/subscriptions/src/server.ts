@@ -94,7 +94,7 @@ export class SubscriptionServer {
       throw new RouteError(
         403,
         'unauthorized',
-        'the token is limited to its own sessions, but this endpoint stores no senders. Use another token, or start the relay with --store',
+        'the token is limited to its own sessions, but this endpoint cannot look those up. Use another token, a collector, or a relay with --store postgres://…',
       );
     }
     const capture = query.get('capture');

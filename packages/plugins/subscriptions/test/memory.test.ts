@@ -16,7 +16,9 @@ it.each(['at_least_once', 'replayable'] as const)(
 it('a log without senders refuses a token that is limited to its own sessions', async () => {
   const { subscribe, authorize } = await serve(memoryLog());
   const headers = await authorize({ name: 'ann', scopes: ['observe'], ownSessions: true });
-  await expect(Array.fromAsync(subscribe({ live: false }, headers))).rejects.toThrow('no senders');
+  await expect(Array.fromAsync(subscribe({ live: false }, headers))).rejects.toThrow(
+    'own sessions',
+  );
 });
 
 it('a live consumer gets all of a batch that is larger than the buffer', async () => {

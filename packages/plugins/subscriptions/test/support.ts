@@ -7,10 +7,13 @@ import { onTestFinished } from 'vitest';
 import { subscriptionsPlugin } from '../src/index.js';
 
 /** Serves a log until the test ends. Consumers default to the strongest mode that it can honor. */
-export async function serve(events: EventLog) {
+export async function serve(events: EventLog & { close?(): Promise<void> }) {
   const endpoint = await startPlugins([subscriptionsPlugin], {
     settings: { subscriptions: true, 'local-read': 'full' },
-    store: { settings: dataSettings, open: () => ({ id: 'test', events }) },
+    store: {
+      settings: dataSettings,
+      open: () => ({ id: 'test', events, close: async () => await events.close?.() }),
+    },
   });
   onTestFinished(() => endpoint.close());
 
