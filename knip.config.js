@@ -114,8 +114,8 @@ export default {
     },
     'tools/macos': { entry: ['{run,darwin}.mjs'], project: ['*.mjs'] },
     'tools/network': {
-      entry: ['{run,uploader,lossy-proxy}.mjs', 'test/**/*.test.ts'],
-      project: ['*.mjs', 'test/**'],
+      entry: ['{run,uploader,lossy-proxy}.mjs', '{slow,test}/**/*.{mjs,test.ts}'],
+      project: ['*.mjs', '{slow,test}/**'],
     },
     'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
     'tools/site': workspace({ entry: ['run.mjs'] }),

@@ -6,12 +6,12 @@ import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
 import { upstreamPlugin } from '@aepkit/plugin-upstream';
 import { weidaPlugin } from '@aepkit/plugin-weida';
 
-import { memoryStore } from './memory-store.js';
+import { relayStore } from './store.js';
 
-/** The relay: an endpoint that stores Events in memory. */
+/** The relay: an endpoint that stores Events in memory, in files or in PostgreSQL. */
 export const RELAY = {
   role: 'relay',
-  store: memoryStore,
+  store: relayStore,
   plugins: [
     httpPlugin,
     redactPlugin,

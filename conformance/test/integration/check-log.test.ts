@@ -1,8 +1,10 @@
 import { openHistory } from '@aepkit/history';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { openFileLog } from '@aepkit/log-jsonl';
+import { openPostgresLog } from '@aepkit/log-postgres';
 import { tempDir } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
+import { expect, it, onTestFinished } from 'vitest';
 
 import { checkLog, type LogTarget } from '../../src/log.js';
 
@@ -23,6 +25,16 @@ it.each([
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
   await using dir = await tempDir();
   expect(await check(() => open({ path: dir.file('log') }))).toEqual({ failed: [], skipped });
+});
+
+it('the log in PostgreSQL keeps all of the contract', async ({ skip }) => {
+  skip(!hasPostgres, 'needs PostgreSQL');
+  const { url, password, remove } = await startPostgres();
+  onTestFinished(remove);
+  expect(await check(() => openPostgresLog({ url, password }))).toEqual({
+    failed: [],
+    skipped: [],
+  });
 });
 
 it.each<[string, (log: EventLog) => Partial<EventLog>]>([

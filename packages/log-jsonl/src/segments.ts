@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { JsonlWriter } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
 import type { LogOffset } from '@aepkit/hub';
+import { own } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
 
 const FILE_NAME = /^(\d{10})-([\da-f]{8})\.jsonl$/;
 /** Space is freed a file at a time, so this many share the limit. */
@@ -69,7 +71,11 @@ export class Segments {
           ? rm(segment.path, { force: true })
           : truncate(segment.path, segment.bytes);
       await undoing.catch(onError);
-      throw error;
+      // The hub passes `advice` on to senders, who shouldn't learn the path.
+      const isFull = ['ENOSPC', 'EDQUOT'].includes(errorCode(own(error, 'cause')) ?? '');
+      throw Object.assign(error as Error, {
+        advice: isFull ? 'the disk is full' : "its files can't be written",
+      });
     }
     if (segment.bytes === 0) this.all.push(segment);
     for (const { json } of lines) segment.bytes += Buffer.byteLength(json) + 1;

@@ -1,0 +1,112 @@
+import { choice, integer, string, type Values } from '@aepkit/config';
+import { defineStore, type OpenStore, wrapErrors } from '@aepkit/endpoint';
+import { createId } from '@aepkit/envelope';
+import { memoryLog } from '@aepkit/hub';
+import type { Log } from '@aepkit/plugin';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { readPrivateFile } from '@aepkit/utils/files';
+
+const settings = {
+  store: string({
+    help: 'Keeps Events across restarts: in a folder, or in a PostgreSQL database that several relays can share, such as `postgres://aepkit@db.example/aepkit`. Without it, they stay in memory.',
+  }),
+  'store-password-file': string({
+    help: 'File with the password of that database. Without it, the variable `PGPASSWORD` counts.',
+  }),
+  'store-days': integer({
+    default: 7,
+    min: 1,
+    max: 36_500,
+    unit: 'days',
+    help: 'How long a database keeps Events.',
+  }),
+  'store-mb': integer({
+    default: 512,
+    min: 1,
+    unit: 'MB',
+    help: 'Size of the files in a folder, beyond which the oldest is deleted.',
+  }),
+  synchronous: choice({
+    values: ['normal', 'full'],
+    default: 'normal',
+    help: 'Crash that stored Events survive: of the program (`normal`), or of the machine (`full`).',
+  }),
+  buffer: integer({
+    default: 10_000,
+    min: 1,
+    unit: 'Events',
+    help: 'How much of each session a client can catch up on after a break.',
+  }),
+  'buffer-bytes': integer({
+    default: 268_435_456,
+    min: 1_048_576,
+    max: 1_099_511_627_776,
+    unit: 'bytes',
+    help: 'Memory for all stored Events together.',
+  }),
+  sessions: integer({
+    default: 1000,
+    min: 1,
+    max: 10_000_000,
+    help: 'Maximum number of stored sessions. A new one replaces the one that was silent for longest.',
+  }),
+  'owner-token': string({
+    env: 'AEP_OWNER_TOKEN_FILE',
+    help: 'File for a token that the relay creates at each start. It lets you, the owner, send commands to agents.',
+  }),
+};
+
+type StoreValues = Values<typeof settings>;
+
+/** Chooses one of the kit's three logs. */
+export const relayStore = defineStore({
+  settings,
+  tokenFiles: (values) => ({ ownerToken: values['owner-token'] }),
+  open(values, log) {
+    const { store, sessions } = values;
+    if (store === undefined) {
+      return {
+        id: createId(),
+        events: memoryLog(new ReplayBuffer(toBufferOptions(values))),
+        sessions,
+      };
+    }
+    // A mistyped URL mustn't become the name of a folder.
+    const open = /^[\w+]{2,}:/.test(store) ? openDatabase : openFolder;
+    return wrapErrors('data-unusable', 'cannot use the store', () => open(store, values, log));
+  },
+});
+
+function toBufferOptions({ buffer, sessions, 'buffer-bytes': bytes }: StoreValues) {
+  // By default the buffer copies each text, because a slice of a batch would keep the whole batch
+  // in memory. Our bindings decode each Event separately.
+  return { perSession: buffer, sessions, bytes, copy: false };
+}
+
+async function openFolder(path: string, values: StoreValues, log: Log): Promise<OpenStore> {
+  const { openFileLog } = await import('@aepkit/log-jsonl');
+  const events = await openFileLog({
+    ...toBufferOptions(values),
+    ...(values.synchronous === 'full' && { fsync: 'always' }),
+    path,
+    maxBytes: values['store-mb'] * 1_000_000,
+    onError: (err) => log.error({ err }, 'a file of the store failed'),
+  });
+  const bytes = () => Promise.resolve(events.bytes());
+  return { id: createId(), events, sessions: values.sessions, bytes, close: () => events.close() };
+}
+
+async function openDatabase(url: string, values: StoreValues, log: Log): Promise<OpenStore> {
+  const { openPostgresLog } = await import('@aepkit/log-postgres');
+  const { buffer, sessions, 'store-password-file': file } = values;
+  const events = await openPostgresLog({
+    url,
+    password: file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, ''),
+    buffer,
+    sessions,
+    retentionMs: values['store-days'] * 86_400_000,
+    onError: (err) => log.error({ err }, "the database doesn't work. The relay keeps trying"),
+    onWarning: (message) => log.warn({}, message),
+  });
+  return { id: events.id, events, sessions, checkHealth: events.sync, close: events.close };
+}

@@ -1,0 +1,22 @@
+import { beforeEach, expect, it } from 'vitest';
+
+import { hasClusters, NO_CLUSTERS } from '../test/integration/cluster.js';
+import { FLAWLESS, runFaults } from '../test/integration/faults.js';
+
+const KINDS = ['relay', 'server', 'collector'] as const;
+const RUNS = Array.from({ length: 20 }, (_, index) => [KINDS[index % 3]!, index + 1] as const);
+const SLOW = { timeout: 300_000 };
+
+beforeEach(({ skip }) => skip(!hasClusters, NO_CLUSTERS));
+
+it.each(RUNS)(
+  'two %ss keep every promise through the faults of seed %i',
+  SLOW,
+  async (kind, seed) => {
+    expect(await runFaults(kind, seed)).toEqual(FLAWLESS);
+  },
+);
+
+it('without the cursor, consumers miss Events', SLOW, async () => {
+  expect((await runFaults('server without cursors', 1)).missed).toBeGreaterThan(0);
+});

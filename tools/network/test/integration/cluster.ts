@@ -1,0 +1,82 @@
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+import { launch, launchNode, reservePort, tempDir } from '@aepkit/testkit';
+import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
+import { onTestFinished } from 'vitest';
+
+export const token = 'a-token-for-both-replicas';
+export const AEP = join(import.meta.dirname, '../../../../apps/cli/bin/aep.js');
+const GUIDE = join(import.meta.dirname, '../../../../docs/kit/production.md');
+const SERVER = join(import.meta.dirname, 'server-program.mjs');
+const [NGINX] = globSync(
+  ['/usr/sbin', ...process.env.PATH!.split(delimiter)].map((folder) => join(folder, 'nginx')),
+);
+
+export const hasClusters = hasPostgres && NGINX !== undefined;
+export const NO_CLUSTERS = 'needs PostgreSQL and nginx';
+
+const PROGRAMS = {
+  relay: [AEP, 'relay'],
+  collector: [AEP, 'collector'],
+  server: [SERVER],
+  'server without cursors': [SERVER, '--no-cursor'],
+} as const;
+export type Kind = keyof typeof PROGRAMS;
+
+/** Starts PostgreSQL, two replicas and the guide's nginx, for the length of a test. */
+export async function startCluster(kind: Kind) {
+  const dir = await tempDir();
+  onTestFinished(dir.remove);
+  const postgres = await startPostgres();
+  onTestFinished(postgres.remove);
+  const ports = [await reservePort(), await reservePort(), await reservePort()];
+
+  const site = /```nginx([^`]+)/
+    .exec(readFileSync(GUIDE, 'utf8'))![1]!
+    .replace(/900(\d)/g, (_, index) => String(ports[index]));
+  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  );
+  writeFileSync(
+    dir.file('nginx.conf'),
+    `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}
+    http { access_log off; ${folders.join(' ')} ${site} }`,
+  );
+
+  /** 0 is nginx, and the others are replicas. */
+  async function start(index: number) {
+    const [script, ...args] = PROGRAMS[kind];
+    const env = {
+      HOME: dir.file(`home-${index}`),
+      AEP_PORT: String(ports[index]),
+      AEP_STORE: postgres.url,
+      AEP_TOKEN: token,
+      PGPASSWORD: postgres.password,
+    };
+    const program =
+      index === 0
+        ? launch(NGINX!, { args: ['-p', dir.path, '-c', dir.file('nginx.conf')] })
+        : launchNode(script, { args, env });
+    onTestFinished(async () => void (await program.stop('SIGKILL')));
+    await program.output(/ready at|event method/);
+    return program;
+  }
+
+  const programs = await Promise.all([0, 1, 2].map(start));
+  async function restart(index: number, signal: NodeJS.Signals): Promise<void> {
+    await programs[index]!.stop(signal);
+    programs[index] = await start(index);
+  }
+  return {
+    url: `http://127.0.0.1:${ports[0]}`,
+    faults: {
+      'restart 1': () => restart(1, 'SIGTERM'),
+      'restart 2': () => restart(2, 'SIGTERM'),
+      'kill 1': () => restart(1, 'SIGKILL'),
+      'kill 2': () => restart(2, 'SIGKILL'),
+      'cut all connections': () => restart(0, 'SIGKILL'),
+      'crash PostgreSQL': () => postgres.crash(),
+    },
+  };
+}
