@@ -167,6 +167,10 @@ it.each<Case>([
   ['collector', true, { files: { [SETTINGS]: 'local-read = "full"' } }],
   ['collector run: --port 0 --log-level error --open', true],
   ['relay: --port 9000 --local-read full --redact-at fan-out', true],
+  ['relay: --store events --weida aep.sock --subscriptions', true],
+  ['relay: --store ~/shop/events', false, { files: { 'shop/events/a.jsonl': '' } }],
+  [`relay: --store ~/${DATA}/events`, false],
+  ['relay', false, { env: { AEP_STORE: 'postgres://db.example/aepkit' } }],
 
   // A collector on a folder of its own.
   [

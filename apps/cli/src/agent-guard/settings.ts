@@ -26,6 +26,7 @@ import {
   COLLECTOR_SETTINGS,
   INSPECTED_SETTINGS,
   isListed,
+  RELAY_SETTINGS,
   type Rule,
   SCRATCH_SETTINGS,
 } from './allowlist.js';
@@ -57,7 +58,7 @@ export async function checkSettings(
   if (use === 'relay') {
     // A relay reads only a file that `AEP_CONFIG` names, so the user's doesn't get a pass.
     const choices = listChoices(relay, flags).map((choice) => ({ ...choice, isFromFile: false }));
-    return checkChoices(context, choices, SCRATCH_SETTINGS);
+    return checkChoices(context, choices, RELAY_SETTINGS) ?? (await checkStore(context, choices));
   }
 
   const choices = listChoices(collector, flags);
@@ -166,6 +167,19 @@ function checkPlaces(
   return isUsersPlace(context, context.settingsFile)
     ? undefined
     : `run their collector with the settings in ${context.settingsFile}`;
+}
+
+/** A database would get the user's `PGPASSWORD`, and another folder may hold their Events. */
+async function checkStore(
+  context: MonitorContext,
+  choices: readonly Choice[],
+): Promise<string | undefined> {
+  const store = choices.find(({ key }) => key === 'store')?.value;
+  if (typeof store !== 'string') return undefined;
+  const isFolder = !/^[\w+]{2,}:/.test(store);
+  return isFolder && isInWorkspace(context, store) && !(await isOccupied(store))
+    ? undefined
+    : 'use a store other than a new or empty folder in this project';
 }
 
 async function checkScratch(
