@@ -33,7 +33,8 @@ export const WORDS: Readonly<Record<string, string>> = {
   launcher:
     'The small script that hooks run. Its path stays the same when you upgrade or move aepkit.',
   collector: 'The program that stores what your agents do and serves the page.',
-  relay: 'A program that forwards Events to more readers. It stores nothing on disk.',
+  relay:
+    'A program that forwards Events to more readers. It keeps them in memory, or in its --store.',
   history:
     'All stored Events, in one SQLite file in your data folder. To back it up, run: aep history backup FILE',
   transcript:
