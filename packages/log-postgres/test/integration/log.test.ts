@@ -183,6 +183,17 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     expect(await replayed(log, ALL, hint)).toEqual(['a3']);
     expect(await replayed(log, { type: 'offset', offset: 0 }, hint)).toEqual(['a3']);
     expect(await replayed(log, after('a', 0), hint)).toEqual(['gap until 2', 'a3']);
+
+    await log.append([at('b', 0, { type: 'control.cancel', seq: undefined })]);
+    for (const [prefix, session] of [
+      ['control.', 'b'],
+      ['x.acme.', 'a'],
+    ] as const) {
+      const chunks = await Array.fromAsync(
+        log.replay(ALL, log.offset(), { typePrefixes: [prefix] }),
+      );
+      expect(chunks.flat()).toMatchObject([{ type: 'event' }, { type: 'session-end', session }]);
+    }
   });
 
   it('retention removes old Events, commits and duplicates, and every replay reports the gap', async () => {

@@ -50,6 +50,8 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
     await other.close();
     onTestFinished(history.close);
 
+    const tools = history.replay({ type: 'all' }, history.offset(), { typePrefixes: ['tool.'] });
+    expect((await Array.fromAsync(tools)).flat()).toHaveLength(3);
     const next = buildSession(1, { session: 'kept', first: 2, id: 'next' });
     const deleted = buildSession(1, { session: 'deleted' });
     expect(await history.append([old, ...next, ...deleted], sender)).toEqual([
