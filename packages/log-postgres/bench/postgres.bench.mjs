@@ -62,8 +62,9 @@ async function retention(log) {
   const last = { type: 'offset', offset: log.offset() - 1 };
   const hasLast = () => Array.fromAsync(log.replay(last, last.offset + 1)).catch(() => false);
   let longest = 0;
-  while (await hasLast())
+  while (await hasLast()) {
     longest = Math.max(longest, await time(1, () => log.append([buildWire()])));
+  }
   bench.row('longest append while all sessions expire', longest, { unit: 'ms', atMost: 1000 });
 }
 

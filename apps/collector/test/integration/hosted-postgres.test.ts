@@ -6,11 +6,11 @@ import { createId } from '@aepkit/envelope';
 import { apiPlugin, retentionPlugin } from '@aepkit/plugin-core';
 import { historyStore } from '@aepkit/storage';
 import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
+import { hasPooler, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../../src/index.js';
-import { hasPooler, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { ndjson, post } from '../support.js';
 
 let dir: TempDir;

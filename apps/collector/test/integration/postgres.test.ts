@@ -15,12 +15,12 @@ import {
   tempDir,
   watchLog,
 } from '@aepkit/testkit';
+import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { type Collector, startCollector } from '../../src/index.js';
 import { cancel, connectOperator, testAgent } from '../postgres-agents.js';
-import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import {
   asOwner,
   launchCollector,

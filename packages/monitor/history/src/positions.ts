@@ -1,7 +1,7 @@
-import { NEWEST, START } from '@aepkit/hub/durable';
 import { hash } from 'node:crypto';
 
 import type { SeqPosition, StoredPosition } from '@aepkit/envelope';
+import { NEWEST, START } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 
