@@ -1,6 +1,6 @@
 // Only the caller knows what its SQL returns.
 /* eslint-disable @typescript-eslint/no-unnecessary-type-parameters */
-import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
+import { DatabaseSync, type DatabaseSyncOptions, type SQLInputValue } from 'node:sqlite';
 
 import { checkLimit } from '@aepkit/utils';
 
@@ -56,6 +56,12 @@ interface Prepared {
  */
 export class Database extends DatabaseSync {
   readonly #statements = new Map<string, Prepared>();
+
+  constructor(path: string | URL, options: DatabaseSyncOptions = {}) {
+    super(path, options);
+    // Erasing relies on it for every write, since an update also frees a copy of its row.
+    this.exec('PRAGMA secure_delete = ON');
+  }
 
   /** Runs a statement, and returns the number of changed rows. */
   run(sql: string, ...values: Values): number {

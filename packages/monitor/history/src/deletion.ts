@@ -1,23 +1,24 @@
 // Deletes sessions: first from all lists, then their Events, some at a time, and last their text
 // from the file. After a crash, the next start continues.
-import { rmSync, statSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 
 import { ANCHORED, SEQUENCED } from '@aepkit/hub/durable';
 
-import type { Database } from './database.js';
+import { type Database, IN_LIST } from './database.js';
 import { clearDerived } from './derive.js';
-import { HistoryError, toHistoryError } from './errors.js';
 import { hashName, nthHighest } from './positions.js';
 import { listCopies } from './prepare-file.js';
 import { chooseExpired, type Retention, sumBytes, type Unit } from './retention.js';
 import { LOOSE, NO_SOURCE, readState } from './schema.js';
+import type { Scrub } from './scrub.js';
 
 /** Events that one step deletes. */
 const STEP_EVENTS = 200;
 /** Pages of the index of words that one step merges. */
 const MERGE_PAGES = 200;
 const MANY_SOURCE_BYTES = 256 * 1024;
-const DELETE_UNUSED_SOURCES = 'DELETE FROM sources WHERE source NOT IN (SELECT source FROM events)';
+/** Offsets that one step searches for sources in use. */
+const STEP_OFFSETS = 5000;
 
 /** Sessions that were deleted. */
 export interface Deleted {
@@ -25,7 +26,7 @@ export interface Deleted {
   readonly events: number;
 }
 
-/** Units that one step of a retention deletes. Commits wait for a step. */
+/** Units that one step deletes. Commits wait for a step. */
 export const STEP_UNITS = 20;
 
 /** `sessions.bytes` leaves out the commands for a session, of which there can be any number. */
@@ -133,11 +134,12 @@ function unlistSession(db: Database, sessionId: number, reason: DeleteReason): n
   return events;
 }
 
-/**
- * Removes what is left of deleted sessions, and yields between short steps. The last step of
- * erasing takes about a second per GB.
- */
-export function* finishDeletion(db: Database, path: string): Generator<void, void, void> {
+/** Removes what is left of deleted sessions, and yields between short steps. */
+export function* finishDeletion(
+  db: Database,
+  path: string,
+  scrub: Scrub,
+): Generator<void, void, void> {
   for (const sessionId of db.column('SELECT session FROM deleted WHERE erased = 0')) {
     while (db.transaction('write', () => deleteEvents(db, sessionId)) > 0) yield;
     db.run('UPDATE deleted SET erased = 1 WHERE session = ?', sessionId);
@@ -149,7 +151,11 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
   // pages tells SQLite to start a merge of all parts.
   mergeIndex(db, -MERGE_PAGES);
   while (mergeIndex(db)) yield;
-  rewriteFile(db, path);
+  // The address of a source can contain the name of its session.
+  yield* deleteUnusedSources(db);
+  // Copies that an upgrade or a restore has left can contain the text, too.
+  for (const copy of listCopies(path)) rmSync(copy, { force: true });
+  yield* scrub();
   db.run('UPDATE state SET erase = 0');
 }
 
@@ -157,14 +163,27 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
  * Deletes the sources and names that only deleted Events had. A sender chooses their length, so
  * they could otherwise fill the space of the others.
  */
-export function deleteUnusedNames(db: Database): void {
+export function* deleteUnusedNames(db: Database): Generator<void, void, void> {
   db.run(
     `DELETE FROM sessions WHERE source = ${NO_SOURCE} AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session)`,
   );
-  // This reads a whole index of the Events, so it waits until it can free much.
+  // This reads all Events, so it waits until it can free much.
   if ((db.value('SELECT sum(octet_length(uri)) FROM sources') ?? 0) > MANY_SOURCE_BYTES) {
-    db.run(DELETE_UNUSED_SOURCES);
+    yield* deleteUnusedSources(db);
   }
+}
+
+function* deleteUnusedSources(db: Database): Generator<void, void, void> {
+  const unused = new Set(
+    db.column('SELECT source FROM sources EXCEPT SELECT source FROM sessions'),
+  );
+  const sql = 'SELECT DISTINCT source FROM events WHERE offset > ? AND offset <= ?';
+  // No commit may come between the last search and the deletion.
+  for (let after = 0; unused.size > 0 && after < readState(db).offset; after += STEP_OFFSETS) {
+    yield;
+    for (const source of db.column(sql, after, after + STEP_OFFSETS)) unused.delete(source);
+  }
+  db.run(`DELETE FROM sources WHERE source ${IN_LIST}`, JSON.stringify([...unused]));
 }
 
 /** Deletes some Events of a session, and returns their number. */
@@ -193,32 +212,4 @@ export function mergeIndex(db: Database, pages: number = MERGE_PAGES): boolean {
   db.run("INSERT INTO texts (texts, rank) VALUES ('merge', ?)", pages);
   // The command itself counts as one change.
   return changes() - before > 1;
-}
-
-/** SQLite leaves deleted text in the file, until it writes the file anew. */
-function rewriteFile(db: Database, path: string): void {
-  // The address of a source can contain the name of its session.
-  db.run(DELETE_UNUSED_SOURCES);
-  // Copies that an upgrade or a restore has left can contain the text, too.
-  for (const copy of listCopies(path)) rmSync(copy, { force: true });
-  try {
-    // VACUUM makes a temporary copy of the database, which may not fit into memory.
-    db.exec('PRAGMA temp_store = FILE; VACUUM; PRAGMA temp_store = MEMORY');
-  } catch (error) {
-    const { code, message } = toHistoryError(error, path);
-    const space = Math.ceil((2 * statSync(path).size) / 1024 ** 2);
-    const remedy = `The next start removes it, and needs ${space} MB of free space for that`;
-    throw new HistoryError(
-      code,
-      `${message}. The sessions are deleted, but their text is still in the file. ${remedy}`,
-      { cause: error },
-    );
-  }
-  if (db.get<{ busy: number }>('PRAGMA wal_checkpoint(TRUNCATE)')?.busy !== 0) {
-    const problem = `the sessions are deleted, but their text is still in ${path}-wal, because another program reads it`;
-    throw new HistoryError(
-      'unavailable',
-      `${path}: ${problem}. Close that program. The next start removes the text`,
-    );
-  }
 }

@@ -54,9 +54,9 @@ export function openMemoryHistory(): MemoryHistory {
       change(() => void db.run('INSERT OR REPLACE INTO checkpoints VALUES (?, ?)', name, value)),
     delete: (sessionIds) =>
       change(() => {
-        // No file holds the text, so there's none to rewrite.
+        // No file holds the text, so there's none to scrub.
         const deleted = db.transaction('write', () => startDeletion(db, sessionIds, 'retention'));
-        Array.from(finishDeletion(db, PATH));
+        Array.from(finishDeletion(db, PATH, () => []));
         writer.forgetSessions();
         return deleted;
       }),

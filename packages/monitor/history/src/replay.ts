@@ -32,6 +32,8 @@ interface Owner {
   readonly startKnown: 0 | 1;
 }
 
+type Bounds = ReplayBounds & { readonly typePrefixes?: readonly string[] | undefined };
+
 const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
@@ -40,7 +42,7 @@ const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND ki
  * Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws
  * `replay-evicted` if some of them are deleted.
  */
-export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
+export function replay(db: Database, from: ReplayFrom, bounds: Bounds): Read<Replayed> {
   return from.type === 'offset' ? replayLog(db, from, bounds) : replaySessions(db, from, bounds);
 }
 
@@ -51,14 +53,14 @@ export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Re
 function* replayLog(
   db: Database,
   { offset: after, skipEvicted = false }: Extract<ReplayFrom, { type: 'offset' }>,
-  { upTo, wanted }: ReplayBounds,
+  { upTo, wanted, typePrefixes }: Bounds,
 ): Read<Replayed> {
   const wantedIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
   const where = conditions({ [`session ${IN_LIST}`]: wantedIds });
   // Unwanted Events come as rows without `json`, so that the caller can pause. If WHERE left them
   // out, SQLite could read the whole log without a pause.
-  const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
+  const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
   const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
     // `deleted` has only hashes of names, so this also throws for a session that is not in
     // `wanted`. The consumer then resumes by position.
@@ -70,34 +72,44 @@ function* replayLog(
     }
     return db.arrays(sql, ...where.values, offset, upTo);
   });
-  for (const { json, offset } of rows) {
-    yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset), offset };
+  for (const { json, offset, type } of rows) {
+    const isSkipped = json === null || !hasPrefix(type, typePrefixes);
+    yield isSkipped ? undefined : { type: 'event', event: new LogEvent(json, offset), offset };
   }
 }
 
 /**
  * Returns the Events of one session after the other. Within a session, they are sorted by position.
  */
-function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
+function* replaySessions(db: Database, from: ReplayFrom, bounds: Bounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
-  for (const session of positions?.keys() ?? recentNames(db, bounds)) {
+  for (const session of positions?.keys() ?? (yield* namesToReplay(db, bounds))) {
     const after = positions?.get(session);
     const isWanted = bounds.wanted?.has(session) !== false;
     const owners = isWanted ? db.all<Owner>(OWNERS, session, bounds.upTo) : [];
     const merge = yield* openSession(db, { session, owners, after }, bounds);
-    for (let next = merge.take(); next !== undefined; next = merge.take()) {
-      const { row, source } = next;
-      const { json, offset, type, epoch, seq } = row;
-      // `head` saves the hub from parsing the Event. Anchored Events get no `head`, since the
-      // position in their row is not their own.
-      const head = source === undefined ? undefined : { type, source, session, epoch, seq };
-      if (json !== null) yield { type: 'event', event: new LogEvent(json, offset, head) };
-    }
+    yield* takeEvents(merge, session, bounds);
     const isUnknown = isWanted && owners.length === 0 && after !== undefined;
     yield isUnknown
       ? endOfUnknown(session, after, deletedPosition(db, session))
       : { type: 'session-end', session };
   }
+}
+
+function* takeEvents(merge: Merge, session: string, { typePrefixes }: Bounds): Read<Replayed> {
+  for (let next = merge.take(); next !== undefined; next = merge.take()) {
+    const { row, source } = next;
+    const { json, offset, type, epoch, seq } = row;
+    // `head` saves the hub from parsing the Event. Anchored Events get no `head`, since the
+    // position in their row is not their own.
+    const head = source === undefined ? undefined : { type, source, session, epoch, seq };
+    const isSkipped = json === null || !hasPrefix(type, typePrefixes);
+    yield isSkipped ? undefined : { type: 'event', event: new LogEvent(json, offset, head) };
+  }
+}
+
+function hasPrefix(type: string, prefixes: Bounds['typePrefixes']): boolean {
+  return prefixes?.some((prefix) => type.startsWith(prefix)) ?? true;
 }
 
 /** A session to replay, and the position of the consumer in it. */
@@ -176,6 +188,25 @@ function readRun(
     }
     return db.arrays(sql, session, kind, epoch, seq, offset, upTo);
   });
+}
+
+/** Returns the sessions of a replay of everything, without those that lack the wanted types. */
+function* namesToReplay(db: Database, bounds: Bounds): Read<never, readonly string[]> {
+  const { typePrefixes, wanted } = bounds;
+  if (typePrefixes === undefined || wanted !== undefined) return recentNames(db, bounds);
+  // Jumps from session to session in the index, however many Events of a type each has.
+  const sql = `SELECT type, ifnull(session, 0) AS id, json_quote(name) AS name FROM events LEFT JOIN sessions USING (session)
+    WHERE (type, session) >= (?, ?) ORDER BY type, session LIMIT 1`;
+  const names = new Set<string | null>();
+  for (const prefix of typePrefixes) {
+    let row = db.get<{ type: string; id: number; name: string }>(sql, prefix, 0);
+    while (row?.type.startsWith(prefix) === true) {
+      names.add(JSON.parse(row.name) as string | null);
+      yield;
+      row = db.get(sql, row.type, row.id + 1);
+    }
+  }
+  return names.size === 0 ? [] : recentNames(db, bounds).filter((name) => names.has(name));
 }
 
 /** Returns the names with the latest commits, the oldest of these first. */

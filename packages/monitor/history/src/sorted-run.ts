@@ -16,7 +16,7 @@ export interface SortedRow extends StoredPosition {
   readonly type: string;
 }
 
-/** Columns of a {@link SortedRow}. The order of the log needs the first three at most. */
+/** Columns of a {@link SortedRow}. */
 type Columns = readonly [
   offset: number,
   json: string | null,

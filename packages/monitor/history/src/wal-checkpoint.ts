@@ -43,10 +43,15 @@ export function createWalCheckpoint(db: Database, path: string): () => void {
     if (size <= CHECKPOINT_BYTES) return;
     const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');
     // The log starts over only when no reader uses it.
-    if (size > MAX_WAL_BYTES && pages?.log === pages?.checkpointed) {
-      db.exec(
-        `PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`,
-      );
-    }
+    if (size > MAX_WAL_BYTES && pages?.log === pages?.checkpointed) truncateWal(db);
   };
+}
+
+/** Empties the write-ahead log, unless a reader keeps using it. */
+export function truncateWal(db: Database): void {
+  try {
+    db.exec(`PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE)`);
+  } finally {
+    db.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+  }
 }

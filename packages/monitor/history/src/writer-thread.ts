@@ -19,6 +19,7 @@ import {
   finishDeletion,
   mergeIndex,
   startDeletion,
+  STEP_UNITS,
 } from './deletion.js';
 import { type DeriveGoal, deriveSome } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
@@ -26,6 +27,7 @@ import { type SessionMarks, setMarks } from './marks.js';
 import type { ResolvedOptions } from './options.js';
 import type { Retention, Unit } from './retention.js';
 import { readState } from './schema.js';
+import { createScrub } from './scrub.js';
 import { type Move, moveSessions } from './senders.js';
 import { createWalCheckpoint } from './wal-checkpoint.js';
 import { type Group, type Outcome, Writer } from './writer.js';
@@ -90,6 +92,7 @@ function openTasks(): WriterTasks {
   const db = openWriter(options);
   const writer = new Writer(db, options);
   const walCheckpoint = createWalCheckpoint(db, options.path);
+  const scrub = createScrub(db, options.path);
   const committed = new Wakeup();
   // Each runs its tasks one after the other.
   const deriving = serial();
@@ -148,12 +151,18 @@ function openTasks(): WriterTasks {
     sessions: readonly number[],
     reason: DeleteReason,
   ): Promise<Deleted> {
-    writer.forgetSessions();
-    const deleted = change(() =>
-      db.transaction('write', () => startDeletion(db, sessions, reason)),
-    );
+    const total = { sessions: 0, events: 0 };
+    const rest = [...sessions];
+    do {
+      const some = rest.splice(0, STEP_UNITS);
+      writer.forgetSessions();
+      const step = change(() => db.transaction('write', () => startDeletion(db, some, reason)));
+      total.sessions += step.sessions;
+      total.events += step.events;
+      await yieldToCalls();
+    } while (rest.length > 0);
     await deleteInSteps();
-    return deleted;
+    return total;
   }
 
   async function pruneSome(units: readonly Unit[], keepAfter: number): Promise<Deleted> {
@@ -174,16 +183,21 @@ function openTasks(): WriterTasks {
     return { ...deleted, events };
   }
 
-  async function deleteInSteps(): Promise<void> {
+  /** Any step can delete sources, which the writer may still have in its cache. */
+  async function runSteps(steps: Iterable<void>): Promise<void> {
     try {
-      for (const _ of finishDeletion(db, options.path)) {
+      for (const _ of steps) {
+        writer.forgetSessions();
         checkpointSoon();
         await yieldToCalls();
       }
     } finally {
-      // The last step can delete sources, which the writer may still have in its cache.
       writer.forgetSessions();
     }
+  }
+
+  function deleteInSteps(): Promise<void> {
+    return runSteps(finishDeletion(db, options.path, scrub));
   }
 
   void deriveInBackground();
@@ -209,8 +223,7 @@ function openTasks(): WriterTasks {
     findExpired: (retention, now) => deleting(() => findExpired(db, retention, now)),
     pruneSome: (units, keepAfter) => deleting(() => pruneSome(units, keepAfter)),
     async shrink() {
-      writer.forgetSessions();
-      deleteUnusedNames(db);
+      await deleting(() => runSteps(deleteUnusedNames(db)));
       while (mergeIndex(db)) await yieldToCalls();
     },
     move(move) {

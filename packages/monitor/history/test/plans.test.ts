@@ -46,7 +46,13 @@ it('no query scans all Events or sessions to find a few', async () => {
     { type: 'offset', offset: 0 } as const,
   ]) {
     Array.from(
-      replay(db, start, { buffer: 1, sessions: 1, upTo: writer.offset, wanted: undefined }),
+      replay(db, start, {
+        buffer: 1,
+        sessions: 1,
+        upTo: writer.offset,
+        wanted: undefined,
+        typePrefixes: ['run.'],
+      }),
     );
   }
   const history = createQueries(new Reader('unused', db));

@@ -1,6 +1,17 @@
 import { expect, it } from 'vitest';
 
-import { at, command, countTurns, replay, tested, testStore, told } from './support.js';
+import {
+  ALL,
+  at,
+  command,
+  countTurns,
+  from,
+  position,
+  replay,
+  tested,
+  testStore,
+  told,
+} from './support.js';
 
 const OTHER = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
 
@@ -39,6 +50,26 @@ it('replayLog returns Events older than the buffer, but no late, duplicate or un
 });
 
 if (tested.isFile) {
+  it('a replay skips unwanted types, but counts them for its depth and its gap markers', async () => {
+    await using store = await testStore({ buffer: 2 });
+    const run = { type: 'run.started', run: 'r1', data: {} };
+    await store.history.append([
+      at(0, run),
+      at(1, run),
+      at(2),
+      at(3, run),
+      at(0, OTHER),
+      command('s2'),
+    ]);
+    const read = (start: typeof ALL, ...typePrefixes: string[]) =>
+      told(store.history, start, undefined, { typePrefixes });
+    expect(await read(ALL, 'run.')).toEqual(['s1 0:3', '/s1']);
+    expect(await read(ALL, 'control.cancel', '%')).toEqual(['s2 control.cancel', '/s2']);
+    expect(await read(ALL, 'attention.')).toEqual([]);
+    expect(await read(from(position(0)), 'attention.')).toEqual(['!s1 0:2', '/s1']);
+    expect(await read({ type: 'offset', offset: 1 }, 'run.')).toEqual(['s1 0:1', 's1 0:3']);
+  });
+
   it('replayLog skips many unwanted Events in steps', async () => {
     await using store = await testStore();
     for (let first = 0; first < 3000; first += 1000) {

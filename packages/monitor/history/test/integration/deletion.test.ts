@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 
 import { expect, it, vi } from 'vitest';
 
-import { withDatabase } from '../../src/database.js';
+import { openReader, withDatabase } from '../../src/database.js';
 import { finishDeletion, startDeletion } from '../../src/deletion.js';
 import type { History } from '../../src/index.js';
 import { arrive, at, command, from, position, replay, tested, testStore } from '../support.js';
@@ -63,7 +63,7 @@ if (tested.isFile) {
     await store.history.close();
     withDatabase(store.path, (db) => {
       startDeletion(db, [1], 'request');
-      finishDeletion(db, store.path).next();
+      finishDeletion(db, store.path, () => []).next();
     });
     const history = await store.reopen();
     expect(await history.prune({})).toEqual({ sessions: 0, events: 0 });
@@ -200,15 +200,60 @@ it('prune during appends and a replay loses nothing of the sessions that stay', 
 });
 
 if (tested.isFile) {
-  it('a deletion that cannot rewrite the file names the cause', async () => {
+  it('a reader that holds up a deletion is reported, and appends go on', async () => {
     await using store = await testStore();
+    await fill(store.history, SECRET, SECRET, 1);
+    const reader = openReader(store.path);
+    reader.exec('BEGIN; SELECT * FROM events');
+    const deletion = store.history.delete([1]);
+    await expect.poll(() => store.history.sessions()).toEqual([]);
+    expect(await Promise.race([deletion, store.history.append([at(0)])])).toEqual(['admitted']);
+    await expect(deletion).rejects.toThrow(/still in the file, because another program reads it/);
+    reader.close();
+    await (await store.reopen()).prune({});
+    expect(filesWith(store.path, SECRET)).toEqual([]);
+  }, 30_000);
+
+  it('no stale copy of a row survives among interleaved sessions, while appends go on', async () => {
+    await using store = await testStore();
+    const { history, path } = store;
+    const name = (index: number): string => `${SECRET}-${index % 30}-`;
+    const turn = (seq: number, session: string) =>
+      at(seq, {
+        session,
+        type: 'run.started',
+        run: `r${seq}`,
+        data: { prompt: session.repeat(1 + ((seq * seq) % 13)) },
+      });
+    for (let first = 0; first < 3000; first += 100) {
+      await history.append(
+        Array.from({ length: 100 }, (_, i) => turn(first + i, name(i * 7 + first))),
+      );
+    }
+    let appended = 0;
+    for (const { sessionId, session } of await history.sessions()) {
+      const deletion = history.delete([sessionId]).then(() => 'done');
+      while (
+        (await Promise.race([deletion, history.append([turn(appended++, 'kept')])])) !== 'done'
+      );
+      expect(filesWith(path, session)).toEqual([]);
+    }
+    expect(await (await store.reopen()).stats()).toMatchObject({ sessions: 1, events: appended });
+    expect(withDatabase(path, (db) => db.value('PRAGMA integrity_check'))).toBe('ok');
+  }, 60_000);
+
+  it.each([
+    ['an older version wrote', 'DROP INDEX events_by_type; PRAGMA user_version = 11'],
+    ['another program converted', 'PRAGMA auto_vacuum = INCREMENTAL; VACUUM'],
+  ])('a deletion erases the free pages of a file that %s', async (_, sql) => {
+    await using store = await testStore();
+    await fill(store.history, SECRET, SECRET);
     await store.history.close();
     withDatabase(store.path, (db) => {
-      db.exec('BEGIN');
-      startDeletion(db, [], 'request');
-      expect(() => Array.from(finishDeletion(db, store.path))).toThrow(
-        /cannot VACUUM.+text is still in the file/,
-      );
+      db.exec(`${sql}; PRAGMA secure_delete = OFF`);
+      db.exec('CREATE TABLE copy AS SELECT json FROM events; DROP TABLE copy');
     });
+    await (await store.reopen()).delete([1]);
+    expect(filesWith(store.path, SECRET)).toEqual([]);
   });
 }

@@ -165,9 +165,12 @@ it('a store is complete, old or upgraded, after any statement of an upgrade at w
   exec.mockRestore();
   expect(states.size).toBeGreaterThan(2);
   const content = (file: string): unknown =>
-    ['sqlite_schema', 'sessions', 'events', 'pragma_user_version'].map((table) =>
-      inFile(file, `SELECT * FROM ${table}`),
-    );
+    [
+      '(SELECT name, sql FROM sqlite_schema ORDER BY name)',
+      'sessions',
+      'events',
+      'pragma_user_version',
+    ].map((table) => inFile(file, `SELECT * FROM ${table}`));
   createOldStore(folder.file('old.db'));
   const [old, upgraded] = [folder.file('old.db'), path].map(content);
   const files = [...states.values()];
