@@ -99,6 +99,7 @@ function connect(hub: StreamDeps['hub'], sink: StreamSink, principal: Principal)
 
 /** The request is not at fault, so it gets a status after which clients try again. */
 function tooManyStreams(): RouteError {
-  const detail = 'this caller has too many connections. Close one, or try again later';
+  const detail =
+    'this caller has too many connections. Close one, or have the operator raise max-connections (maxConnections in code)';
   return new RouteError(503, 'limit-exceeded', detail);
 }

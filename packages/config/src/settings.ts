@@ -63,10 +63,10 @@ export const endpointSettings = {
     help: 'Maximum length of one request.',
   }),
   'max-connections': integer({
-    default: 1000,
+    default: 10_000,
     min: 1,
     max: 1_000_000,
-    help: 'Maximum number of clients that read at the same time.',
+    help: 'Maximum number of open streams and sockets, of emitters and readers alike. One token gets three quarters of what the others leave. The owner has the same number again.',
   }),
   'rate-limit': integer({
     default: 0,

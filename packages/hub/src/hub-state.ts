@@ -13,7 +13,10 @@ import type { SessionOwners } from './session-owners.js';
 import type { UncommittedBytes } from './uncommitted-bytes.js';
 
 const DEFAULT_LIMITS = {
-  /** Maximum number of connections. Default 10,000. */
+  /**
+   * Maximum number of connections, of emitters and consumers alike. One caller gets three quarters
+   * of what the others leave. Default 10,000.
+   */
   maxConnections: 10_000,
   /** Maximum number of subscriptions of a connection. Default 100. */
   maxSubscriptions: 100,
