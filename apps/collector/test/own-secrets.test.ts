@@ -1,4 +1,4 @@
-import { Secrets, tokenLine } from '@aepkit/access';
+import { createSecret, tokenLine } from '@aepkit/access';
 import { createOwnerToken } from '@aepkit/access/owner-token';
 import { variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
@@ -11,7 +11,7 @@ const { text } = createRedactor();
 
 it('redaction removes the keys that a collector creates, wherever they appear', () => {
   // Sign-in codes are the shortest.
-  for (const secret of [createOwnerToken(), new Secrets(1, 1).create(true, 16)]) {
+  for (const secret of [createOwnerToken(), createSecret(16)]) {
     expect(text(`try ${secret} now`)).toBe('try [REDACTED:secret] now');
   }
 });

@@ -45,5 +45,5 @@ export {
   singleToken,
   type TokenEntry,
 } from './tokens.js';
-export { createSecret, Secrets } from './secrets.js';
+export { createSecret } from './secrets.js';
 export { FairQueue } from './fair-queue.js';

@@ -72,11 +72,23 @@ export interface EndpointEvents extends EventLog {
   readonly createRouter?: (options: RouterOptions) => Commands;
 }
 
+/** Holds the plugin state that replicas share, as JSON text. Each write gets a unique version. */
+export interface StateTable {
+  /** Returns all states. `json` is null for those that have one of the `known` versions. */
+  read(
+    known: readonly string[],
+  ): Promise<readonly { name: string; version: string; json: string | null }[]>;
+  /** Writes a state unless it has changed since `version`, and returns whether it did. */
+  write(name: string, json: string, version: string | undefined): Promise<boolean>;
+}
+
 /** A store that is open. */
 export interface OpenStore {
   /** Identity of the endpoint, for consumers and for endpoints that subscribe to it. */
   readonly id: string;
   readonly events: EndpointEvents;
+  /** Where `shared` plugin state goes. Default: the data folder, like all other state. */
+  readonly states?: StateTable | undefined;
   /** The values for {@link Store.provides}, by the name of the service. */
   readonly services?: Readonly<Record<string, unknown>>;
   /** What the owner should know about the opening, such as that the history was lost. */

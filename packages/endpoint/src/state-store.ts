@@ -7,8 +7,26 @@ import type {
   StateDefinition,
   StateStore,
 } from '@aepkit/plugin';
-import { readState, stateFile, sweepStates, writeState } from '@aepkit/plugin/state-files';
-import { coalesced, elementsOf, isCount, isObject, own, ownString, serial } from '@aepkit/utils';
+import {
+  readState,
+  stateFile,
+  sweepStates,
+  validateState,
+  writeState,
+} from '@aepkit/plugin/state-files';
+import {
+  coalesced,
+  elementsOf,
+  ignoreErrors,
+  isCount,
+  isObject,
+  own,
+  ownString,
+  serial,
+} from '@aepkit/utils';
+
+import type { StateTable } from './definition.js';
+import { SharedState, SharedStates } from './shared-state.js';
 
 const MAX_NOTICES = 50;
 const NOTICE_LIFETIME_MS = 7 * 86_400_000;
@@ -49,6 +67,21 @@ class OpenState<T> implements State<T> {
     return this.#flush();
   }
 
+  async update(change: (value: T | undefined) => T | undefined): Promise<T | undefined> {
+    const { value } = this;
+    const next = change(value);
+    if (next !== value) await this.save(next);
+    return value;
+  }
+
+  sync(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  onSync(): void {
+    // No other process changes this value.
+  }
+
   onForget(listener: (session: SessionRef) => void): void {
     this.listeners.push(listener);
   }
@@ -58,13 +91,15 @@ class OpenState<T> implements State<T> {
 export class EndpointState implements StateStore {
   readonly #data: string | undefined;
   readonly #log: Log;
-  readonly #open = new Map<string, OpenState<unknown>>();
+  readonly #shared: SharedStates | undefined;
+  readonly #open = new Map<string, OpenState<unknown> | SharedState<unknown>>();
   /** All access to the files takes turns, so a sweep never finds a draft in flight. */
   readonly #inOrder = serial();
   readonly #notices = this.#register(NOTICES);
 
   /** @param data the data folder. Without one, nothing is written */
-  constructor(data: string | undefined, log: Log) {
+  constructor(data: string | undefined, log: Log, table?: StateTable) {
+    this.#shared = table && new SharedStates(table);
     this.#data = data;
     this.#log = log;
   }
@@ -88,9 +123,19 @@ export class EndpointState implements StateStore {
   }
 
   async open<T>(definition: StateDefinition<T>): Promise<State<T>> {
+    const { name, shared = false } = definition;
+    // Throws for an invalid name.
+    stateFile('', name);
+    if (this.#open.has(name)) throw new TypeError(`the state ${name} is already open`);
+    if (shared && this.#shared !== undefined) return await this.#share(definition, this.#shared);
     const state = this.#register(definition);
     await this.#read(definition, state);
     return state;
+  }
+
+  /** Reads what other replicas have changed. */
+  async sync(): Promise<void> {
+    await this.#shared?.sync();
   }
 
   async forgetSessions(exists: (session: SessionRef) => Promise<boolean>): Promise<void> {
@@ -98,7 +143,7 @@ export class EndpointState implements StateStore {
     for (const state of this.#open.values()) {
       const gone = await findGone(state.value, exists);
       if (gone.length === 0) continue;
-      const saved = state.save(withoutSessions(state.value, gone));
+      const saved = state.update((value) => withoutSessions(value, gone));
       for (const session of gone) for (const listener of state.listeners) listener(session);
       await saved;
     }
@@ -121,11 +166,30 @@ export class EndpointState implements StateStore {
     await this.#inOrder(() => undefined);
   }
 
+  async #share<T>(
+    { name, schema, ifLost }: StateDefinition<T>,
+    all: SharedStates,
+  ): Promise<State<T>> {
+    const state = new SharedState(all, name, async (json) => {
+      const { value, damage } = await validateState(
+        schema,
+        ignoreErrors((): unknown => JSON.parse(json)),
+      );
+      if (damage !== undefined) {
+        const text = `The state ${name} in the database ${damage}, so it is ignored.`;
+        await this.notices.add({ id: `state-${name}`, text, remedy: ifLost });
+      }
+      return value;
+    });
+    this.#open.set(name, state);
+    await state.sync();
+    return state;
+  }
+
   #register<T>(definition: StateDefinition<T>): OpenState<T> {
-    const { name } = definition;
-    if (this.#open.has(name)) throw new TypeError(`the state ${name} is already open`);
+    const { name, ephemeral = false } = definition;
     const state = new OpenState<T>(async (value) => {
-      if (this.#data !== undefined) await writeState(this.#data, definition, value);
+      if (this.#data !== undefined && !ephemeral) await writeState(this.#data, definition, value);
     }, this.#inOrder);
     this.#open.set(name, state);
     return state;
@@ -133,8 +197,8 @@ export class EndpointState implements StateStore {
 
   async #read<T>(definition: StateDefinition<T>, state: OpenState<T>): Promise<void> {
     const data = this.#data;
-    const file = stateFile(data ?? '', definition.name);
-    if (data === undefined) return;
+    if (data === undefined || definition.ephemeral === true) return;
+    const file = stateFile(data, definition.name);
     const { value, damage } = await this.#inOrder(() => readState(data, definition));
     state.value = value;
     if (damage === undefined) return;

@@ -62,7 +62,14 @@ export async function readState<T>(
     if (TRANSIENT_ERRORS.includes(code ?? '')) throw error;
     return { damage: code === undefined ? 'was damaged' : `could not be used (${code})` };
   }
+  return await validateState(schema, parsed);
+}
 
+/** Checks a stored value against the schema of its state. */
+export async function validateState<T>(
+  schema: Stored<T>['schema'],
+  parsed: unknown,
+): Promise<LoadedState<T>> {
   const invalid = { damage: 'had unexpected content' };
   if (!('~standard' in schema)) return schema(parsed) ? { value: parsed } : invalid;
   const result = await schema['~standard'].validate(parsed);

@@ -26,6 +26,13 @@ export interface StateDefinition<T> {
   readonly schema: StandardSchema<T> | ((value: unknown) => value is T);
   /** What the owner is told if the value was damaged, such as `Pair your phone again.` */
   readonly ifLost: string;
+  /**
+   * Keeps the value in the database if collectors share one. Changes then take effect once they're
+   * stored, and reach the other collectors within about a second. Default `false`.
+   */
+  readonly shared?: boolean;
+  /** Never writes the value to the data folder, so only a database keeps it. Default `false`. */
+  readonly ephemeral?: boolean;
 }
 
 /** A value that survives restarts. */
@@ -37,6 +44,16 @@ export interface State<T> {
    * it. Rejects with the error of the file system, or with a RangeError above 64 MiB.
    */
   save(value: T | undefined): Promise<void>;
+  /**
+   * Changes the value atomically, even across replicas, and resolves with the value it replaced.
+   * `change` may run several times, and must not modify its argument. If it returns that argument,
+   * nothing is written. Rejects as `save` does, or with the error of the database.
+   */
+  update(change: (value: T | undefined) => T | undefined): Promise<T | undefined>;
+  /** Resolves when `value` has all changes that other replicas have made so far. */
+  sync(): Promise<void>;
+  /** Adds a listener for values that arrive from a shared database. */
+  onSync(listener: () => void): void;
   /** Adds a listener for deleted sessions. Drop your own copies, or the next save restores them. */
   onForget(listener: (session: SessionRef) => void): void;
 }

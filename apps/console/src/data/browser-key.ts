@@ -28,7 +28,7 @@ const KEY_NAME = `key${new URL(ROOT).pathname.slice(0, -1)}`;
 const browserKey = signal<BrowserKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
 export const codeError = signal<string | undefined>(undefined);
-/** Access token. It is valid until the collector stops, so it is stored in memory only. */
+/** Access token. It is short-lived, so it is stored in memory only. */
 let token: string | undefined;
 let signingIn: Promise<string | undefined> | undefined;
 /**

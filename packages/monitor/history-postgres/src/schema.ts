@@ -3,6 +3,8 @@ import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { LOOSE } from '@aepkit/history/rules';
 import { FUNCTION, NEEDS_ADMINISTRATOR, type Schema } from '@aepkit/log-postgres/extend';
 
+import { PLUGIN_STATE } from './plugin-state.js';
+
 /** Hosting services install extensions in a schema of their own, outside of the search path. */
 const SEARCH_INDEX = `
   DECLARE
@@ -152,6 +154,7 @@ export const HISTORY_SCHEMA: Schema = {
     { from: 0, to: 1, sql: TABLES },
     { from: 1, to: 2, sql: REBUILD },
     { from: 2, to: 3, sql: DELETE + MOVE + LOG_RULES },
+    { from: 3, to: 4, sql: PLUGIN_STATE },
   ],
 };
 

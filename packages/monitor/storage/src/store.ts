@@ -3,7 +3,7 @@ import { access, constants, lstat, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
-import { defineStore, wrapErrors } from '@aepkit/endpoint';
+import { defineStore, type StateTable, wrapErrors } from '@aepkit/endpoint';
 import { type History, openHistory } from '@aepkit/history';
 import { LogError } from '@aepkit/hub/durable';
 import { defineService, type Log, type Notice } from '@aepkit/plugin';
@@ -62,7 +62,7 @@ export const historyStore = defineStore({
   },
   doctor: (values, context) => checkStorage(values, context),
   async open(values, log) {
-    const { id, history, notices } = await inFolder(values, () => openData(values, log));
+    const { id, history, notices, states } = await inFolder(values, () => openData(values, log));
     if (history.backup !== undefined) {
       log.info(
         { copy: history.backup },
@@ -72,6 +72,7 @@ export const historyStore = defineStore({
     return {
       id,
       notices,
+      states,
       events: history,
       services: { [HISTORY.name]: history, [DATA_FOLDER.name]: values.data },
       sessions: REPLAYED_SESSIONS,
@@ -138,6 +139,7 @@ interface OpenData {
   readonly id: string;
   readonly history: History;
   readonly notices: readonly Notice[];
+  readonly states?: StateTable;
 }
 
 async function openData(values: StoreValues, log: Log): Promise<OpenData> {
@@ -146,7 +148,7 @@ async function openData(values: StoreValues, log: Log): Promise<OpenData> {
   if (store !== undefined) {
     await moveOldState(data);
     const history = await inDatabase(() => openDatabase(store, values, log));
-    return { id: history.id, history, notices: [] };
+    return { id: history.id, history, notices: [], states: history.states };
   }
 
   await balanceReserve(data);

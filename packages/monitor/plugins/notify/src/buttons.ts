@@ -51,13 +51,13 @@ export class Buttons {
   }
 
   /** Returns a button for an action, or none if buttons are off. */
-  create(label: string, action: ButtonAction): Message['buttons'] {
+  async create(label: string, action: ButtonAction): Promise<Message['buttons']> {
     const way = this.#values['notify-buttons'];
     if (way === 'off') return [];
 
     const token = createSecret();
     const button = { ...action, hash: this.#hash(token), expiresAt: Date.now() + LIFETIME_MS };
-    this.#deps.sent.buttons.set(button.hash, button);
+    await this.#deps.sent.addButton(button);
 
     // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
     // it posts to the collector.
@@ -76,16 +76,14 @@ export class Buttons {
    */
   async press(token: string): Promise<void> {
     const { sent, onPress } = this.#deps;
-    const button = sent.buttons.get(this.#hash(token));
-    if (button === undefined || button.expiresAt <= Date.now()) {
+    const button = await sent.takeButton(this.#hash(token));
+    if (button === undefined) {
       throw new RouteError(
         403,
         'invalid-button',
         'this button has expired or was already used. Answer on the page or in the terminal',
       );
     }
-    sent.buttons.delete(button.hash);
-    void sent.save();
     await onPress(button);
   }
 
@@ -110,7 +108,7 @@ export class Buttons {
   async #listen(url: string): Promise<void> {
     this.#isListening = true;
     let hasFailed = false;
-    while (this.#deps.sent.listButtons().length > 0 && !this.#signal.aborted) {
+    while (this.#deps.sent.hasButtons() && !this.#signal.aborted) {
       // The pause runs during the connection, so it delays only the attempt after a quick failure.
       const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
       const timeout = AbortSignal.timeout(CONNECTION_MS);

@@ -56,6 +56,8 @@ export const notifyPlugin = definePlugin({
       notifier.start();
     }
 
+    // The replica that sent a button may be gone by the time it's pressed.
+    sent.onSync(() => notifier.buttons.listen());
     host.provide(CHANNELS, {
       add: (list) => void lists.push(list),
       refresh() {
@@ -82,7 +84,7 @@ export const notifyPlugin = definePlugin({
       reload(changed) {
         // The buttons of sent notifications stop working, too: a person may have changed the ntfy
         // topic because others know it.
-        sent.buttons.clear();
+        void sent.clearButtons();
         current = changed;
         restart();
       },

@@ -7,7 +7,7 @@ import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
 import type { Announcement, Decide, FindAlternative } from '@aepkit/plugin-core';
 import type { Redaction } from '@aepkit/plugin-redact';
-import { backgroundTimers, delay, ownString } from '@aepkit/utils';
+import { backgroundTimers, delay, ownString, systemTimers, within } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
 import { checkConfirmation, describeFailure, sendDecision } from './button-decisions.js';
@@ -26,6 +26,8 @@ const MAX_PER_MINUTE = 20;
 const MAX_PENDING = 1000;
 /** Delay before each attempt to deliver a message, in milliseconds. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
+const CLOSE_MS = 2000;
+const STANDBY_POLL_MS = 2000;
 
 /** Dependencies of the collector that {@link Notifier} needs. */
 interface NotifierDeps {
@@ -54,7 +56,7 @@ export class Notifier {
   readonly #closing = new AbortController();
   readonly #revision: number;
   #isWatching = false;
-  #pending = 0;
+  readonly #pending = new Set<Promise<void>>();
   #sentAt: readonly number[] = [];
 
   constructor(values: NotifyValues, deps: NotifierDeps) {
@@ -90,16 +92,15 @@ export class Notifier {
     const deps = this.#deps;
     const onError = (error: unknown): void => this.#logError(error);
     const onTrigger = (trigger: Trigger): void => {
-      if (!values['notify-on'].includes(trigger.reason) || this.#pending >= MAX_PENDING) return;
-      if (deps.sent.questions.has(trigger.id)) return;
-      this.#pending += 1;
-      void this.#notify(trigger)
+      if (!values['notify-on'].includes(trigger.reason) || this.#pending.size >= MAX_PENDING)
+        return;
+      if (deps.sent.hasQuestion(trigger.id)) return;
+      const pending: Promise<void> = this.#notify(trigger)
         .catch(onError)
-        .finally(() => {
-          this.#pending -= 1;
-        });
+        .finally(() => this.#pending.delete(pending));
+      this.#pending.add(pending);
     };
-    if (this.#channels.length === 0) return;
+    if (this.#isWatching || this.#channels.length === 0) return;
 
     this.#isWatching = true;
     const askedSince = deps.sent.since;
@@ -136,7 +137,8 @@ export class Notifier {
   /** Drops the notifications that wait, and stops reading decisions. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
-    if (this.#isWatching) await this.#deps.sent.save();
+    // They release their leases, so that a replica takes over at once.
+    await within(systemTimers, CLOSE_MS, Promise.all(this.#pending));
   }
 
   #logError(error: unknown): void {
@@ -146,7 +148,9 @@ export class Notifier {
 
   async #testChannel(channel: Channel): Promise<TestResult> {
     const { name, device, hasButtons = false } = channel;
-    const buttons = hasButtons ? this.buttons.create('Try this button', { channel: name }) : [];
+    const buttons = hasButtons
+      ? await this.buttons.create('Try this button', { channel: name })
+      : [];
     const message = createMessage('test', 'aepkit', 'Notifications work.');
     const [url] = this.#values['public-url'].map((base) => resolveBelow(base, '/'));
     try {
@@ -165,17 +169,38 @@ export class Notifier {
     const url =
       publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
     const full = await this.#addOffer({ ...message, url }, trigger);
-    await Promise.all(
-      this.#channels.map(async (channel) => {
-        const buttons = options.flatMap((option) =>
-          this.#createDecisionButton(channel, trigger, option),
-        );
-        const isSent = await this.#deliver(channel, { ...full, buttons }, trigger);
-        if (!isSent || trigger.reason !== 'asks-you') return;
-        this.#deps.sent.questions.set(trigger.id, true);
-        await this.#deps.sent.save();
-      }),
+    const send = async (channel: Channel): Promise<boolean> => {
+      const buttons = await Promise.all(
+        options.map((option) => this.#createDecisionButton(channel, trigger, option)),
+      );
+      const isSent = await this.#deliver(channel, { ...full, buttons: buttons.flat() }, trigger);
+      if (isSent && trigger.reason === 'asks-you') await this.#deps.sent.addQuestion(trigger.id);
+      return isSent;
+    };
+    const names = new Set(this.#channels.map(({ name }) => name));
+    await Promise.all(Array.from(names, (name) => this.#sendOnce(trigger, name, send)));
+  }
+
+  /**
+   * Every replica gets this far, and one sends on the channels of a name. The others stand by, in
+   * case it fails or dies.
+   */
+  async #sendOnce(
+    trigger: Trigger,
+    name: string,
+    send: (channel: Channel) => Promise<boolean>,
+  ): Promise<void> {
+    const { sent } = this.#deps;
+    const id = `${trigger.id} ${name}`;
+    let lease = await sent.acquire(id);
+    while (lease === 'busy' && (await this.#isStillNeededAfter(STANDBY_POLL_MS, trigger))) {
+      lease = await sent.acquire(id);
+    }
+    if (lease !== 'acquired') return;
+    const results = await Promise.all(
+      this.#channels.filter((each) => each.name === name).map(send),
     );
+    await sent.release(id, results.includes(true));
   }
 
   /** The news of a limit must go out even if no alternative can be found. */
@@ -193,7 +218,7 @@ export class Notifier {
     const { history, sent } = this.#deps;
     const stored = await history.event(trigger.activity.source, trigger.request.event);
     const replaced = ownString(stored?.event.data, 'replaces');
-    return replaced !== undefined && sent.questions.has(toTriggerId(trigger.sessionId, replaced));
+    return replaced !== undefined && sent.hasQuestion(toTriggerId(trigger.sessionId, replaced));
   }
 
   /**
@@ -243,7 +268,11 @@ export class Notifier {
     return false;
   }
 
-  #createDecisionButton(channel: Channel, trigger: Trigger, option: string): Message['buttons'] {
+  async #createDecisionButton(
+    channel: Channel,
+    trigger: Trigger,
+    option: string,
+  ): Promise<Message['buttons']> {
     if (trigger.reason !== 'asks-you' || channel.hasButtons !== true) return [];
     const decision = { sessionId: trigger.sessionId, event: trigger.request.event, option };
     const label = GUARDRAIL_OPTIONS.get(option) ?? (option === 'allow' ? 'Allow' : 'Deny');

@@ -1,15 +1,17 @@
-// What has been sent is in a file of the data folder, so that a restart neither repeats nor loses a
+// What has been sent is plugin state, so that neither a restart nor a replica repeats or loses a
 // notification, and its buttons keep working. It is in no Event: whoever can send Events must not
 // be able to make up a button.
 import { standardSchema } from '@aepkit/api/server';
 import type { Host, Log, State, StateDefinition } from '@aepkit/plugin';
-import { BoundedMap } from '@aepkit/utils';
 import * as Type from 'typebox';
 
 import type { Channel } from './channel.js';
 
 const MAX_QUESTIONS = 2000;
 const MAX_BUTTONS = 1000;
+const MAX_LEASES = 1000;
+/** Longer than all attempts to deliver a message. */
+const LEASE_MS = 120_000;
 /** A hook call can itself start the first collector, so its question is this much older. */
 const BEFORE_START_MS = 10_000;
 
@@ -58,52 +60,129 @@ const SAVED: StateDefinition<Saved> = {
       buttons: Type.Array(BUTTON),
     }),
   ),
+  shared: true,
   ifLost: 'The buttons of earlier notifications no longer work, so answer those on the page.',
 };
 
-/** The questions that were announced, and the buttons that were sent. */
+/** The right to send one notification. `until` is null once it has been sent. */
+interface Lease {
+  readonly id: string;
+  readonly until: number | null;
+}
+
+const LEASES: StateDefinition<readonly Lease[]> = {
+  name: 'notification-leases',
+  schema: standardSchema(
+    Type.Array(Type.Object({ id: Type.String(), until: Type.Union([Type.Number(), Type.Null()]) })),
+  ),
+  shared: true,
+  ephemeral: true,
+  ifLost: 'A notification may arrive twice.',
+};
+
+/** The notifications and buttons that were sent. */
 export class SentLog {
   /** Start of the log, in milliseconds since 1970. It says nothing about earlier questions. */
-  since: number = Date.now() - BEFORE_START_MS;
-  /** By id of their trigger. */
-  readonly questions: BoundedMap<true> = new BoundedMap<true>(MAX_QUESTIONS);
-  /** By their `hash`. */
-  readonly buttons: BoundedMap<SentButton> = new BoundedMap<SentButton>(MAX_BUTTONS);
+  readonly since: number;
   readonly #state: State<Saved>;
+  readonly #leases: State<readonly Lease[]>;
   readonly #log: Log;
 
-  private constructor(state: State<Saved>, log: Log) {
+  private constructor(state: State<Saved>, leases: State<readonly Lease[]>, log: Log) {
     this.#state = state;
+    this.#leases = leases;
     this.#log = log;
-    const { since = Infinity, questions = [], buttons = [] } = state.value ?? {};
-    for (const id of questions) this.questions.set(id, true);
-    for (const button of buttons) this.buttons.set(button.hash, button);
     // The clock may have been ahead.
-    this.since = Math.min(this.since, since);
+    this.since = Math.min(Date.now() - BEFORE_START_MS, state.value?.since ?? Infinity);
   }
 
   /** Continues the saved log, or starts one now. */
   static async load({ state, log }: Pick<Host, 'state' | 'log'>): Promise<SentLog> {
-    return new SentLog(await state.open(SAVED), log);
+    return new SentLog(await state.open(SAVED), await state.open(LEASES), log);
   }
 
-  /** Returns the buttons that have not expired. */
-  listButtons(): SentButton[] {
-    return [...this.buttons.values()].filter(({ expiresAt }) => expiresAt > Date.now());
+  onSync(listener: () => void): void {
+    this.#state.onSync(listener);
+  }
+
+  /** Takes the lease for a notification, unless a replica has sent it or is busy with it. */
+  async acquire(id: string): Promise<'acquired' | 'busy' | 'sent'> {
+    const now = Date.now();
+    const isHeld = (lease: Lease): boolean => lease.id === id && (lease.until ?? Infinity) > now;
+    const before = await this.#leases.update((all = []) =>
+      all.some(isHeld) ? all : withLease(all, { id, until: now + LEASE_MS }),
+    );
+    const held = before?.find(isHeld);
+    if (held === undefined) return 'acquired';
+    return held.until === null ? 'sent' : 'busy';
+  }
+
+  async release(id: string, isSent: boolean): Promise<void> {
+    await this.#leases.update((all = []) => withLease(all, { id, until: isSent ? null : 0 }));
+  }
+
+  /** Returns whether the question with this trigger id was announced. */
+  hasQuestion(id: string): boolean {
+    return this.#state.value?.questions.includes(id) === true;
+  }
+
+  addQuestion(id: string): Promise<void> {
+    return this.save(({ questions }) => ({
+      questions: [...new Set(questions).add(id)].slice(-MAX_QUESTIONS),
+    }));
+  }
+
+  hasButtons(): boolean {
+    return this.#state.value?.buttons.some(isUnexpired) === true;
+  }
+
+  addButton(button: SentButton): Promise<void> {
+    return this.save(({ buttons }) => ({
+      buttons: [...buttons.filter(isUnexpired), button].slice(-MAX_BUTTONS),
+    }));
+  }
+
+  /** Removes and returns a button. Only one replica gets it. */
+  async takeButton(hash: string): Promise<SentButton | undefined> {
+    const matches = (button: SentButton): boolean => button.hash === hash && isUnexpired(button);
+    await this.#state.sync();
+    const isListed = (): boolean => this.#state.value?.buttons.some(matches) === true;
+    if (!isListed()) return undefined;
+    let taken: SentButton | undefined;
+    await this.save(({ buttons }) => {
+      taken = buttons.find(matches);
+      return { buttons: buttons.filter((button) => button !== taken) };
+    });
+    // A full disk doesn't keep the button from being used up, but a failed database does.
+    return isListed() ? undefined : taken;
+  }
+
+  async clearButtons(): Promise<void> {
+    if (this.hasButtons()) await this.save(() => ({ buttons: [] }));
   }
 
   /** Never rejects. */
-  async save(): Promise<void> {
-    const content: Saved = {
-      since: this.since,
-      questions: [...this.questions.keys()],
-      buttons: this.listButtons(),
-    };
-    await this.#state.save(content).catch((error: unknown) => {
+  async save(change?: (saved: Saved) => Partial<Saved>): Promise<void> {
+    const { since } = this;
+    try {
+      await this.#state.update((saved = { since, questions: [], buttons: [] }) => ({
+        ...saved,
+        ...change?.(saved),
+        since,
+      }));
+    } catch (err) {
       this.#log.warn(
-        { err: error },
+        { err },
         'cannot save which notifications were sent: a restart may repeat them',
       );
-    });
+    }
   }
+}
+
+function isUnexpired({ expiresAt }: SentButton): boolean {
+  return expiresAt > Date.now();
+}
+
+function withLease(all: readonly Lease[], lease: Lease): readonly Lease[] {
+  return [...all.filter(({ id }) => id !== lease.id), lease].slice(-MAX_LEASES);
 }

@@ -10,7 +10,7 @@ import type { PushSubscription } from 'web-push';
 
 import { checkPushServices, isPushService, PUSH_SERVICES } from './push-services.js';
 import { sendPush } from './send.js';
-import { Subscriptions } from './subscriptions.js';
+import { SAVED, Subscriptions } from './subscriptions.js';
 
 /** Sends notifications to the phones of the owner, and adds the routes under `/api/push`. */
 export const webPushPlugin = definePlugin({
@@ -26,8 +26,9 @@ export const webPushPlugin = definePlugin({
   needs: { api: API, browsers: OWNER_BROWSERS, channels: CHANNELS },
   check: (values) => checkPushServices(values['push-services']),
   async setup({ state }, { 'push-services': services }, { api, browsers, channels }) {
-    const subscriptions = await Subscriptions.load(state);
-    const { all } = subscriptions;
+    const saved = await state.open(SAVED);
+    const subscriptions = new Subscriptions(saved);
+    saved.onSync(() => channels.refresh());
 
     function createChannel(browser: BrowserKeyInfo, subscription: PushSubscription): Channel {
       const send: Channel['send'] = async (message, signal) => {
@@ -36,15 +37,12 @@ export const webPushPlugin = definePlugin({
           await sendPush({ subscription, vapid, origin: browser.origin }, message, signal);
         } catch (error) {
           const isGone = error instanceof SendError && error.code === 'gone';
-          if (isGone && all.get(browser.id) === subscription) await unsubscribe(browser.id);
+          if (isGone)
+            await subscriptions.replace(([, other]) => isDeepStrictEqual(other, subscription));
           throw error;
         }
       };
       return { name: 'push', device: browser.name, send };
-    }
-
-    async function unsubscribe(id: string): Promise<void> {
-      if (all.delete(id)) await subscriptions.save();
     }
 
     /** Notifications are about the sessions of all people, so a browser of a token gets none. */
@@ -56,7 +54,7 @@ export const webPushPlugin = definePlugin({
 
     // A phone gets nothing from the moment when its key is removed.
     channels.add(() =>
-      [...all].flatMap(([id, subscription]) => {
+      subscriptions.list().flatMap(([id, subscription]) => {
         const browser = browsers.get(id);
         const isUsable = browser !== undefined && isPushService(subscription.endpoint, services);
         return isUsable ? [createChannel(browser, subscription)] : [];
@@ -81,7 +79,7 @@ export const webPushPlugin = definePlugin({
         throw new RouteError(400, 'push-failed', detail);
       }
       const subscription = { endpoint, keys: { p256dh: keys.p256dh, auth: keys.auth } };
-      if (isDeepStrictEqual(all.get(browser.id), subscription)) return {};
+      if (isDeepStrictEqual(saved.value?.subscriptions[browser.id], subscription)) return {};
 
       const message = createMessage('test', 'aepkit', 'Notifications work.');
       await createChannel(browser, subscription)
@@ -91,21 +89,21 @@ export const webPushPlugin = definePlugin({
         });
 
       // A phone that was paired again has a new key, but the same subscription.
-      for (const [id, other] of all) {
-        if (other.endpoint === endpoint || browsers.get(id) === undefined) all.delete(id);
-      }
-      all.set(browser.id, subscription);
-      await subscriptions.save();
+      await subscriptions.replace(
+        ([id, other]) => other.endpoint === endpoint || browsers.get(id) === undefined,
+        [browser.id, subscription],
+      );
       channels.refresh();
       return {};
     });
 
     api(ROUTES['DELETE /api/push'], async (_input, caller) => {
-      await unsubscribe(findBrowser(caller).id);
+      const browser = findBrowser(caller);
+      await subscriptions.replace(([id]) => id === browser.id);
       return {};
     });
 
-    api(ROUTES['GET /api/push/browsers'], () => ({ ids: [...all.keys()] }));
+    api(ROUTES['GET /api/push/browsers'], () => ({ ids: subscriptions.list().map(([id]) => id) }));
     return undefined;
   },
 });

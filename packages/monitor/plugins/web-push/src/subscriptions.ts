@@ -1,5 +1,5 @@
 import { standardSchema } from '@aepkit/api/server';
-import type { State, StateDefinition, StateStore } from '@aepkit/plugin';
+import type { State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
 import type { PushSubscription, VapidKeys } from 'web-push';
 
@@ -13,7 +13,7 @@ const SUBSCRIPTION = Type.Object({
   keys: Type.Object({ p256dh: Type.String(), auth: Type.String() }),
 });
 
-const SAVED: StateDefinition<Saved> = {
+export const SAVED: StateDefinition<Saved> = {
   name: 'web-push',
   schema: standardSchema(
     Type.Object({
@@ -21,35 +21,38 @@ const SAVED: StateDefinition<Saved> = {
       subscriptions: Type.Record(Type.String(), SUBSCRIPTION),
     }),
   ),
+  shared: true,
   ifLost: 'Open the page on your phone to get notifications again.',
 };
 
+/** The id of a browser key, and the subscription of that browser. */
+type Entry = readonly [id: string, subscription: PushSubscription];
+
 /** The push subscriptions, and the key of the collector (RFC 8292). */
 export class Subscriptions {
-  /** By the id of the browser key. */
-  readonly all: Map<string, PushSubscription>;
   readonly #state: State<Saved>;
-  #vapid: VapidKeys | undefined;
 
-  private constructor(state: State<Saved>) {
+  constructor(state: State<Saved>) {
     this.#state = state;
-    this.all = new Map(Object.entries(state.value?.subscriptions ?? {}));
-    this.#vapid = state.value?.vapid;
   }
 
-  static async load(store: StateStore): Promise<Subscriptions> {
-    return new Subscriptions(await store.open(SAVED));
+  list(): readonly Entry[] {
+    return Object.entries(this.#state.value?.subscriptions ?? {});
   }
 
   /** Returns the key of the collector. It is created at its first use. */
   async findVapid(): Promise<VapidKeys> {
+    if (this.#state.value !== undefined) return this.#state.value.vapid;
     const { generateVAPIDKeys } = await import('web-push');
-    this.#vapid ??= generateVAPIDKeys();
-    return this.#vapid;
+    const first = { vapid: generateVAPIDKeys(), subscriptions: {} };
+    return ((await this.#state.update((saved) => saved ?? first)) ?? first).vapid;
   }
 
-  async save(): Promise<void> {
-    const vapid = await this.findVapid();
-    await this.#state.save({ vapid, subscriptions: Object.fromEntries(this.all) });
+  /** Removes the entries that match, and adds others. */
+  async replace(matches: (entry: Entry) => boolean, ...added: readonly Entry[]): Promise<void> {
+    await this.#state.update((saved) => {
+      const kept = Object.entries(saved?.subscriptions ?? {}).filter((entry) => !matches(entry));
+      return saved && { ...saved, subscriptions: Object.fromEntries([...kept, ...added]) };
+    });
   }
 }

@@ -3,26 +3,25 @@
 // (`createNonce`, `signIn`, `find`).
 import { createPublicKey, verify } from 'node:crypto';
 
-import { Secrets } from '@aepkit/access';
 import { standardSchema } from '@aepkit/api/server';
 import { createId } from '@aepkit/envelope';
-import type { State, StateDefinition, StateStore } from '@aepkit/plugin';
+import type { Host, State, StateDefinition } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 import * as Type from 'typebox';
+
+import { evictFairly, type Grant, Nonces, Secrets } from './secrets.js';
 
 /** How long an address with a code works, in milliseconds. */
 const CODE_MS = 3_600_000;
 /** The same for a phone. Its code is on a screen, where others may see it. */
 const PHONE_CODE_MS = 600_000;
-const NONCE_MS = 60_000;
+/** A token in a shared database outlives its collector, so it has to expire. */
+const SHARED_TOKEN_MS = 3_600_000;
 /**
  * The last use of a key is stored at most this often, in milliseconds. So most sign-ins do not wait
  * for the disk.
  */
 const USED_MS = 3_600_000;
-const MAX_CODES = 100;
-const MAX_NONCES = 10_000;
-const MAX_TOKENS = 1000;
 /** Maximum number of browsers with a key. */
 const MAX_KEYS = 100;
 
@@ -59,16 +58,9 @@ const BROWSER_KEYS: StateDefinition<readonly BrowserKey[]> = {
       }),
     ),
   ),
+  shared: true,
   ifLost: 'To pair your browsers and phones again, run: aep access pair',
 };
-
-/** Rights and limits of a code. */
-export interface Grant extends Pick<BrowserKey, 'token'> {
-  /** The only origin at which a phone can use the code. */
-  readonly origin?: string | undefined;
-  /** Id of the browser key that created the code. The code ends with that key. */
-  readonly creator?: string | undefined;
-}
 
 /** Proof that a browser has a private key. */
 export interface SignIn {
@@ -79,43 +71,51 @@ export interface SignIn {
   readonly signature: string;
 }
 
-/**
- * Keys of browsers. The file has public keys only, and codes and sign-in tokens are only in memory.
- * So if another program later listens on the same port, a browser sends it no code or token that
- * still works.
- */
-export class BrowserKeys {
-  readonly #state: State<readonly BrowserKey[]>;
-  readonly #keys: Map<string, BrowserKey>;
-  readonly #codes = new Secrets<Grant>(MAX_CODES, CODE_MS, ({ token }) => token);
-  readonly #phoneCodes = new Secrets<Grant>(MAX_CODES, PHONE_CODE_MS, ({ token }) => token);
-  readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
-  readonly #tokens = new Secrets<BrowserKey['id']>(
-    MAX_TOKENS,
-    Infinity,
-    (id) => this.#keys.get(id)?.token,
-  );
+interface Parts {
+  readonly keys: State<readonly BrowserKey[]>;
+  readonly codes: Secrets;
+  readonly tokens: Secrets;
+  readonly nonces: Nonces;
+  readonly isShared: boolean;
+}
 
-  private constructor(state: State<readonly BrowserKey[]>) {
-    this.#state = state;
-    this.#keys = new Map(state.value?.map((browserKey) => [browserKey.id, browserKey]));
+/** The public keys of browsers. */
+export class BrowserKeys {
+  readonly #parts: Parts;
+
+  private constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
-  static async load(store: StateStore): Promise<BrowserKeys> {
-    return new BrowserKeys(await store.open(BROWSER_KEYS));
+  static async load({ state, store }: Host): Promise<BrowserKeys> {
+    return new BrowserKeys({
+      keys: await state.open(BROWSER_KEYS),
+      codes: await Secrets.load(state, 'browser-codes'),
+      tokens: await Secrets.load(state, 'browser-tokens'),
+      nonces: await Nonces.load(state),
+      isShared: store.sync !== undefined,
+    });
+  }
+
+  /** Resolves when the keys include the changes of other replicas. */
+  sync(): Promise<void> {
+    return this.#parts.keys.sync();
   }
 
   /** Returns all keys, the oldest first. */
   list(): readonly BrowserKey[] {
-    return [...this.#keys.values()];
+    return this.#parts.keys.value ?? [];
+  }
+
+  get(id: string | undefined): BrowserKey | undefined {
+    return this.list().find((browserKey) => browserKey.id === id);
   }
 
   /** Returns a new code. A browser can trade it for a key once. */
-  createCode(grant: Grant): { readonly code: string; readonly expiresAt: number } {
-    const [codes, lifetimeMs] =
-      grant.origin === undefined ? [this.#codes, CODE_MS] : [this.#phoneCodes, PHONE_CODE_MS];
+  async createCode(grant: Grant): Promise<{ readonly code: string; readonly expiresAt: number }> {
+    const expiresAt = Date.now() + (grant.origin === undefined ? CODE_MS : PHONE_CODE_MS);
     // People copy it as part of an address, so it has only 16 bytes.
-    return { code: codes.create(grant, 16), expiresAt: Date.now() + lifetimeMs };
+    return { code: await this.#parts.codes.create(grant, expiresAt, 16), expiresAt };
   }
 
   /**
@@ -126,84 +126,53 @@ export class BrowserKeys {
     code: string,
     { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>,
   ): Promise<BrowserKey | undefined> {
-    const grant = isPublicKey(publicKey) ? this.#takeCode(code, origin) : undefined;
-    if (grant === undefined) return undefined;
+    const grant = isPublicKey(publicKey) ? await this.#parts.codes.take(code) : undefined;
+    if (grant === undefined || (grant.origin ?? origin) !== origin) return undefined;
+    const { token, creator } = grant;
     const now = Date.now();
-    const browserKey = {
-      id: createId(),
-      name,
-      origin,
-      publicKey,
-      token: grant.token,
-      createdAt: now,
-      usedAt: now,
-    };
-    this.#keys.set(browserKey.id, browserKey);
-    if (this.#keys.size > MAX_KEYS) this.#evict();
-    await this.#save();
-    return browserKey;
+    const added = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
+    await this.#parts.keys.update((all = []) => {
+      const isRevoked = creator !== undefined && !all.some(({ id }) => id === creator);
+      return isRevoked ? all : evictFairly([...all, added], MAX_KEYS);
+    });
+    return this.get(added.id);
   }
 
-  /** Returns a string that a browser can sign once, within a minute. */
-  createNonce(): string {
-    return this.#nonces.create(true);
+  createNonce(): Promise<string> {
+    return this.#parts.nonces.create();
   }
 
-  /**
-   * Returns a token for the browser that signed. It works until the collector ends. Returns
-   * undefined if the proof is wrong.
-   */
+  /** Returns a token for the browser that signed, or undefined if the proof is wrong. */
   async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
-    const browserKey = this.#keys.get(id);
-    if (this.#nonces.take(nonce) === undefined || browserKey?.origin !== origin) return undefined;
+    const { keys, nonces, tokens, isShared } = this.#parts;
+    await keys.sync();
+    const browserKey = this.get(id);
+    if (browserKey?.origin !== origin) return undefined;
     if (!isSignedBy(browserKey, [id, nonce, origin].join('\n'), signature)) return undefined;
+    if (!(await nonces.take(nonce))) return undefined;
 
-    const now = Date.now();
-    if (now - browserKey.usedAt >= USED_MS) {
-      this.#keys.set(id, { ...browserKey, usedAt: now });
+    const usedAt = Date.now();
+    if (usedAt - browserKey.usedAt >= USED_MS) {
       // The owner needs the page most when the disk is full.
-      await this.#save().catch(() => undefined);
+      await keys
+        .update((all) => all?.map((each) => (each.id === id ? { ...each, usedAt } : each)))
+        .catch(() => undefined);
     }
-    return this.#tokens.create(id);
+    const expiresAt = isShared ? usedAt + SHARED_TOKEN_MS : Infinity;
+    return await tokens.create({ token: browserKey.token, creator: id }, expiresAt);
   }
 
   /** Returns the key of the browser that got a token. */
   find(token: string): BrowserKey | undefined {
-    return this.#keys.get(this.#tokens.find(token) ?? '');
+    return this.get(this.#parts.tokens.find(token)?.creator);
   }
 
-  /**
-   * Removes keys. Their browsers have no rights from now on. Returns the number of
-   * removed keys.
-   */
-  async remove(ids: readonly string[]): Promise<number> {
-    const removed = ids.filter((id) => this.#keys.delete(id)).length;
-    if (removed > 0) await this.#save();
-    return removed;
-  }
-
-  #takeCode(code: string, origin: string): Grant | undefined {
-    const grant = this.#codes.take(code) ?? this.#phoneCodes.take(code);
-    if (grant?.origin !== undefined && grant.origin !== origin) return undefined;
-    return grant?.creator === undefined || this.#keys.has(grant.creator) ? grant : undefined;
-  }
-
-  /**
-   * Finds the `token` with the most keys, and removes its least recently used key. So a guest
-   * cannot push out the browsers of the owner.
-   */
-  #evict(): void {
-    const keys = this.list();
-    const countSiblings = ({ token }: BrowserKey): number =>
-      keys.filter((browserKey) => browserKey.token === token).length;
-    const [first] = keys.toSorted(
-      (a, b) => countSiblings(b) - countSiblings(a) || a.usedAt - b.usedAt,
+  /** Removes keys, and returns whether there were any. Their browsers lose all rights. */
+  async remove(matches: (browserKey: BrowserKey) => boolean): Promise<boolean> {
+    const before = await this.#parts.keys.update((all) =>
+      all?.some(matches) === true ? all.filter((each) => !matches(each)) : all,
     );
-    this.#keys.delete(first?.id ?? '');
-  }
-
-  #save(): Promise<void> {
-    return this.#state.save(this.list());
+    return before?.some(matches) === true;
   }
 }
 

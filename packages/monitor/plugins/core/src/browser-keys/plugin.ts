@@ -16,7 +16,8 @@ import { resolveBelow, RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
 import { API } from '../api/index.js';
-import { type BrowserKey, BrowserKeys, type Grant } from './browser-keys.js';
+import { type BrowserKey, BrowserKeys } from './browser-keys.js';
+import type { Grant } from './secrets.js';
 
 /** Begins the names of callers with a browser key. No configured token can have such a name. */
 const BROWSER = 'browser:';
@@ -40,7 +41,7 @@ export const browserKeysPlugin = definePlugin({
   provides: [OWNER_BROWSERS],
   async setup(host, { 'public-url': publicUrls }, { api, workers }) {
     const { access } = host;
-    const browserKeys = await BrowserKeys.load(host.state);
+    const browserKeys = await BrowserKeys.load(host);
     const origins = new PageOrigins(publicUrls);
 
     function findRights(browserKey: BrowserKey | undefined): Principal | undefined {
@@ -54,7 +55,7 @@ export const browserKeysPlugin = definePlugin({
     );
 
     function getOwnerBrowser(id: string | undefined): BrowserKeyInfo | undefined {
-      const found = browserKeys.list().find((browserKey) => browserKey.id === id);
+      const found = browserKeys.get(id);
       return found?.token === null && origins.has(found.origin) ? viewBrowserKey(found) : undefined;
     }
     host.provide(OWNER_BROWSERS, {
@@ -71,8 +72,7 @@ export const browserKeysPlugin = definePlugin({
     // A service worker that another program left at our origin could use that browser's key.
     // Anyone on this machine can fake the report, so keys at other origins stay.
     workers.onForeign(async (hostHeader) => {
-      const exposed = browserKeys.list().filter(({ origin }) => isAt(origin, hostHeader));
-      if ((await browserKeys.remove(exposed.map(({ id }) => id))) === 0) return;
+      if (!(await browserKeys.remove(({ origin }) => isAt(origin, hostHeader)))) return;
       await host.notices.add({
         id: 'foreign-worker',
         text: "Another program seems to have used the page's address while aepkit was off, so the browsers on this machine were signed out.",
@@ -152,8 +152,8 @@ function findBrowserId({ name }: Principal): string | undefined {
 }
 
 function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {
-  function createPath(grant: Grant): { path: string; expiresAt: number } {
-    const { code, expiresAt } = browserKeys.createCode(grant);
+  async function createPath(grant: Grant): Promise<{ path: string; expiresAt: number }> {
+    const { code, expiresAt } = await browserKeys.createCode(grant);
     // Another program on this port may have left its own page in the cache of the browser. `new`
     // makes an address that is not in that cache.
     return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt };
@@ -172,7 +172,7 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
 
   api(
     ROUTES['POST /api/browser-keys/phone-codes'],
-    (_input, caller) => {
+    async (_input, caller) => {
       // The browser of the owner may pair a phone. A phone may not pair another.
       const creator = findBrowserId(caller);
       if (creator !== undefined && !caller.scopes.has('owner')) throw notAllowed();
@@ -184,7 +184,7 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
         const detail = 'a phone cannot reach this collector: it has no public-url';
         throw new RouteError(409, 'no-public-url', detail);
       }
-      const { path, expiresAt } = createPath({ token, creator, origin: new URL(url).origin });
+      const { path, expiresAt } = await createPath({ token, creator, origin: new URL(url).origin });
       return { address: resolveBelow(url, path), expiresAt };
     },
     { obeysSenders: true },
@@ -224,7 +224,9 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
     );
   });
 
-  api(ROUTES['POST /api/browser-keys/nonces'], () => ({ nonce: browserKeys.createNonce() }));
+  api(ROUTES['POST /api/browser-keys/nonces'], async () => ({
+    nonce: await browserKeys.createNonce(),
+  }));
 
   api(ROUTES['POST /api/browser-keys/{id}/tokens'], async ({ id, body }, _caller, c) => {
     const origin = origins.check(c);
@@ -234,7 +236,7 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
 
     // The two errors differ because a browser deletes its key after `unknown-key`. It must keep the
     // key if only the nonce has expired, as after a restart.
-    if (browserKeys.list().some((known) => known.id === id)) {
+    if (browserKeys.get(id) !== undefined) {
       throw new RouteError(
         403,
         'invalid-signature',
@@ -250,13 +252,13 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
 }
 
 function ownerRoutes(api: AddRoute, browserKeys: BrowserKeys): void {
-  api(ROUTES['GET /api/browser-keys'], () => ({
-    browserKeys: browserKeys.list().map(viewBrowserKey),
-  }));
+  api(ROUTES['GET /api/browser-keys'], async () => {
+    await browserKeys.sync();
+    return { browserKeys: browserKeys.list().map(viewBrowserKey) };
+  });
 
   api(ROUTES['DELETE /api/browser-keys/{id}'], async ({ id }) => {
-    const removed = await browserKeys.remove([id]);
-    if (removed > 0) return {};
+    if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
     throw new RouteError(
       404,
       'unknown-key',

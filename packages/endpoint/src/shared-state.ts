@@ -1,0 +1,88 @@
+import type { SessionRef, State } from '@aepkit/plugin';
+import { coalesced, serial } from '@aepkit/utils';
+
+import type { StateTable } from './definition.js';
+import { httpError } from './http-statuses.js';
+
+/** An attempt only fails because another replica's has succeeded. */
+const MAX_ATTEMPTS = 100;
+const MAX_BYTES = 64 * 1024 ** 2;
+
+/** This process's copies of the states in a {@link StateTable}. */
+export class SharedStates {
+  readonly table: StateTable;
+  readonly open: Pick<SharedState<unknown>, 'name' | 'version' | 'receive'>[] = [];
+
+  constructor(table: StateTable) {
+    this.table = table;
+  }
+
+  /** Only this changes the copies, and its reads never overlap, so no copy goes back in time. */
+  readonly sync: () => Promise<void> = coalesced(async () => {
+    const rows = await this.table.read(this.open.flatMap(({ version }) => version ?? []));
+    for (const state of this.open) {
+      const row = rows.find(({ name }) => name === state.name);
+      if (row?.version !== state.version) await state.receive(row?.json ?? 'null', row?.version);
+    }
+  });
+}
+
+/** A state that replicas change by compare-and-swap. */
+export class SharedState<T> implements State<T> {
+  value: T | undefined;
+  version: string | undefined;
+  readonly name: string;
+  readonly listeners: ((session: SessionRef) => void)[] = [];
+  readonly #syncListeners: (() => void)[] = [];
+  readonly #all: SharedStates;
+  readonly #parse: (json: string) => Promise<T | undefined>;
+  readonly #inOrder = serial();
+
+  constructor(all: SharedStates, name: string, parse: (json: string) => Promise<T | undefined>) {
+    this.name = name;
+    this.#all = all;
+    this.#parse = parse;
+    all.open.push(this);
+  }
+
+  async receive(json: string, version: string | undefined): Promise<void> {
+    this.value = json === 'null' ? undefined : await this.#parse(json);
+    this.version = version;
+    for (const listener of this.#syncListeners) listener();
+  }
+
+  async save(value: T | undefined): Promise<void> {
+    await this.update(() => value);
+  }
+
+  async update(change: (value: T | undefined) => T | undefined): Promise<T | undefined> {
+    // Outside the queue, so that calls fail together while the database is down.
+    await this.sync();
+    return await this.#inOrder(async () => {
+      for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+        const { name, value, version } = this;
+        const next = change(value);
+        if (next === value) return value;
+        const json = JSON.stringify(next ?? null);
+        if (Buffer.byteLength(json) > MAX_BYTES)
+          throw new RangeError(`the state ${name} is over 64 MiB`);
+        const isWritten = await this.#all.table.write(name, json, version);
+        await this.sync();
+        if (isWritten) return value;
+      }
+      throw httpError('overloaded', `other replicas keep changing ${this.name}. Try again`);
+    });
+  }
+
+  sync(): Promise<void> {
+    return this.#all.sync();
+  }
+
+  onSync(listener: () => void): void {
+    this.#syncListeners.push(listener);
+  }
+
+  onForget(listener: (session: SessionRef) => void): void {
+    this.listeners.push(listener);
+  }
+}

@@ -1,0 +1,28 @@
+import type { Query } from '@aepkit/log-postgres/extend';
+
+/** Versions are random, because a counter would repeat after a restore or failover. */
+export const PLUGIN_STATE =
+  'CREATE TABLE aepkit.plugin_state (name text PRIMARY KEY, json text NOT NULL, version text NOT NULL DEFAULT gen_random_uuid());';
+
+const READ =
+  'SELECT name, version, CASE WHEN version <> ALL ($1::text[]) THEN json END AS json FROM aepkit.plugin_state';
+const INSERT = 'INSERT INTO aepkit.plugin_state VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING 1';
+const UPDATE =
+  'UPDATE aepkit.plugin_state SET json = $2, version = DEFAULT WHERE name = $1 AND version = $3 RETURNING 1';
+
+/** The state that collectors share. `StateTable` in `@aepkit/endpoint` has the contract. */
+export interface PluginStates {
+  read(known: readonly string[]): Promise<{ name: string; version: string; json: string | null }[]>;
+  write(name: string, json: string, version: string | undefined): Promise<boolean>;
+}
+
+export function pluginStates(query: Query): PluginStates {
+  return {
+    read: (known) => query(READ, known),
+    async write(name, json, version) {
+      const written =
+        version === undefined ? query(INSERT, name, json) : query(UPDATE, name, json, version);
+      return (await written).length > 0;
+    },
+  };
+}

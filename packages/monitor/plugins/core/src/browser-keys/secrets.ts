@@ -1,0 +1,151 @@
+// Codes, tokens and nonces are never in the data folder. So if another program later listens on the
+// port of a single collector, a browser sends it nothing that still works.
+import { hash } from 'node:crypto';
+
+import { createSecret } from '@aepkit/access';
+import { standardSchema } from '@aepkit/api/server';
+import type { State, StateStore } from '@aepkit/plugin';
+import * as Type from 'typebox';
+
+const MAX_SECRETS = 1000;
+const NONCE_MS = 60_000;
+const MAX_USED_NONCES = 1000;
+const EPHEMERAL = {
+  shared: true,
+  ephemeral: true,
+  ifLost: 'If a pairing link fails, get a new one with: aep access pair',
+};
+
+/** Rights and limits of a code or a sign-in token. */
+export interface Grant {
+  /** The `tokenId` whose rights it gives, or null for the owner's. */
+  readonly token: string | null;
+  /** The only origin at which a phone can use the code. */
+  readonly origin?: string | undefined;
+  /** Id of the browser key that created the secret. It ends with that key. */
+  readonly creator?: string | undefined;
+}
+
+interface Issued extends Grant {
+  readonly digest: string;
+  readonly expiresAt: number;
+}
+
+const ISSUED = Type.Object({
+  token: Type.Union([Type.String(), Type.Null()]),
+  origin: Type.Optional(Type.String()),
+  creator: Type.Optional(Type.String()),
+  digest: Type.String(),
+  expiresAt: Type.Number(),
+});
+
+/** Random strings that each stand for a grant. Only their hashes are kept. */
+export class Secrets {
+  readonly #state: State<readonly Issued[]>;
+
+  private constructor(state: State<readonly Issued[]>) {
+    this.#state = state;
+  }
+
+  static async load(store: StateStore, name: string): Promise<Secrets> {
+    const schema = standardSchema(Type.Array(ISSUED));
+    return new Secrets(await store.open<readonly Issued[]>({ ...EPHEMERAL, name, schema }));
+  }
+
+  async create(grant: Grant, expiresAt: number, bytes?: number): Promise<string> {
+    const secret = createSecret(bytes);
+    const issued = { ...grant, digest: hash('sha256', secret), expiresAt };
+    await this.#state.update((all) => evictFairly([...unexpired(all), issued], MAX_SECRETS));
+    return secret;
+  }
+
+  find(secret: string): Grant | undefined {
+    return findIssued(this.#state.value, secret);
+  }
+
+  /** Like `find`, but succeeds only once, across all replicas. */
+  async take(secret: string): Promise<Grant | undefined> {
+    const before = await this.#state.update((all) => {
+      const found = findIssued(all, secret);
+      return found === undefined ? all : all?.filter((each) => each !== found);
+    });
+    return findIssued(before, secret);
+  }
+}
+
+function findIssued(all: readonly Issued[] | undefined, secret: string): Issued | undefined {
+  const wanted = hash('sha256', secret);
+  return all?.find(({ digest, expiresAt }) => digest === wanted && Date.now() < expiresAt);
+}
+
+function unexpired<T extends { readonly expiresAt: number }>(all: readonly T[] = []): T[] {
+  return all.filter(({ expiresAt }) => Date.now() < expiresAt);
+}
+
+/**
+ * Above `max` entries, the `token` with the most gives up its least recently used one, or else its
+ * oldest. So a guest can't push out those of the owner.
+ */
+export function evictFairly<T extends Grant & { readonly usedAt?: number }>(
+  all: readonly T[],
+  max: number,
+): readonly T[] {
+  if (all.length <= max) return all;
+  const groups = [...Map.groupBy(all, ({ token }) => token).values()];
+  const largest = groups.reduce((a, b) => (b.length > a.length ? b : a));
+  const [evicted] = largest.sort((a, b) => (a.usedAt ?? 0) - (b.usedAt ?? 0));
+  return all.filter((each) => each !== evicted);
+}
+
+const ROUND = Type.Object({
+  prefix: Type.String(),
+  expiresAt: Type.Number(),
+  used: Type.Array(Type.String()),
+});
+
+interface Round {
+  readonly prefix: string;
+  readonly expiresAt: number;
+  readonly used: readonly string[];
+}
+
+/**
+ * Strings that a browser can sign once, for 30 to 60 seconds. Anyone may ask for one, so that must
+ * not cost a write: the nonces of a round share an unpredictable prefix, and only used ones are
+ * kept.
+ */
+export class Nonces {
+  readonly #state: State<readonly Round[]>;
+
+  private constructor(state: State<readonly Round[]>) {
+    this.#state = state;
+  }
+
+  static async load(store: StateStore): Promise<Nonces> {
+    const schema = standardSchema(Type.Array(ROUND));
+    return new Nonces(await store.open({ ...EPHEMERAL, name: 'browser-nonces', schema }));
+  }
+
+  async create(): Promise<string> {
+    const next = { prefix: createSecret(16), expiresAt: Date.now() + NONCE_MS, used: [] };
+    const isFresh = ({ expiresAt }: Round): boolean => next.expiresAt - expiresAt < NONCE_MS / 2;
+    const before = await this.#state.update((all = []) =>
+      all.some(isFresh) ? all : [...unexpired(all), next],
+    );
+    return (before?.find(isFresh) ?? next).prefix + createSecret(16);
+  }
+
+  /** Returns whether a nonce is valid, and uses it up. Check its signature first. */
+  async take(nonce: string): Promise<boolean> {
+    const digest = hash('sha256', nonce);
+    const accepts = ({ prefix, expiresAt, used }: Round): boolean =>
+      nonce.startsWith(prefix) && Date.now() < expiresAt && !used.includes(digest);
+    const before = await this.#state.update((all) => {
+      if (all?.some(accepts) !== true) return all;
+      return all
+        .map((round) => (accepts(round) ? { ...round, used: [...round.used, digest] } : round))
+        .filter(({ used }) => used.length < MAX_USED_NONCES);
+    });
+    return before?.some(accepts) === true;
+  }
+}
