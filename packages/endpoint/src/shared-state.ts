@@ -64,8 +64,9 @@ export class SharedState<T> implements State<T> {
         const next = change(value);
         if (next === value) return value;
         const json = JSON.stringify(next ?? null);
-        if (Buffer.byteLength(json) > MAX_BYTES)
+        if (Buffer.byteLength(json) > MAX_BYTES) {
           throw new RangeError(`the state ${name} is over 64 MiB`);
+        }
         const isWritten = await this.#all.table.write(name, json, version);
         await this.sync();
         if (isWritten) return value;

@@ -32,8 +32,6 @@ interface Owner {
   readonly startKnown: 0 | 1;
 }
 
-type Bounds = ReplayBounds & { readonly typePrefixes?: readonly string[] | undefined };
-
 const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
@@ -42,7 +40,7 @@ const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND ki
  * Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws
  * `replay-evicted` if some of them are deleted.
  */
-export function replay(db: Database, from: ReplayFrom, bounds: Bounds): Read<Replayed> {
+export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   return from.type === 'offset' ? replayLog(db, from, bounds) : replaySessions(db, from, bounds);
 }
 
@@ -53,7 +51,7 @@ export function replay(db: Database, from: ReplayFrom, bounds: Bounds): Read<Rep
 function* replayLog(
   db: Database,
   { offset: after, skipEvicted = false }: Extract<ReplayFrom, { type: 'offset' }>,
-  { upTo, wanted, typePrefixes }: Bounds,
+  { upTo, wanted, typePrefixes }: ReplayBounds,
 ): Read<Replayed> {
   const wantedIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
@@ -81,7 +79,7 @@ function* replayLog(
 /**
  * Returns the Events of one session after the other. Within a session, they are sorted by position.
  */
-function* replaySessions(db: Database, from: ReplayFrom, bounds: Bounds): Read<Replayed> {
+function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
   for (const session of positions?.keys() ?? (yield* namesToReplay(db, bounds))) {
     const after = positions?.get(session);
@@ -96,7 +94,11 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: Bounds): Read<R
   }
 }
 
-function* takeEvents(merge: Merge, session: string, { typePrefixes }: Bounds): Read<Replayed> {
+function* takeEvents(
+  merge: Merge,
+  session: string,
+  { typePrefixes }: ReplayBounds,
+): Read<Replayed> {
   for (let next = merge.take(); next !== undefined; next = merge.take()) {
     const { row, source } = next;
     const { json, offset, type, epoch, seq } = row;
@@ -108,7 +110,7 @@ function* takeEvents(merge: Merge, session: string, { typePrefixes }: Bounds): R
   }
 }
 
-function hasPrefix(type: string, prefixes: Bounds['typePrefixes']): boolean {
+function hasPrefix(type: string, prefixes: ReplayBounds['typePrefixes']): boolean {
   return prefixes?.some((prefix) => type.startsWith(prefix)) ?? true;
 }
 
@@ -191,7 +193,7 @@ function readRun(
 }
 
 /** Returns the sessions of a replay of everything, without those that lack the wanted types. */
-function* namesToReplay(db: Database, bounds: Bounds): Read<never, readonly string[]> {
+function* namesToReplay(db: Database, bounds: ReplayBounds): Read<never, readonly string[]> {
   const { typePrefixes, wanted } = bounds;
   if (typePrefixes === undefined || wanted !== undefined) return recentNames(db, bounds);
   // Jumps from session to session in the index, however many Events of a type each has.

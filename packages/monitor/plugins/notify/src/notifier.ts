@@ -92,8 +92,9 @@ export class Notifier {
     const deps = this.#deps;
     const onError = (error: unknown): void => this.#logError(error);
     const onTrigger = (trigger: Trigger): void => {
-      if (!values['notify-on'].includes(trigger.reason) || this.#pending.size >= MAX_PENDING)
+      if (!values['notify-on'].includes(trigger.reason) || this.#pending.size >= MAX_PENDING) {
         return;
+      }
       if (deps.sent.hasQuestion(trigger.id)) return;
       const pending: Promise<void> = this.#notify(trigger)
         .catch(onError)

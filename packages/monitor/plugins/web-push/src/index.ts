@@ -37,8 +37,9 @@ export const webPushPlugin = definePlugin({
           await sendPush({ subscription, vapid, origin: browser.origin }, message, signal);
         } catch (error) {
           const isGone = error instanceof SendError && error.code === 'gone';
-          if (isGone)
+          if (isGone) {
             await subscriptions.replace(([, other]) => isDeepStrictEqual(other, subscription));
+          }
           throw error;
         }
       };
