@@ -134,7 +134,10 @@ describe('collectors as replicas', { timeout: 120_000 }, () => {
     const [a, b] = await startPair('push', { 'push-services': [service.origin] });
     const phone = await createBrowser(b.url, await a.createCode(), origin);
     const { token } = (await phone.signIn(a.url, { origin })).body;
-    await callApi(a.url, 'PUT', 'push', { token, body: service.subscription });
+    // The page repeats its subscription on each visit.
+    for (const { url } of [a, b]) {
+      await callApi(url, 'PUT', 'push', { token, body: service.subscription });
+    }
     for (const [index, { url }] of [a, b, a, b].entries()) await ask(url, `s${index}`);
     const sql =
       "SELECT json_array_length(json::json -> 'questions') || ' sent' FROM aepkit.plugin_state";

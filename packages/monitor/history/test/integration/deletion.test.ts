@@ -217,21 +217,23 @@ if (tested.isFile) {
   it('no stale copy of a row survives among interleaved sessions, while appends go on', async () => {
     await using store = await testStore();
     const { history, path } = store;
-    const name = (index: number): string => `${SECRET}-${index % 30}-`;
+    const name = (index: number): string =>
+      `${SECRET}-${Math.floor(index / 60) + (((index * index) % 101) % 5)}-`;
     const turn = (seq: number, session: string) =>
       at(seq, {
         session,
         type: 'run.started',
         run: `r${seq}`,
-        data: { prompt: session.repeat(1 + ((seq * seq) % 13)) },
+        data: { prompt: session.repeat(1 + (((seq * seq) % 997) % 23)) },
       });
     for (let first = 0; first < 3000; first += 100) {
-      await history.append(
-        Array.from({ length: 100 }, (_, i) => turn(first + i, name(i * 7 + first))),
-      );
+      await history.append(Array.from({ length: 100 }, (_, i) => turn(first + i, name(first + i))));
     }
     let appended = 0;
-    for (const { sessionId, session } of await history.sessions()) {
+    const scattered = (await history.sessions()).toSorted(
+      (a, b) => ((a.sessionId * 37) % 59) - ((b.sessionId * 37) % 59),
+    );
+    for (const { sessionId, session } of scattered) {
       const deletion = history.delete([sessionId]).then(() => 'done');
       while (
         (await Promise.race([deletion, history.append([turn(appended++, 'kept')])])) !== 'done'
