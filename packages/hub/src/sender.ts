@@ -35,9 +35,12 @@ export function toSender(events: readonly WireEvent[], { principal, via }: Ingre
 /** Returns the sessions that a batch adds to. None of them may belong to another sender. */
 export function findWrittenSessions(events: readonly WireEvent[], sender: Sender): string[] {
   const sessions = new Set<string>();
+  let last: string | undefined;
   for (const { event } of events) {
-    if (event.session === undefined) continue;
-    if (event.seq !== undefined || !sender.isExempt(event)) sessions.add(event.session);
+    if (event.session === undefined || event.session === last) continue;
+    if (event.seq === undefined && sender.isExempt(event)) continue;
+    last = event.session;
+    sessions.add(last);
   }
   return [...sessions];
 }

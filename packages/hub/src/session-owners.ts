@@ -47,11 +47,16 @@ export class SessionOwners {
 
   /** Records the sessions of Events that were admitted earlier, such as before a restart. */
   record(events: readonly WireEvent[], name: string): void {
+    let lastOpen: string | undefined;
     for (const { event } of events) {
       if (event.session === undefined || event.seq === undefined) continue;
+      const hasEnded = event.type === 'session.ended';
+      // Events come in runs of one session.
+      if (!hasEnded && event.session === lastOpen) continue;
+      lastOpen = hasEnded ? undefined : event.session;
       const key = toKey(event.session);
       // A late Event counts as a sign of life, since keeping an owner for too long is harmless.
-      if (event.type === 'session.ended') {
+      if (hasEnded) {
         this.#open.delete(key);
         this.#ended.set(key, name);
       } else {
