@@ -96,6 +96,17 @@ export const CHECKS: readonly LogCheck[] = [
     },
   },
   {
+    name: 'event-offsets',
+    rule: 'A replay from an offset gives each Event the offset at which the rest follows',
+    async run(log, trial) {
+      const from = { type: 'offset', offset: log.offset() } as const;
+      await log.append(trial.events(0, 1));
+      const [first] = (await Array.fromAsync(log.replay(from, log.offset()))).flat();
+      ok(first?.type === 'event' && first.offset !== undefined, 'an Event has no offset');
+      same(seqs(await trial.replay(log, { ...from, offset: first.offset })), [1]);
+    },
+  },
+  {
     name: 'senders',
     rule: "Behind a hub, only a session's first sender can add to it",
     async run(log, trial) {

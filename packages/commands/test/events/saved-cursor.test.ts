@@ -1,0 +1,18 @@
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { sessionPositions } from '../../src/events/position-file.js';
+
+it('aep tail keeps its cursor beside its positions, and drops both when it starts over', async () => {
+  await using dir = await tempDir();
+  const open = (isResumed: boolean) => sessionPositions({ path: dir.file('state'), isResumed });
+  const position = { source: 'aep://test', session: 's1', epoch: 0, seq: 1 };
+  const first = await open(false);
+  await first.saveCursor!('log:1');
+  await first.save([position]);
+  const stores = [await open(true), await open(false)];
+  expect(stores.map((store) => [store.loadCursor!(), store.load()])).toEqual([
+    ['log:1', [position]],
+    [undefined, []],
+  ]);
+});
