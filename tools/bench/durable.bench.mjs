@@ -50,9 +50,8 @@ function connectNats(port, inbox) {
   const socket = connect(port, '127.0.0.1')
     .on('error', () => undefined)
     .setNoDelay();
-  const lines = createInterface(socket)
-    .on('error', () => undefined)
-    [Symbol.asyncIterator]();
+  const reader = createInterface(socket).on('error', () => undefined);
+  const lines = reader[Symbol.asyncIterator]();
   socket.write(`CONNECT {"verbose":false,"headers":true}\r\nSUB ${inbox} 1\r\n`);
   let id = 0;
   return async (subject, bodies) => {
@@ -101,15 +100,16 @@ const sides = {
   files: await startRelay({ AEP_STORE: join(createHome(), 'events') }),
 };
 if (isLinux && hasPostgres) sides.PostgreSQL = await startRelayOnPostgres();
-if (isLinux && spawnSync('nats-server', ['-v']).status === 0)
+if (isLinux && spawnSync('nats-server', ['-v']).status === 0) {
   sides.JetStream = await startJetStream();
-else bench.say('nats-server is missing, so there are no ratios');
+} else bench.say('nats-server is missing, so there are no ratios');
 
 const runs = [];
 // The first round only warms up.
 for (let round = 0; round <= ROUNDS; round += 1) {
-  for (const [name, side] of Object.entries(sides))
+  for (const [name, side] of Object.entries(sides)) {
     runs.push({ name, round, ...(await side.run()) });
+  }
 }
 const rate = (side, kind) =>
   median(runs.filter(({ name, round }) => name === side && round > 0).map((run) => run[kind]));

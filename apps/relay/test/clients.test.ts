@@ -70,7 +70,7 @@ describe.each([
       await sender.send(event('new', 2));
     }
     expect(ids).toEqual(['new-1', 'new-2']);
-    expect(statuses).toContainEqual({ type: 'gap', reason: 'not-listed' });
+    expect(statuses).not.toContainEqual(expect.objectContaining({ type: 'gap' }));
   });
 
   it('a reader without a token is told that text is withheld', async () => {

@@ -85,7 +85,12 @@ it('asks for what follows the positions that it is given', async () => {
     expect(event.id).toBe('second');
     break;
   }
-  expect(requests[0]).toEqual({ filter: { type: SECOND.event.type }, from, live: true });
+  expect(requests[0]).toEqual({
+    filter: { type: SECOND.event.type },
+    from,
+    live: true,
+    cursor: '',
+  });
 });
 
 it('refuses an invalid address, and QUIC without a key, before it connects', () => {

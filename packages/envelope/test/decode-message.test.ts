@@ -16,6 +16,7 @@ const BASE = {
 };
 const EVENT = JSON.stringify(BASE);
 const FRAMES: readonly Frame[] = [
+  { type: 'aepkit-cursor', sub: 's', cursor: 'log:7' },
   {
     type: 'hello',
     versions: ['0.1'],

@@ -237,8 +237,8 @@ function unite(lists: readonly (Iterable<string> | undefined)[]): Set<string> | 
 }
 
 function toTypePrefixes({ source }: LiveSubscription['filter']): string[] | undefined {
-  if (source['type'] === undefined) return undefined;
-  const types = [source['type']].flat().filter((type) => typeof type === 'string');
+  if (source.type === undefined) return undefined;
+  const types = [source.type].flat().filter((type) => typeof type === 'string');
   return types.map((type) => type.replace('*', ''));
 }
 

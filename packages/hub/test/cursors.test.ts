@@ -51,12 +51,13 @@ it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
 it("another's cursor widens neither the sessions nor the ceiling of a token", async () => {
   const hub = createHub();
   const cursor = await takeCursor(hub);
-  for (const session of ['own', 'other'])
+  for (const session of ['own', 'other']) {
     await emit(hub, session, {
       type: 'progress.status',
       capture: 'full',
       data: { message: 'secret' },
     });
+  }
   const principal = { ...EVERYTHING, only: { session: ['own'] }, ceiling: 'metadata' } as const;
   const { sessions, sink } = await subscribe(hub, { cursor }, principal);
   expect(sessions()).toEqual(['own']);

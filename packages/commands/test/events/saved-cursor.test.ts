@@ -11,7 +11,8 @@ it('aep tail keeps its cursor beside its positions, and drops both when it start
   await first.saveCursor!('log:1');
   await first.save([position]);
   const stores = [await open(true), await open(false)];
-  expect(stores.map((store) => [store.loadCursor!(), store.load()])).toEqual([
+  const loading = stores.map((store) => Promise.all([store.loadCursor!(), store.load()]));
+  expect(await Promise.all(loading)).toEqual([
     ['log:1', [position]],
     [undefined, []],
   ]);

@@ -64,8 +64,9 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
     accepts: ['control.attention.respond', 'control.pause'],
     onCommand: ({ id }) => ({ type: 'accepted', execute: () => void executed.push(id) }),
   });
-  for (const emitter of [poster, agent])
+  for (const emitter of [poster, agent]) {
     onTestFinished(async () => void (await emitter.close({ timeoutMs: 0 })));
+  }
 
   async function takeCursor(): Promise<string | undefined> {
     let cursor: string | undefined;

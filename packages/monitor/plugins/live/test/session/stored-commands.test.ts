@@ -16,7 +16,7 @@ function lower(capture: Capture, data: JsonObject, type = 'control.attention.res
     'redact-pii': true,
   });
   const command = buildWire({ type, subject: 'r', seq: undefined, capture: 'full', data });
-  const { event } = lowerCommand(command, { host: 'box', ...options });
+  const { event } = lowerCommand(command, options);
   return [event.capture, event.data];
 }
 
