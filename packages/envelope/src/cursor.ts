@@ -5,7 +5,7 @@ export const CURSOR = 'aepkit.cursor';
 
 /** Returns whether a value has the form of a cursor, or is empty, which stands for none. */
 export function isCursor(value: unknown): value is string {
-  return typeof value === 'string' && /^[\w.:-]{0,200}$/.test(value);
+  return typeof value === 'string' && /^[\w.:-]{0,200}(?:~\d{1,15})?$/.test(value);
 }
 
 /** Returns the SSE comment for a cursor. */

@@ -1,4 +1,5 @@
 // When consumers get a cursor. See spec/aepkit-cursor.md.
+import { isCursor } from '@aepkit/envelope/wire';
 import { after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
 
 import type { EventLog, LogOffset } from './event-log.js';
@@ -39,6 +40,14 @@ export class Cursors {
       });
     }
     return this.#cached.cursor;
+  }
+
+  /** `CURSOR~OFFSET` is a place in a replay: the log's later cursor vouches for that offset. */
+  async resolve(cursor: string): Promise<LogOffset | undefined> {
+    if (!isCursor(cursor)) return undefined;
+    const [ofLog = '', reached = Infinity] = cursor.split('~');
+    const offset = await this.#log.resolveCursor?.(ofLog);
+    return offset === undefined ? undefined : Math.min(offset, Number(reached));
   }
 
   committed(): void {

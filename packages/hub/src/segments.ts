@@ -160,9 +160,13 @@ function withoutSubscription(
   return { batch: part, sole, matched: others.filter(({ length }) => length > 0) };
 }
 
-/** Events for one write, or a step of the log that is not an Event. */
+/**
+ * Events for one write, or a step of the log that is not an Event. `offset` is how far a replay
+ * from an offset has come.
+ */
 export type ReplayStep =
-  (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed, { readonly type: 'event' }>;
+  | (QueuedBatch & { readonly type: 'events'; readonly offset: LogOffset | undefined })
+  | Exclude<Replayed, { readonly type: 'event' }>;
 
 /**
  * Reads a replay in batches of bounded size. Selects Events as fan-out would: once, at the widest
@@ -180,8 +184,10 @@ export async function* readReplay(
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
+  let offset: LogOffset | undefined;
   const take = (): ReplayStep => ({
     type: 'events',
+    offset,
     batch: new SharedBatch(deliveries.splice(0)),
     sole,
     matched: matched.splice(0),
@@ -209,6 +215,7 @@ export async function* readReplay(
       }
       // Events that no filter wants count as well, so a batch can be empty. Characters stand in for
       // bytes.
+      offset = step.offset;
       scannedChars += step.event.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
       scannedChars = 0;

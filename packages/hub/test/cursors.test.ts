@@ -97,3 +97,11 @@ it('a slow consumer gets no cursor past its queue, and is disconnected instead o
     { reason: 'slow-consumer' },
   ]);
 });
+
+it('a catch-up that breaks off continues where it was', async () => {
+  const hub = createHub({ replayWriteBytes: 1 });
+  const cursor = await takeCursor(hub);
+  for (const session of 'abc') await emit(hub, session);
+  const { cursors } = await subscribe(hub, { cursor });
+  expect((await subscribe(hub, { cursor: cursors[1]! })).sessions()).toEqual(['b', 'c']);
+});

@@ -107,7 +107,7 @@ it('an AI SDK program exits after it abandons a stream, with or without a collec
   await waitFor('run.cancelled', 'reader');
 
   const alone = await run(program, home.file('nobody')).exit;
-  expect(alone).toMatchObject({ code: 0, stdout: expect.stringContaining('not delivered') });
+  expect(alone).toMatchObject({ code: 0, stdout: expect.stringContaining('no collector') });
 });
 
 it('the Python program prints valid Events (needs python3)', async () => {
