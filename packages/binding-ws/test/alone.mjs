@@ -1,5 +1,10 @@
 // Runs where only this package is installed; see tools/packaging/README.md.
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
+
+// Node 20 has none of its own.
+const WebSocket =
+  globalThis.WebSocket ?? createRequire(import.meta.resolve('@aepkit/binding-ws'))('ws');
 
 process.env.PORT = '0';
 

@@ -41,10 +41,9 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(manifest.bin).toEqual(each.manifest.bin);
     for (const target of Object.values(manifest.exports ?? {})) {
       if (typeof target !== 'string') {
-        expect(Object.keys(target).filter((condition) => condition !== 'node')).toEqual([
-          'types',
-          'default',
-        ]);
+        expect(
+          Object.keys(target).filter((condition) => !['node', 'workerd'].includes(condition)),
+        ).toEqual(['types', 'default']);
       }
     }
   });

@@ -140,7 +140,7 @@ describe('relay with an upstream', () => {
     const lines = await stream(relay.url, { from: 'all' }, bearer);
     const handed: string[] = [];
     const below: string[] = [];
-    // A client claims the same session at both relays. The command arrives at the upper one.
+    // A client tries to claim one session at both relays. The command arrives at the upper one.
     const above = connect(top.url, {
       ...target,
       token: TOKEN,
@@ -157,8 +157,8 @@ describe('relay with an upstream', () => {
       token: TOKEN,
       onCommand: ({ event }) => void below.push(event.id),
     });
-    await claiming.send(buildSession(1, { first: 1 }));
-    expect((await rosterBelow.roster()).map(({ session }) => session)).toEqual(['s1']);
+    await expect(claiming.send(buildSession(1, { first: 1 }))).rejects.toThrow('another sender');
+    expect(await rosterBelow.roster()).toEqual([]);
     const sender = connect(top.url, { token: TOKEN });
     const command = buildWire({
       type: 'control.cancel',
@@ -172,7 +172,7 @@ describe('relay with an upstream', () => {
     const all = await lines.until((seen) => seen.some((line) => line.includes('cancel-1')));
     expect(all.at(-1)).toBe(command.json);
     // After a pong that follows an Event, the lower relay has finished all earlier deliveries.
-    await claiming.send(buildSession(1, { first: 2 }));
+    await claiming.send(buildWire({ session: 'its-own' }));
     expect([handed, below]).toEqual([['cancel-1'], []]);
     await Promise.all([above, claiming, sender, rosterBelow].map((client) => client.close()));
     await Promise.all([relay.close(), top.close()]);
