@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 
-import { expect } from 'vitest';
+import { trackTest } from '@aepkit/testkit/fake-clock';
+import { aroundEach, expect } from 'vitest';
+
+aroundEach((run) => trackTest(run));
 
 // Property tests use the same cases in every run, so only a change of the code can make them fail.
 // For other cases, set AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a

@@ -22,6 +22,7 @@ export class Cursors {
   #ticks = 0;
   /** The last tick that the latest commit needs. */
   #lastTick = 0;
+  #cancelTick: (() => void) | undefined;
   #cached: { readonly offset: LogOffset; readonly cursor: string | undefined } | undefined;
 
   /** A cursor can be made to point anywhere, so it's offered only where `from: "all"` is. */
@@ -52,8 +53,15 @@ export class Cursors {
 
   committed(): void {
     if (this.consumers.size === 0) return;
-    if (this.#ticks === this.#lastTick) after(backgroundTimers, TICK_MS, this.#tick);
+    this.#cancelTick ??= after(backgroundTimers, TICK_MS, this.#tick);
     this.#lastTick = this.#ticks + QUIET_TICKS;
+  }
+
+  remove(consumer: CursorConsumer): void {
+    this.consumers.delete(consumer);
+    if (this.consumers.size > 0) return;
+    this.#cancelTick?.();
+    this.#cancelTick = undefined;
   }
 
   offer(evenIfQuiet: boolean): void {
@@ -62,7 +70,8 @@ export class Cursors {
 
   readonly #tick = (): void => {
     this.#ticks += 1;
-    if (this.#ticks < this.#lastTick) after(backgroundTimers, TICK_MS, this.#tick);
+    this.#cancelTick =
+      this.#ticks < this.#lastTick ? after(backgroundTimers, TICK_MS, this.#tick) : undefined;
     this.offer(this.#ticks % QUIET_TICKS === 0);
   };
 }

@@ -1,6 +1,24 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+
 import { onTestFinished, vi } from 'vitest';
 
 import { tick } from './waiting.js';
+
+/** The test that started the running code. */
+const origin = new AsyncLocalStorage<{ isOver: boolean }>();
+
+/**
+ * Wraps each test. Tests share a process, so what one leaves running, such as a heartbeat, would
+ * otherwise set its next timer on the fake clock of another.
+ */
+export async function trackTest(run: () => Promise<void>): Promise<void> {
+  const test = { isOver: false };
+  try {
+    await origin.run(test, run);
+  } finally {
+    test.isOver = true;
+  }
+}
 
 /** Result of {@link fakeClock}. */
 export type FakeClock = ReturnType<typeof fakeClock>;
@@ -13,9 +31,14 @@ export type FakeClock = ReturnType<typeof fakeClock>;
  */
 export function fakeClock() {
   if (!vi.isFakeTimers()) {
+    const real = setTimeout;
     vi.useFakeTimers({
       now: Date.UTC(2026, 0, 1),
       toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'],
+    });
+    globalThis.setTimeout = new Proxy(setTimeout, {
+      apply: (fake, self, values): unknown =>
+        Reflect.apply(origin.getStore()?.isOver === true ? real : fake, self, values),
     });
   }
   onTestFinished(() => {
