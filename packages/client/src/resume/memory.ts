@@ -131,6 +131,10 @@ export class Memory {
   #beganLive = false;
   /** Whether the connection is replaying from a cursor, which goes by arrival, not by position. */
   #isAtCursor = false;
+  /** The id of the last new Event with a position, if it came after the last cursor. */
+  #lastId: string | undefined;
+  /** A replay from that cursor repeats Events up to this id. What follows is new, even if late. */
+  #repeatsUntil: string | undefined;
 
   /** Throws `RangeError` for an invalid limit. */
   constructor(options: MemoryOptions = {}) {
@@ -140,8 +144,12 @@ export class Memory {
     this.#sessions = new BoundedMap(maxSessions);
   }
 
-  /** Resumes from the positions that an earlier subscription saved. */
-  restore(saved: readonly SavedPosition[]): void {
+  /**
+   * Resumes from the positions that an earlier subscription saved. `lastId` names the last Event
+   * that it handled after its cursor.
+   */
+  restore(saved: readonly SavedPosition[], lastId?: string): void {
+    this.#lastId = lastId;
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
       const known = this.#sessions.get(sessionKey({ source, session }));
@@ -160,10 +168,16 @@ export class Memory {
     this.#given = lowestPositions([...this.#given.values(), ...positions]);
   }
 
+  /** The id of the Event up to which a replay from the last cursor would bring nothing new. */
+  get lastId(): string | undefined {
+    return this.#lastId;
+  }
+
   /** Starts a connection. `resume` and `positions` are those of its request. */
   connected(resume: ResumeMode, positions: readonly Position[]): void {
     this.#resume = resume;
     this.#isAtCursor = false;
+    this.#repeatsUntil = undefined;
     this.#asked = new Map(positions.map((position) => [position.session, position]));
     this.#connection += 1;
     for (const progress of this.#sessions.values()) {
@@ -172,15 +186,20 @@ export class Memory {
     }
   }
 
-  /** The endpoint replays from a cursor instead of the request. {@link caughtUp} ends that. */
+  /** The endpoint replays from a cursor instead of the request. */
   resumedAtCursor(): void {
     this.#resume = 'live';
     this.#isAtCursor = true;
+    this.#repeatsUntil = this.#lastId;
   }
 
-  /** Ends a replay from a cursor. */
-  caughtUp(): void {
-    this.#isAtCursor = false;
+  /** Records a new cursor. Unless it's from the middle of a replay, it ends that replay. */
+  reachedCursor({ isInReplay }: { readonly isInReplay: boolean }): void {
+    if (!isInReplay) {
+      this.#isAtCursor = false;
+      this.#repeatsUntil = undefined;
+    }
+    this.#lastId = this.#repeatsUntil;
   }
 
   /**
@@ -195,6 +214,10 @@ export class Memory {
     const progress = this.#sessions.get(key);
     const missing = progress === undefined ? undefined : this.#checkForGap(progress, position);
     const verdict = this.#verdict(wire, position, progress);
+    if (verdict === 'new' || wire.event.id === this.#repeatsUntil) {
+      this.#lastId = wire.event.id;
+      this.#repeatsUntil = undefined;
+    }
     return missing === undefined ? { verdict } : { verdict, missing };
   }
 
@@ -256,8 +279,7 @@ export class Memory {
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
     if (position === undefined) return 'new';
-    // A saved cursor can be a little behind the saved positions.
-    if (this.#isAtCursor && isForgotten(position, progress)) return 'duplicate';
+    if (this.#repeatsUntil !== undefined && isForgotten(position, progress)) return 'duplicate';
     if (this.#resume !== 'all') return 'new';
     return this.#isBeforeStart(position, progress) ? 'duplicate' : 'new';
   }

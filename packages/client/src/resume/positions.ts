@@ -19,8 +19,16 @@ export interface PositionStore {
    * has missed, including new sessions. A cursor is only good for the filter that it came with.
    */
   loadCursor?(): Promise<string | undefined> | string | undefined;
-  /** Called about once a second while Events arrive, and never during `save`. */
+  /** Called with an opaque text as Events are processed, and never during `save`. */
   saveCursor?(cursor: string): Promise<void> | void;
+}
+
+/** Where a reader is in the log. It's saved as its two parts, separated by a space. */
+export interface Bookmark {
+  /** Empty if there is none. */
+  readonly cursor: string;
+  /** Cursors come only now and then. This names the last Event that was processed since. */
+  readonly lastId?: string | undefined;
 }
 
 /**
@@ -32,8 +40,7 @@ export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
   readonly #changed = new Map<string, SavedPosition>();
   readonly #store: PositionStore | undefined;
-  /** The cursor that was loaded, or an empty string. */
-  loadedCursor = '';
+  bookmark: Bookmark = { cursor: '' };
   #unsavedCursor: string | undefined;
   #saving: Promise<void> | undefined;
   /** The error of the store. After it, nothing more is saved. */
@@ -56,8 +63,9 @@ export class ProcessedPositions {
         throw new TypeError('load must return a list of saved positions');
       }
       for (const position of saved) this.#positions.set(sessionKey(position), position);
-      const cursor = await this.#store?.loadCursor?.();
-      if (isCursor(cursor)) this.loadedCursor = cursor;
+      const text = (await this.#store?.loadCursor?.()) ?? '';
+      const [, cursor, lastId] = /^(\S*)(?: (.+))?$/s.exec(text) ?? [];
+      if (isCursor(cursor)) this.bookmark = { cursor, lastId };
       return saved;
     } catch (cause) {
       throw new ClientError('store-failed', 'cannot load positions. Repair or empty their store', {
@@ -70,10 +78,12 @@ export class ProcessedPositions {
    * Records that the Event was processed, and starts to save its position. Throws if an earlier one
    * could not be saved.
    */
-  processed({ event }: WireEvent): void {
+  processed({ event }: WireEvent, { isRepeat = false }: { isRepeat?: boolean } = {}): void {
     if (this.#failure !== undefined) throw this.#failure;
     const position = positionOf(event);
     if (position === undefined) return;
+    const { cursor } = this.bookmark;
+    if (cursor !== '' && !isRepeat) this.reached({ cursor, lastId: event.id });
     const { session, epoch, seq } = position;
     const saved = { source: event.source, session, epoch, seq };
     const key = sessionKey(saved);
@@ -85,10 +95,11 @@ export class ProcessedPositions {
     if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
   }
 
-  /** Starts to save a cursor. All Events before it have been processed. */
-  reached(cursor: string): void {
+  /** Starts to save a bookmark. All Events before it have been processed. */
+  reached({ cursor, lastId }: Bookmark): void {
     if (this.#store === undefined || this.#failure !== undefined) return;
-    this.#unsavedCursor = cursor;
+    this.bookmark = { cursor, lastId };
+    this.#unsavedCursor = cursor === '' || lastId === undefined ? cursor : `${cursor} ${lastId}`;
     this.#saving ??= this.#save(this.#store);
   }
 

@@ -3,6 +3,7 @@ import { getEventListeners } from 'node:events';
 
 import { connect as connectMqtt } from '@aepkit/binding-mqtt/client';
 import { connect as connectSocket } from '@aepkit/client';
+import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { connect as connectHttp, type Retry } from '@aepkit/client/http';
 import type { BatchOptions, Client } from '@aepkit/client/resume';
 import { connect as connectWeida } from '@aepkit/client-weida';
@@ -114,6 +115,36 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
       if (seen.length === expected.length) break;
     }
     expect(seen.sort()).toEqual(expected.toSorted());
+  });
+
+  it('gets each Event once across restarts, also one that arrives late', async () => {
+    const { event } = newSession();
+    const filter = { session: event(0).event.session! };
+    await using client = connect({});
+    let saved: readonly SavedPosition[] = [];
+    let cursor: string | undefined;
+    const positions: PositionStore = {
+      load: () => saved,
+      save: (changed) => void (saved = changed),
+      loadCursor: () => cursor,
+      saveCursor: (text) => void (cursor = text),
+    };
+    const first = client.subscribe({ filter, positions });
+    const reading = Array.fromAsync(first);
+    await expect.poll(() => cursor).toBeDefined();
+    first.close();
+    await reading;
+    await client.send([0, 3, 1, 2, 4, 5, 6].map((seq) => event(seq)));
+
+    const seen = [];
+    while (seen.length < 5) {
+      const subscription = client.subscribe({ filter, positions });
+      for await (const { seq } of subscription) {
+        seen.push(seq);
+        subscription.close();
+      }
+    }
+    expect(seen).toEqual([0, 3, 1, 2, 4]);
   });
 
   it('leaves no listener on a long-lived signal', async () => {
