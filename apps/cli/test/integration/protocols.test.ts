@@ -1,5 +1,5 @@
 import { connect } from '@aepkit/client';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { createIdentity, loadIdentity } from '@aepkit/weida';
@@ -61,6 +61,19 @@ describe('one history with several ways in and out', async () => {
     expect(await Promise.all(resumed.map((flags) => tail(...flags)))).toEqual(
       resumed.map(() => `${next}\n`),
     );
+  });
+
+  it.each([
+    ['SSE', []],
+    ['weida', ['--url', socket]],
+    ['subscriptions', ['--delivery', 'at_least_once']],
+  ])('by %s, tail --count continues after the last Event that it showed', async (name, flags) => {
+    const lines = buildSession(3, { session: name }).map(({ json }) => `${json}\n`);
+    await aep.call(['emit', '-'], { input: lines.join('') });
+    for (const expected of lines) {
+      const result = await aep.run(['tail', '--json', '--session', name, '--count', '1', ...flags]);
+      expect(result).toMatchObject({ code: 0, stdout: expected });
+    }
   });
 
   it('a key is rejected with the command that lets it in, and then sends by QUIC', async () => {
