@@ -71,8 +71,8 @@ export const relayStore = defineStore({
         sessions,
       };
     }
-    // A mistyped URL mustn't become the name of a folder.
-    const open = /^[\w+]{2,}:/.test(store) ? openDatabase : openFolder;
+    // A mistyped URL, or `host=… password=…`, mustn't become the name of a folder.
+    const open = /^[\w+]{2,}[:=]/.test(store) ? openDatabase : openFolder;
     return wrapErrors('data-unusable', 'cannot use the store', () => open(store, values, log));
   },
 });

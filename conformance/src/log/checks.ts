@@ -164,6 +164,22 @@ export const CHECKS: readonly LogCheck[] = [
     run: (log, trial) => checkResume(log, trial, () => trial.restart()),
   },
   {
+    name: 'missed',
+    rule: "An upstream's loss makes earlier cursors stale for good, but not later ones",
+    needs: ['missed', 'cursor'],
+    async run(before, trial) {
+      await before.append(trial.events(0));
+      const earlier = before.cursor?.() ?? '';
+      await before.missed?.({ session: trial.session, epoch: 0, seq: 5 });
+      await before.append(trial.events(5));
+      const later = before.cursor?.() ?? '';
+      same(await before.resolveCursor?.(earlier), undefined);
+      const log = before.durable === true ? await trial.restart() : before;
+      same(await log.resolveCursor?.(earlier), undefined, 'a restart forgot the loss');
+      same(await log.resolveCursor?.(later), log.offset());
+    },
+  },
+  {
     name: 'shared',
     rule: 'After sync, all processes have seen the same commits in the same order',
     needs: ['sync'],

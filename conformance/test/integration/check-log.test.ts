@@ -54,6 +54,7 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['senders', () => ({ findSender: () => undefined })],
   ['cursor', (log) => ({ resolveCursor: async () => log.offset() })],
   ['forged-cursor', () => ({ resolveCursor: async (cursor) => Number(cursor.split(':')[1]) })],
+  ['missed', () => ({ missed: () => undefined })],
   ['restart', () => ({ durable: true })],
   ['restart-cursor', () => ({ durable: true })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {

@@ -53,9 +53,9 @@ interface Batch {
  * Handles the messages of a peer strictly in order.
  *
  * Consecutive Events of a tick become one batch for the hub; a command is a batch of its own. The
- * next batch does not wait until the previous one is stored. A `pong` does wait, so it confirms all
- * earlier Events (AEP-0003 §3.5). All other messages wait for earlier pings, so that responses keep
- * their order.
+ * next batch waits only until the hub has accepted the previous one. A `pong` waits until that is
+ * stored, so it confirms all earlier Events (AEP-0003 §3.5). All other messages wait for earlier
+ * pings, so that responses keep their order.
  */
 export class InboundQueue {
   /** Size of queued messages and uncommitted Events in bytes. */

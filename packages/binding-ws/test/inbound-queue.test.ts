@@ -1,7 +1,7 @@
 import { type WireEvent, wireEvent } from '@aepkit/envelope';
-import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import { createHub, HubError, type IngestReceipt, type Ingress, memoryLog } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { type Machine, newHub, opened, settle } from './server-support.js';
 
@@ -341,4 +341,15 @@ describe('reading', () => {
     peer.connection.end('shutdown');
     expect(peer.wire.paused).toBe(false);
   });
+});
+
+it('no Event overtakes one whose commit to a durable log fails', async () => {
+  const commit = Promise.withResolvers<never>();
+  const append = vi.fn(() => commit.promise);
+  const peer = await opened({ hub: createHub({ log: { ...memoryLog(), durable: true, append } }) });
+  await peer.say(event('1'));
+  await peer.say(event('2'));
+  commit.reject(new Error('the disk is full'));
+  await settle();
+  expect(append).toHaveBeenCalledOnce();
 });

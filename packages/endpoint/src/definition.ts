@@ -95,7 +95,7 @@ export interface OpenStore {
   readonly notices?: readonly Notice[];
   /** Maximum number of sessions in a full replay. Default: 0, for unknown. */
   readonly sessions?: number;
-  /** Returns how far each session is stored from earlier runs. Default: nothing is stored. */
+  /** Returns how far each session is stored from earlier runs. Default: what a replay shows. */
   readonly positions?: () => Promise<readonly StoredSession[]>;
   /** Rejects if Events cannot be read. The health checks call it. */
   readonly checkHealth?: () => Promise<unknown>;

@@ -36,7 +36,7 @@ it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
   [
     'is followed by a gap of an upstream',
     async (hub, cursor) => {
-      hub.missed({ session: 'other', epoch: 0, seq: 5 });
+      await hub.missed({ session: 'other', epoch: 0, seq: 5 });
       return cursor;
     },
   ],
@@ -104,4 +104,13 @@ it('a catch-up that breaks off continues where it was', async () => {
   for (const session of 'abc') await emit(hub, session);
   const { cursors } = await subscribe(hub, { cursor });
   expect((await subscribe(hub, { cursor: cursors[1]! })).sessions()).toEqual(['b', 'c']);
+});
+
+it('a closed hub leaves no timer for cursors behind', async () => {
+  const clock = fakeClock();
+  const hub = createHub();
+  await takeCursor(hub);
+  await emit(hub, 's1');
+  await hub.close();
+  expect(clock.pending()).toBe(0);
 });

@@ -88,10 +88,10 @@ describe('many', () => {
       const idle = new TestSink();
       endpoint.hub.connect({ sink: idle, principal: EVERYTHING });
       for (let i = 0; i < most; i++) {
-        for (const seq of [1, 2]) endpoint.hub.missed({ session: name(i), epoch: 0, seq });
+        for (const seq of [1, 2]) await endpoint.hub.missed({ session: name(i), epoch: 0, seq });
       }
       expect(sink.closing).toBeUndefined();
-      endpoint.hub.missed({ session: name(most), epoch: 0, seq: 1 });
+      await endpoint.hub.missed({ session: name(most), epoch: 0, seq: 1 });
       expect([sink.closing?.reason, idle.closing]).toEqual(['replay-evicted', undefined]);
       await endpoint.hub.close();
     },

@@ -269,7 +269,7 @@ describe('a hub on a log in memory', () => {
         .connect({ sink: other, principal: EVERYTHING })
         .subscribe({ id: 'other', filter: { text: '{"session":"s2"}' } });
       await hub.ingest(buildSession(3), POST);
-      hub.missed({ session: 's1', epoch: 0, seq: 9 });
+      await hub.missed({ session: 's1', epoch: 0, seq: 9 });
       await hub.ingest(buildSession(1, { first: 1 }), POST);
       expect(all.markers).toEqual([]);
       await hub.ingest(buildSession(2, { first: 9 }), POST);
@@ -292,8 +292,8 @@ describe('a hub on a log in memory', () => {
       const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
       const sink = new TestSink();
       hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
-      hub.missed({ session: 's1', epoch: 0, seq: 5 });
-      hub.missed({ session: 's1', epoch: 0, seq: 9 });
+      await hub.missed({ session: 's1', epoch: 0, seq: 5 });
+      await hub.missed({ session: 's1', epoch: 0, seq: 9 });
       await hub.ingest(buildSession(1, { first: 9 }), POST);
       expect(sink.markers).toEqual([{ session: 's1', epoch: 0, seq: 9 }]);
     });

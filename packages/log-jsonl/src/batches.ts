@@ -5,21 +5,24 @@ import { createReadStream } from 'node:fs';
 
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import { AEP_VERSION, createId, type WireEvent } from '@aepkit/envelope';
-import type { LogOffset } from '@aepkit/hub';
-import { isCount } from '@aepkit/utils';
+import type { Exhausted, LogOffset } from '@aepkit/hub';
+import { isCount, isObject } from '@aepkit/utils';
 
 const SENDER = 'aepkit.sender';
 const AFTER = 'aepkit.after';
+const MISSED = 'aepkit.missed';
 
 export interface StoredBatch {
   readonly events: readonly WireEvent[];
   readonly sender: string;
   /** The offset before the commit that the batch was part of. */
   readonly after: LogOffset;
+  /** A loss that an upstream has reported. */
+  readonly missed?: Exhausted | undefined;
 }
 
-export function toLines({ events, sender, after }: StoredBatch): WireEvent[] {
-  if (events.length === 0) return [];
+export function toLines({ events, sender, after, missed }: StoredBatch): WireEvent[] {
+  if (events.length === 0 && missed === undefined) return [];
   const event = {
     aep: AEP_VERSION,
     id: createId(),
@@ -27,7 +30,7 @@ export function toLines({ events, sender, after }: StoredBatch): WireEvent[] {
     time: new Date().toISOString(),
     source: 'aep://localhost/agent/aepkit',
     agent: 'aepkit',
-    data: { [SENDER]: sender, [AFTER]: after },
+    data: { [SENDER]: sender, [AFTER]: after, ...(missed && { [MISSED]: { ...missed } }) },
   } as const;
   return [...events, { event, json: JSON.stringify(event) }];
 }
@@ -40,14 +43,24 @@ export async function* readBatches(
   let isDamaged = false;
   for await (const line of readJsonl(createReadStream(path), { maxLineBytes: Infinity })) {
     if (line.type !== 'event') {
-      isDamaged = true;
+      isDamaged ||= line.type === 'bad' || line.type === 'skipped-version';
     } else if (line.event.event.session !== undefined) {
       events.push(line.event);
     } else {
-      const { [SENDER]: sender, [AFTER]: after } = line.event.event.data ?? {};
+      const { [SENDER]: sender, [AFTER]: after, [MISSED]: loss } = line.event.event.data ?? {};
       if (typeof sender !== 'string' || !isCount(after)) continue;
-      yield { events: events.splice(0), sender, after, isDamaged };
+      yield { events: events.splice(0), sender, after, missed: readLoss(loss), isDamaged };
       isDamaged = false;
     }
   }
+  // The damaged line may be the last marker.
+  if (isDamaged) yield { events: [], sender: '', after: 0, isDamaged };
+}
+
+function readLoss(value: unknown): Exhausted | undefined {
+  if (!isObject(value)) return undefined;
+  const { session, epoch, seq } = value;
+  return typeof session === 'string' && isCount(epoch) && isCount(seq)
+    ? { session, epoch, seq }
+    : undefined;
 }

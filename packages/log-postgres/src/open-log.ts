@@ -46,7 +46,7 @@ export interface PostgresLogOptions {
 }
 
 /** A log that several processes share. Its functions are bound, so you can pass them around. */
-export interface PostgresLog extends Required<Omit<EventLog, 'findSender' | 'missed'>> {
+export interface PostgresLog extends Required<Omit<EventLog, 'findSender'>> {
   /** Identity of the log, the same in all processes. */
   readonly id: string;
   /**
@@ -144,6 +144,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     offset: () => shared.offset,
     cursor: () => shared.cursor(),
     resolveCursor: (cursor) => shared.resolveCursor(cursor),
+    missed: () => shared.markLoss(),
     append: (batch, sender) => shared.append(batch, sender),
     findSessions: (senders) => findSessions(db.read, senders),
     sync: shared.sync,

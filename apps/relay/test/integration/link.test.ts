@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { connect } from '@aepkit/client';
 import { UPSTREAMS } from '@aepkit/plugin-upstream';
 import { buildSession, buildWire, reservePort, tempDir, watchLog } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startRelay } from '../../src/index.js';
 import { post, reading, seqs, stream } from '../support.js';
@@ -393,3 +393,30 @@ it('a relay beyond a watermark stops although Events of its upstream wait', asyn
   await expect(relay.close()).resolves.toBeUndefined();
   await upstream.close();
 });
+
+it('a durable relay reports what its upstream dropped while it was down', async () => {
+  await using dir = await tempDir();
+  const top = await startRelay({ port: 0, buffer: 2 });
+  onTestFinished(() => top.close());
+  const events = buildSession(9);
+  await post(top.url, events.slice(0, 2));
+  const first = await reading([top.url], { store: dir.path });
+  await (await stream(first.relay.url, { from: 'all' })).until((all) => all.length === 2);
+  await first.relay.close();
+  await post(top.url, events.slice(2));
+
+  const { relay } = await reading([top.url], { store: dir.path });
+  onTestFinished(() => relay.close());
+  await using client = connect(relay.url);
+  const onStatus = vi.fn();
+  const from = [{ session: 's1', epoch: 0, seq: 1 }];
+  for await (const { seq } of client.subscribe({ from, onStatus })) if (seq === 8) break;
+  expect(onStatus).toHaveBeenCalledWith(expect.objectContaining({ type: 'exhausted', seq: 7 }));
+});
+
+it.each(['host=db password=secret', 'postgress://aepkit:secret@db'])(
+  'the store %s is neither taken for a folder nor repeated',
+  async (store) => {
+    await expect(startRelay({ port: 0, store })).rejects.toThrow(/^(?!.*secret).*postgres:/);
+  },
+);

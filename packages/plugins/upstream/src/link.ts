@@ -252,7 +252,7 @@ export class Link {
     }
     if (session === undefined || earliest === undefined) return;
     await this.#ingest.flush();
-    this.#options.hub.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
+    await this.#options.hub.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
   }
 
   #reportFailure(error: unknown): void {

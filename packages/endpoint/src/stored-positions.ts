@@ -1,0 +1,17 @@
+import { positionOf, sessionKey } from '@aepkit/envelope';
+import type { EventLog } from '@aepkit/hub';
+import type { StoredSession } from '@aepkit/plugin';
+
+/** Returns the last position of each session in a full replay. */
+export async function replayPositions(log: EventLog): Promise<StoredSession[]> {
+  const last = new Map<string, StoredSession>();
+  for await (const chunk of log.replay({ type: 'all' }, log.offset())) {
+    for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.event : []))) {
+      const position = positionOf(event);
+      if (position === undefined) continue;
+      const stored = { source: event.source, ...position };
+      last.set(sessionKey(stored), stored);
+    }
+  }
+  return [...last.values()];
+}
