@@ -131,10 +131,12 @@ export class Memory {
   #beganLive = false;
   /** Whether the connection is replaying from a cursor, which goes by arrival, not by position. */
   #isAtCursor = false;
-  /** The id of the last new Event with a position, if it came after the last cursor. */
-  #lastId: string | undefined;
-  /** A replay from that cursor repeats Events up to this id. What follows is new, even if late. */
+  /** The key of the last new Event in a session, if it came after the last cursor. */
+  #lastKey: string | undefined;
+  /** A replay from that cursor repeats Events up to this one. What follows is new, even if late. */
   #repeatsUntil: string | undefined;
+  /** Whether Events were dropped as repeats, and the replay has yet to reach that one. */
+  #isInDoubt = false;
 
   /** Throws `RangeError` for an invalid limit. */
   constructor(options: MemoryOptions = {}) {
@@ -145,11 +147,11 @@ export class Memory {
   }
 
   /**
-   * Resumes from the positions that an earlier subscription saved. `lastId` names the last Event
+   * Resumes from the positions that an earlier subscription saved. `lastKey` names the last Event
    * that it handled after its cursor.
    */
-  restore(saved: readonly SavedPosition[], lastId?: string): void {
-    this.#lastId = lastId;
+  restore(saved: readonly SavedPosition[], lastKey?: string): void {
+    this.#lastKey = lastKey;
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
       const known = this.#sessions.get(sessionKey({ source, session }));
@@ -168,9 +170,9 @@ export class Memory {
     this.#given = lowestPositions([...this.#given.values(), ...positions]);
   }
 
-  /** The id of the Event up to which a replay from the last cursor would bring nothing new. */
-  get lastId(): string | undefined {
-    return this.#lastId;
+  /** The key of the Event up to which a replay from the last cursor would bring nothing new. */
+  get lastKey(): string | undefined {
+    return this.#lastKey;
   }
 
   /** Starts a connection. `resume` and `positions` are those of its request. */
@@ -190,16 +192,27 @@ export class Memory {
   resumedAtCursor(): void {
     this.#resume = 'live';
     this.#isAtCursor = true;
-    this.#repeatsUntil = this.#lastId;
+    this.#repeatsUntil = this.#lastKey;
   }
 
-  /** Records a new cursor. Unless it's from the middle of a replay, it ends that replay. */
-  reachedCursor({ isInReplay }: { readonly isInReplay: boolean }): void {
+  /** The endpoint has withdrawn the cursor. If it was replaying from that, `resume` applies now. */
+  lostCursor(resume: ResumeMode, positions: readonly Position[]): void {
+    if (this.#isAtCursor) this.connected(resume, positions);
+  }
+
+  /**
+   * Records a new cursor. Unless it's from the middle of a replay, it ends that replay. Returns
+   * false if the replay lacked the last handled Event, so what passed for repeats may be new.
+   */
+  reachedCursor({ isInReplay }: { readonly isInReplay: boolean }): boolean {
     if (!isInReplay) {
       this.#isAtCursor = false;
       this.#repeatsUntil = undefined;
     }
-    this.#lastId = this.#repeatsUntil;
+    this.#lastKey = this.#repeatsUntil;
+    if (!this.#isInDoubt || this.#repeatsUntil !== undefined) return true;
+    this.#isInDoubt = false;
+    return false;
   }
 
   /**
@@ -214,10 +227,6 @@ export class Memory {
     const progress = this.#sessions.get(key);
     const missing = progress === undefined ? undefined : this.#checkForGap(progress, position);
     const verdict = this.#verdict(wire, position, progress);
-    if (verdict === 'new' || wire.event.id === this.#repeatsUntil) {
-      this.#lastId = wire.event.id;
-      this.#repeatsUntil = undefined;
-    }
     return missing === undefined ? { verdict } : { verdict, missing };
   }
 
@@ -228,6 +237,10 @@ export class Memory {
     const key = dedupeKey(event);
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
     const connection = this.#connection;
+    if (event.session !== undefined && seen.get(key) === undefined) {
+      this.#lastKey = key;
+      this.#repeatsUntil = undefined;
+    }
     if (position === undefined) {
       seen.set(key, { rank, connection, progress: undefined, reached: undefined });
       return;
@@ -271,17 +284,29 @@ export class Memory {
     progress: SessionProgress | undefined,
   ): Verdict {
     const { event } = wire;
-    const seen = this.#seenEvents(position).get(dedupeKey(event));
+    const key = dedupeKey(event);
+    const isRepeat = this.#passRepeat(key);
+    const seen = this.#seenEvents(position).get(key);
     if (seen !== undefined) {
       if (captureRank(captureOf(event)) > seen.rank) return 'replaces';
       const isRedelivery = seen.connection === this.#connection || this.#isLive(position, progress);
       seen.connection = this.#connection;
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
-    if (position === undefined) return 'new';
-    if (this.#repeatsUntil !== undefined && isForgotten(position, progress)) return 'duplicate';
-    if (this.#resume !== 'all') return 'new';
+    if (isRepeat && (position === undefined || isForgotten(position, progress))) {
+      this.#isInDoubt = this.#repeatsUntil !== undefined;
+      return 'duplicate';
+    }
+    if (position === undefined || this.#resume !== 'all') return 'new';
     return this.#isBeforeStart(position, progress) ? 'duplicate' : 'new';
+  }
+
+  /** Returns whether the replay is still among the Events that were handled after its cursor. */
+  #passRepeat(key: string): boolean {
+    if (key !== this.#repeatsUntil) return this.#repeatsUntil !== undefined;
+    this.#repeatsUntil = undefined;
+    this.#isInDoubt = false;
+    return true;
   }
 
   /**

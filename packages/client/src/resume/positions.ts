@@ -1,4 +1,10 @@
-import { comparePositions, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
+import {
+  comparePositions,
+  dedupeKey,
+  positionOf,
+  sessionKey,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { isCursor } from '@aepkit/envelope/wire';
 import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 
@@ -28,7 +34,7 @@ export interface Bookmark {
   /** Empty if there is none. */
   readonly cursor: string;
   /** Cursors come only now and then. This names the last Event that was processed since. */
-  readonly lastId?: string | undefined;
+  readonly lastKey?: string | undefined;
 }
 
 /**
@@ -64,8 +70,8 @@ export class ProcessedPositions {
       }
       for (const position of saved) this.#positions.set(sessionKey(position), position);
       const text = (await this.#store?.loadCursor?.()) ?? '';
-      const [, cursor, lastId] = /^(\S*)(?: (.+))?$/s.exec(text) ?? [];
-      if (isCursor(cursor)) this.bookmark = { cursor, lastId };
+      const [, cursor, lastKey] = /^(\S*)(?: (.+))?$/s.exec(text) ?? [];
+      if (isCursor(cursor)) this.bookmark = { cursor, lastKey };
       return saved;
     } catch (cause) {
       throw new ClientError('store-failed', 'cannot load positions. Repair or empty their store', {
@@ -80,10 +86,12 @@ export class ProcessedPositions {
    */
   processed({ event }: WireEvent, { isRepeat = false }: { isRepeat?: boolean } = {}): void {
     if (this.#failure !== undefined) throw this.#failure;
+    const { cursor } = this.bookmark;
+    if (cursor !== '' && event.session !== undefined && !isRepeat) {
+      this.reached({ cursor, lastKey: dedupeKey(event) });
+    }
     const position = positionOf(event);
     if (position === undefined) return;
-    const { cursor } = this.bookmark;
-    if (cursor !== '' && !isRepeat) this.reached({ cursor, lastId: event.id });
     const { session, epoch, seq } = position;
     const saved = { source: event.source, session, epoch, seq };
     const key = sessionKey(saved);
@@ -96,10 +104,10 @@ export class ProcessedPositions {
   }
 
   /** Starts to save a bookmark. All Events before it have been processed. */
-  reached({ cursor, lastId }: Bookmark): void {
+  reached({ cursor, lastKey }: Bookmark): void {
     if (this.#store === undefined || this.#failure !== undefined) return;
-    this.bookmark = { cursor, lastId };
-    this.#unsavedCursor = cursor === '' || lastId === undefined ? cursor : `${cursor} ${lastId}`;
+    this.bookmark = { cursor, lastKey };
+    this.#unsavedCursor = cursor === '' || lastKey === undefined ? cursor : `${cursor} ${lastKey}`;
     this.#saving ??= this.#save(this.#store);
   }
 

@@ -1,0 +1,38 @@
+import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { buildWire } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { Memory } from '../../src/resume/memory.js';
+
+const at = (seq: number, source = 'aep://a') => buildWire({ id: `e${seq}`, seq, source });
+const command = buildWire({ type: 'control.cancel', seq: undefined, epoch: undefined });
+
+/** Replays from a cursor, after a restart at position 2. */
+function replay(last: WireEvent, events: readonly WireEvent[]) {
+  const memory = new Memory();
+  const saved = ['aep://a', 'aep://b'].map((source) => ({
+    source,
+    session: 's1',
+    epoch: 0,
+    seq: 2,
+  }));
+  memory.restore(saved, dedupeKey(last.event));
+  memory.resumedAtCursor();
+  const verdicts = events.map((wire) => memory.judge(wire).verdict);
+  return { verdicts, isComplete: memory.reachedCursor({ isInReplay: false }) };
+}
+
+it.each([
+  ['is a command', command],
+  ['shares its id with another source', at(2, 'aep://b')],
+])('repeats end at a last Event that %s', (_, last) => {
+  expect(replay(last, [at(2), last, at(1)])).toEqual({
+    verdicts: ['duplicate', 'duplicate', 'new'],
+    isComplete: true,
+  });
+});
+
+it('a replay without the last Event is in doubt only if something was dropped', () => {
+  expect(replay(at(2), [at(1)]).isComplete).toBe(false);
+  expect(replay(at(2), [at(3)]).isComplete).toBe(true);
+});
