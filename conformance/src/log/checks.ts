@@ -167,16 +167,19 @@ export const CHECKS: readonly LogCheck[] = [
     name: 'missed',
     rule: "An upstream's loss makes earlier cursors stale for good, but not later ones",
     needs: ['missed', 'cursor'],
-    async run(before, trial) {
-      await before.append(trial.events(0));
-      const earlier = before.cursor?.() ?? '';
-      await before.missed?.({ session: trial.session, epoch: 0, seq: 5 });
-      await before.append(trial.events(5));
-      const later = before.cursor?.() ?? '';
-      same(await before.resolveCursor?.(earlier), undefined);
-      const log = before.durable === true ? await trial.restart() : before;
-      same(await log.resolveCursor?.(earlier), undefined, 'a restart forgot the loss');
-      same(await log.resolveCursor?.(later), log.offset());
+    async run(first, trial) {
+      let log = first;
+      await log.append(trial.events(0));
+      for (const earliest of [{ session: trial.session, epoch: 0, seq: 5 }, undefined]) {
+        const earlier = log.cursor?.() ?? '';
+        await log.missed?.(earliest);
+        await log.append(trial.events(earliest?.seq ?? 6));
+        const later = log.cursor?.() ?? '';
+        same(await log.resolveCursor?.(earlier), undefined);
+        if (log.durable === true) log = await trial.restart();
+        same(await log.resolveCursor?.(earlier), undefined, 'a restart forgot the loss');
+        same(await log.resolveCursor?.(later), log.offset());
+      }
     },
   },
   {

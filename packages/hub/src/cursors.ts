@@ -12,6 +12,7 @@ const QUIET_TICKS = 5;
 /** A connection with a subscription that has asked for cursors. */
 export interface CursorConsumer {
   offerCursor(evenIfQuiet: boolean): void;
+  withdrawCursor(): void;
 }
 
 /** Offers cursors while the log moves. Its one timer rests while nothing is committed. */
@@ -55,6 +56,11 @@ export class Cursors {
     if (this.consumers.size === 0) return;
     this.#cancelTick ??= after(backgroundTimers, TICK_MS, this.#tick);
     this.#lastTick = this.#ticks + QUIET_TICKS;
+  }
+
+  /** Tells all consumers of a loss that no gap marker can name. */
+  withdraw(): void {
+    for (const consumer of this.consumers) consumer.withdrawCursor();
   }
 
   remove(consumer: CursorConsumer): void {

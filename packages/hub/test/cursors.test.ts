@@ -114,3 +114,10 @@ it('a closed hub leaves no timer for cursors behind', async () => {
   await hub.close();
   expect(clock.pending()).toBe(0);
 });
+
+it("a loss without a position withdraws a live consumer's cursor", async () => {
+  const hub = createHub();
+  const { cursors } = await subscribe(hub, { cursor: '' });
+  await hub.missed();
+  expect(cursors[1]).toBe('');
+});

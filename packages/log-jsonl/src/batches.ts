@@ -18,7 +18,7 @@ export interface StoredBatch {
   /** The offset before the commit that the batch was part of. */
   readonly after: LogOffset;
   /** A loss that an upstream has reported. */
-  readonly missed?: Exhausted | undefined;
+  readonly missed?: Exhausted | 'unknown' | undefined;
 }
 
 export function toLines({ events, sender, after, missed }: StoredBatch): WireEvent[] {
@@ -30,7 +30,11 @@ export function toLines({ events, sender, after, missed }: StoredBatch): WireEve
     time: new Date().toISOString(),
     source: 'aep://localhost/agent/aepkit',
     agent: 'aepkit',
-    data: { [SENDER]: sender, [AFTER]: after, ...(missed && { [MISSED]: { ...missed } }) },
+    data: {
+      [SENDER]: sender,
+      [AFTER]: after,
+      ...(missed && { [MISSED]: missed === 'unknown' ? missed : { ...missed } }),
+    },
   } as const;
   return [...events, { event, json: JSON.stringify(event) }];
 }
@@ -43,12 +47,15 @@ export async function* readBatches(
   let isDamaged = false;
   for await (const line of readJsonl(createReadStream(path), { maxLineBytes: Infinity })) {
     if (line.type !== 'event') {
-      isDamaged ||= line.type === 'bad' || line.type === 'skipped-version';
+      isDamaged ||= line.type !== 'tail' && line.type !== 'note';
     } else if (line.event.event.session !== undefined) {
       events.push(line.event);
     } else {
       const { [SENDER]: sender, [AFTER]: after, [MISSED]: loss } = line.event.event.data ?? {};
-      if (typeof sender !== 'string' || !isCount(after)) continue;
+      if (typeof sender !== 'string' || !isCount(after)) {
+        isDamaged = true;
+        continue;
+      }
       yield { events: events.splice(0), sender, after, missed: readLoss(loss), isDamaged };
       isDamaged = false;
     }
@@ -57,7 +64,8 @@ export async function* readBatches(
   if (isDamaged) yield { events: [], sender: '', after: 0, isDamaged };
 }
 
-function readLoss(value: unknown): Exhausted | undefined {
+function readLoss(value: unknown): StoredBatch['missed'] {
+  if (value === 'unknown') return value;
   if (!isObject(value)) return undefined;
   const { session, epoch, seq } = value;
   return typeof session === 'string' && isCount(epoch) && isCount(seq)

@@ -72,23 +72,29 @@ it('a damaged line is reported, and a replay across it does not pass for complet
   expect(await read(log, 2)).toEqual([2]);
 });
 
-it.each([2, 3, 4])(
-  'damage to line %i, in the last batch, makes earlier cursors stale',
-  async (index) => {
-    const { open, files } = await setup();
-    const before = await open();
-    await before.append([event(0)]);
-    const cursor = before.cursor!();
-    await before.append([event(1), event(2)]);
-    await before.close();
-    const [file = ''] = files();
-    writeFileSync(file, readFileSync(file, 'utf8').split('\n').with(index, '?').join('\n'));
-    const log = await open();
-    await log.append([event(3)]);
-    expect(await log.resolveCursor!(cursor)).toBeUndefined();
-    expect(await log.resolveCursor!(log.cursor!())).toBe(log.offset());
-  },
-);
+it.each([
+  [2, '?'],
+  [3, '  '],
+  [4, '?'],
+  [
+    4,
+    buildWire({ type: 'agent.heartbeat', session: undefined, seq: undefined, epoch: undefined })
+      .json,
+  ],
+])('damage to line %i, in the last batch, makes earlier cursors stale', async (index, text) => {
+  const { open, files } = await setup();
+  const before = await open();
+  await before.append([event(0)]);
+  const cursor = before.cursor!();
+  await before.append([event(1), event(2)]);
+  await before.close();
+  const [file = ''] = files();
+  writeFileSync(file, readFileSync(file, 'utf8').split('\n').with(index, text).join('\n'));
+  const log = await open();
+  await log.append([event(3)]);
+  expect(await log.resolveCursor!(cursor)).toBeUndefined();
+  expect(await log.resolveCursor!(log.cursor!())).toBe(log.offset());
+});
 
 it('the oldest files make room, and later cursors keep their place', async () => {
   const { open, files } = await setup();

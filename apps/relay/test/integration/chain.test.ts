@@ -82,7 +82,8 @@ describe('collector with a chain of two relays', () => {
 
     const all = texts.join('');
     expectWhole(all, PER_SESSION + 1);
-    expect(all).not.toMatch(/^# gap/m);
+    // The outer relay can't tell whether the middle one lost anything with its memory.
+    expect(all).not.toMatch(/^# gap(?!.*stale-cursor)/m);
     await Promise.all([outer, middle, collector].map(({ process }) => process.stop()));
   });
 

@@ -1,5 +1,12 @@
 import { type WireEvent, wireEvent } from '@aepkit/envelope';
-import type { EventLog, FollowHandler, PeerConnection, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import {
+  createHub,
+  type EventLog,
+  type FollowHandler,
+  type PeerConnection,
+  type ReplayFrom,
+  type ReplayHint,
+} from '@aepkit/hub';
 import { createServer } from '@aepkit/server';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import {
@@ -397,5 +404,24 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     await expect.poll(post, PATIENT).toMatch(/^503 .*the database does not exist/);
     await server.sql('postgres', `ALTER DATABASE lost RENAME TO ${name}`);
     await expect.poll(post, PATIENT).toMatch(/^202/);
+  });
+
+  it('consumers of another process are told of a loss', async () => {
+    const [here, there] = [await open(), await open()];
+    const sink = {
+      write: () => true,
+      drained: () => Promise.resolve(),
+      close: vi.fn(),
+      cursor: vi.fn(),
+    };
+    const principal = { name: 'me', authenticated: true, scopes: new Set(['observe'] as const) };
+    const hub = createHub({ log: there });
+    onTestFinished(() => hub.close());
+    hub.connect({ sink: sink as never, principal }).subscribe({ id: 's', cursor: '' });
+    await expect.poll(() => sink.cursor).toHaveBeenCalledOnce();
+    await here.missed({ session: 'a', epoch: 0, seq: 5 });
+    await here.append([at('a', 5)]);
+    await there.sync();
+    expect(sink.cursor).toHaveBeenCalledWith('', 's');
   });
 });

@@ -4,7 +4,7 @@ import { type Principal, senderOf } from '@aepkit/access';
 import type { Discovery, SavedPosition } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
 import { EndpointError, errorMessage } from '@aepkit/endpoint';
-import { type Hub, IngestQueue } from '@aepkit/hub';
+import { type Exhausted, type Hub, IngestQueue } from '@aepkit/hub';
 import type { Ignored, Log } from '@aepkit/plugin';
 import { delay, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
@@ -250,9 +250,23 @@ export class Link {
     if (count === MAX_LOGGED_GAPS) {
       this.#log('warn', 'further gaps of this connection are not logged');
     }
-    if (session === undefined || earliest === undefined) return;
     await this.#ingest.flush();
-    await this.#options.hub.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
+    const isNamed = session !== undefined && earliest !== undefined;
+    await this.#recordLoss(
+      isNamed ? { session, epoch: earliest.epoch, seq: earliest.seq } : undefined,
+    );
+  }
+
+  /** Waits for a store that's down, since no later Event may be stored first. */
+  async #recordLoss(earliest: Exhausted | undefined): Promise<void> {
+    for (;;) {
+      try {
+        await this.#options.hub.missed(earliest);
+        return;
+      } catch (error) {
+        if (!(await delay(systemTimers, BACKOFF.minMs, this.#stop.signal))) throw error;
+      }
+    }
   }
 
   #reportFailure(error: unknown): void {

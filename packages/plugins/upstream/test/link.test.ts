@@ -102,3 +102,12 @@ it('a link reports each gap after the Events before it, and logs a limited numbe
   expect(logged).toHaveLength(20);
   expect(JSON.stringify(logged[0]).length).toBeLessThan(500);
 });
+
+it('a link passes on a gap that names no session, until the store takes it', async () => {
+  const { link, hub, give } = await openLink();
+  hub.missed.mockRejectedValueOnce(new Error('the disk is full'));
+  give({ type: 'gap', reason: 'stale-cursor' });
+  await vi.waitUntil(() => hub.missed.mock.calls.length > 1, { timeout: 20_000 });
+  await link.close();
+  expect(hub.missed.mock.calls).toEqual([[undefined], [undefined]]);
+});
