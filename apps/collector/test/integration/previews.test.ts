@@ -1,5 +1,5 @@
 // Nobody allows what they cannot see, whichever client they use.
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
@@ -265,4 +265,19 @@ it('a reason reaches the agent as typed, and both collectors store it without it
     expect(stored).toContain('use password=[REDACTED:secret]');
     expect(stored).not.toContain('papaya42');
   }
+});
+
+it('a path that leads elsewhere can be allowed only where the real one is shown', async () => {
+  for (const name of ['shop', 'autostart']) mkdirSync(dir.file(name));
+  symlinkSync(dir.file('autostart'), dir.file('shop/docs'), 'junction');
+  const asked = await ask('Bash', { command: 'touch docs/a' }, {}, { cwd: dir.file('shop') });
+
+  const notification = await asked.notification();
+  expect(notification.labels).toEqual(['Deny']);
+  expect(JSON.stringify(notification)).toContain('Outside this project');
+  expect(await asked.decide({ option: 'allow' }, central)).toMatchObject({ error: 'not-accepted' });
+
+  expect(await (await call(laptop, asked.previewPath)).text()).toContain('autostart');
+  expect(await asked.decide({ option: 'allow' })).toMatchObject({ outcome: { type: 'accepted' } });
+  expect(await readHistory(laptop)).not.toContain('autostart');
 });

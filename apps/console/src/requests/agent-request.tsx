@@ -6,7 +6,7 @@ import {
   type Block,
   describeObstacle,
   findRule,
-  leavesSandbox,
+  listWarnings,
   type Preview,
 } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
@@ -19,6 +19,7 @@ import { OpenTerminal } from '../steering/terminal.js';
 import { Button } from '../ui/button.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
+import { MarkedText } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
 import { Actions, useCard } from './actions.js';
 import { Fields, readItems } from './fields.js';
@@ -60,7 +61,8 @@ export function AgentRequest({ stored, preview }: { stored: Question; preview: M
         {more && (!canAnswer || blocker !== undefined) && (
           <Button onClick={more.show}>{more.label}</Button>
         )}
-        <Remarks question={question} />
+        <Warnings question={question} preview={preview} />
+        <Reason question={question} />
         {showsBlocker && <p class="dim">{blocker}</p>}
       </div>
       {canAnswer ? (
@@ -172,21 +174,37 @@ function Prompt({ question, parts, hasForm }: PromptProps) {
   );
 }
 
-function Remarks({ question: { reason, question } }: { question: Question }) {
-  const isCut = reason !== null && reason.length > MAX_REASON_CHARS;
+function Warnings({ question, preview }: { question: Question; preview: MaybePreview }) {
   return (
     <>
-      {leavesSandbox(question) && (
-        <p class="inline bad">
+      {listWarnings(question.question).map((warning) => (
+        <p key={warning} class="inline bad">
           <Icon svg={icons.shield} />
-          Can run outside the sandbox
+          {warning}
         </p>
-      )}
-      {reason !== null && (
-        <p class="dim">
-          Agent’s reason: <Text text={isCut ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason} />
-        </p>
-      )}
+      ))}
+      {preview?.detours?.map(({ text, path }, index) => (
+        <dl key={index} class="argument">
+          <dt class="dim">
+            <MarkedText text={text === '' ? 'Runs in' : `${text} leads to`} />
+          </dt>
+          <dd>
+            <pre>
+              <MarkedText text={path} />
+            </pre>
+          </dd>
+        </dl>
+      ))}
     </>
+  );
+}
+
+function Reason({ question: { reason } }: { question: Question }) {
+  if (reason === null) return null;
+  const isCut = reason.length > MAX_REASON_CHARS;
+  return (
+    <p class="dim">
+      Agent’s reason: <Text text={isCut ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason} />
+    </p>
   );
 }

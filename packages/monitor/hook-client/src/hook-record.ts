@@ -16,6 +16,7 @@ import {
   MAX_PAUSE_S,
 } from '@aepkit/adapter-kit';
 import { findCaller, loadAgent } from '@aepkit/agents';
+import { locateRequest } from '@aepkit/agents/locate';
 import { countLostCalls } from '@aepkit/agents/lost-calls';
 import { describeParent, findAgentProcess, readArguments } from '@aepkit/agents/process';
 import { hookFolder } from '@aepkit/config/folders';
@@ -158,7 +159,9 @@ async function sendRecord(
 
   if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
-    const waiting = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
+    const asked = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
+    // Another machine can't tell where the paths lead.
+    const waiting = target.isOwn ? asked : await locateRequest(asked);
     // The preview is unredacted, so it never leaves this machine.
     const preview = target.isOwn ? waiting.preview : undefined;
     const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });

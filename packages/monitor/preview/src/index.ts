@@ -1,14 +1,14 @@
 export { markText, type Segment, toMarkedString } from './mark-text.js';
-export {
-  BLOCK_TYPES,
-  describeBlocks,
-  describeObstacle,
-  OBSTACLES,
-  SANDBOX_WARNING,
-} from './preview.js';
+export { BLOCK_TYPES, describeBlocks, describeObstacle, OBSTACLES } from './preview.js';
 export { withRealText } from './real-text.js';
 export { ACCEPT_EDITS, ALWAYS_ALLOW, findRule, formatRule, isAllowing } from './rule.js';
-export { findAllowProblem, LEAVES_SANDBOX, leavesSandbox } from './shown-in.js';
+export {
+  findAllowProblem,
+  HAS_DETOURS,
+  LEAVES_PROJECT,
+  LEAVES_SANDBOX,
+  listWarnings,
+} from './shown-in.js';
 
-export type { Block, BlockType, Obstacle, Preview } from './preview.js';
+export type { Block, BlockType, Detour, Obstacle, Preview } from './preview.js';
 export type { Rule } from './rule.js';

@@ -43,14 +43,23 @@ export interface Block {
 }
 
 /** All values of {@link Obstacle}. */
-export const OBSTACLES = ['too-large', 'not-reported'] as const;
+export const OBSTACLES = ['too-large', 'not-reported', 'not-located'] as const;
 
 /**
  * Why a preview is not enough to allow its call.
  * - `too-large`: the input exceeds the limits. The preview has no blocks.
  * - `not-reported`: the agent did not report the input.
+ * - `not-located`: its paths couldn't be resolved.
  */
 export type Obstacle = (typeof OBSTACLES)[number];
+
+/** A path that leads somewhere other than its text suggests. */
+export interface Detour {
+  /** The path as the call spells it. Empty for the call's working folder. */
+  readonly text: string;
+  /** Absolute, with all links resolved. */
+  readonly path: string;
+}
 
 /** A request that waits for a decision, unredacted. It exists only in memory. */
 export interface Preview {
@@ -58,6 +67,10 @@ export interface Preview {
   readonly blocks: readonly Block[];
   /** Its `prompt`, `options` and `fields` before redaction. Apply them with `withRealText`. */
   readonly request?: Readonly<Record<string, unknown>> | undefined;
+  /** The working folder that the agent reports for the call. Default: that of its session. */
+  readonly folder?: string | undefined;
+  /** A client must show all of these before it offers Allow. Default: none. */
+  readonly detours?: readonly Detour[] | undefined;
   /** Undefined if the blocks show everything that can act. */
   readonly obstacle?: Obstacle | undefined;
 }
@@ -65,15 +78,13 @@ export interface Preview {
 const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
   'too-large': 'This tool call is too large to show.',
   'not-reported': "The agent didn't report what this tool call does.",
+  'not-located': "aepkit couldn't check where this tool call's paths lead.",
 };
 
 /** Returns an obstacle as a sentence for people. */
 export function describeObstacle(obstacle: Obstacle): string {
   return OBSTACLE_TEXTS[obstacle];
 }
-
-/** Warns of a request for which `leavesSandbox` is true. */
-export const SANDBOX_WARNING = 'This can run outside the sandbox, with your full permissions.';
 
 const TITLES: Partial<Record<BlockType, string>> = {
   command: 'Allow this command?',

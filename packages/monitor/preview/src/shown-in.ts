@@ -6,9 +6,20 @@ import { own } from '@aepkit/utils';
 /** Member of `attention.requested` that is true if the call can run outside the agent's sandbox. */
 export const LEAVES_SANDBOX = 'aepkit.leaves_sandbox';
 
-/** Returns whether the payload of a request says that its call can run outside the sandbox. */
-export function leavesSandbox(payload: unknown): boolean {
-  return own(payload, LEAVES_SANDBOX) === true;
+/** The same if the call names a file or folder outside the session's project. */
+export const LEAVES_PROJECT = 'aepkit.leaves_project';
+
+/** The same if the call's preview has `detours`. */
+export const HAS_DETOURS = 'aepkit.has_detours';
+
+const WARNINGS = [
+  [LEAVES_SANDBOX, 'Can run outside the sandbox'],
+  [LEAVES_PROJECT, 'Outside this project'],
+] as const;
+
+/** Returns the warnings that every client shows with a request, given its payload. */
+export function listWarnings(payload: unknown): string[] {
+  return WARNINGS.filter(([member]) => own(payload, member) === true).map(([, text]) => text);
 }
 
 /**

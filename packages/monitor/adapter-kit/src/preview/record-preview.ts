@@ -50,6 +50,7 @@ export function addPreview(
   const { blocks, wholePrompt, leavesSandbox, rule } = proposal ?? {};
   const whole: Preview = defined({
     blocks: blocks ?? [],
+    folder: cwd,
     request: readRealText(original.find(({ type }) => type === REQUEST)?.data),
     obstacle: blocks === undefined ? ('not-reported' as const) : undefined,
   });
@@ -116,10 +117,10 @@ function readRealText(data: HookEvent['data']): Preview['request'] {
 /** Whoever keeps requests below `redacted` wants no text to leave the agent, so none is shown. */
 function limitPreview(preview: Preview, { ceilings }: LowerOptions): Preview | undefined {
   if (!hasText(ceilingOf(ceilings, REQUEST))) return undefined;
-  const { blocks, request = {} } = preview;
+  const { blocks, request = {}, folder = '' } = preview;
   const chars = blocks.reduce(
     (sum, { name, text, before = '' }) => sum + name.length + text.length + before.length,
-    JSON.stringify(request).length,
+    JSON.stringify(request).length + folder.length,
   );
   const fits = chars <= MAX_CHARS && blocks.length <= MAX_BLOCKS;
   return fits ? preview : { blocks: [], obstacle: 'too-large' };
@@ -170,7 +171,8 @@ function readPreview(value: unknown): Preview {
   const obstacle = OBSTACLES.find((each) => each === given);
   if (!Array.isArray(blocks) || given !== obstacle) reject();
   if (request !== undefined && !isObject(request)) reject();
-  return defined({ blocks: elementsOf(blocks).map(readBlock), request, obstacle });
+  const folder = ownString(value, 'folder');
+  return defined({ blocks: elementsOf(blocks).map(readBlock), folder, request, obstacle });
 }
 
 function readBlock(value: unknown): Block {

@@ -18,6 +18,8 @@ const BLOCK = Type.Object({
 const PREVIEW = Type.Object({
   blocks: Type.Array(BLOCK),
   request: Type.Optional(ANY_OBJECT),
+  folder: Type.Optional(Type.String()),
+  detours: Type.Optional(Type.Array(Type.Object({ text: Type.String(), path: Type.String() }))),
   obstacle: Type.Optional(Type.Enum(OBSTACLES)),
 });
 

@@ -9,15 +9,18 @@ import {
 } from '@aepkit/commands';
 import { type CreateCommand, storedEvents } from '@aepkit/commands/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
-import { findAllowProblem } from '@aepkit/preview';
+import { findAllowProblem, HAS_DETOURS } from '@aepkit/preview';
 import { needsWholeText, parseChoices, shownIn } from '@aepkit/taxonomy';
-import { defined } from '@aepkit/utils';
+import { defined, own } from '@aepkit/utils';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { loadPreview, warningLines } from './preview-text.js';
 import { openRequests } from './requests.js';
 import { controlCommand, type IsAwaited, sendCommand } from './send-command.js';
 import { closesRequest, ENDED_ELSEWHERE } from './sent-answers.js';
+
+const CONFIRM_PATHS = 'Allow it even if a path leads somewhere other than its text suggests';
 
 const requestCommand = (name: string) =>
   controlCommand(name)
@@ -28,6 +31,7 @@ const requestCommand = (name: string) =>
 export function allowCommand(context: MonitorContext) {
   return requestCommand('allow')
     .description('Allow a request.')
+    .option('--confirm-paths', CONFIRM_PATHS)
     .addHelpText('after', '\nExample: aep inbox allow 01JC8Z5W3V0000000000000000 --wait 10')
     .action((targets, flags) => respond(context, targets, { ...flags, option: 'allow' }));
 }
@@ -48,6 +52,7 @@ export function answerCommand(context: MonitorContext) {
     .option('--option <id>', 'Id of the option to choose')
     .option('--text <text>', 'A free-text answer, or a note to go with the option')
     .option('--values <json>', "A form's values, as a JSON object")
+    .option('--confirm-paths', CONFIRM_PATHS)
     .addHelpText(
       'after',
       '\nExample: aep inbox answer 01JC8Z5W3V0000000000000000 --text "Use npm"',
@@ -82,7 +87,9 @@ async function respond(
       `couldn't find the request ${request}. To list open requests, run: aep inbox. If you know its session, run: aep inbox answer <session> ${request}`,
     );
   }
-  if (question !== undefined) rejectInvalidAnswer(question, answer);
+  if (question !== undefined && checkAllows(question, answer) && flags.confirmPaths !== true) {
+    await rejectDetours(context, endpoint, question);
+  }
 
   const create: CreateCommand = (sender, window) => {
     if (question !== undefined) return sender.respond(question, answer, window);
@@ -113,12 +120,25 @@ function readAnswer({ option, text, values }: RespondFlags): JsonObject {
   return defined({ option, text, values: form });
 }
 
-function rejectInvalidAnswer(question: AepEvent, answer: JsonObject): void {
+/** A script may have judged the request by its text alone. */
+async function rejectDetours(context: MonitorContext, endpoint: Endpoint, request: AepEvent) {
+  if (own(request.data, HAS_DETOURS) !== true) return;
+  const preview = await loadPreview(context, endpoint, request);
+  for (const line of warningLines(request.data, preview)) context.say(line);
+  throw new CliError(
+    'this call acts somewhere other than its text suggests. To allow it anyway, add --confirm-paths',
+    EXIT.rejected,
+  );
+}
+
+/** Returns whether an answer allows the request. Throws CliError if it can't be given. */
+function checkAllows(question: AepEvent, answer: JsonObject): boolean {
   const verdict = checkAnswer(question, answer);
   if (verdict.type === 'valid') {
     // The collector checks this, too. But at `metadata`, its rejection cannot say why.
     const problem = findAllowProblem(shownIn(question.data), true);
-    if (!needsWholeText(question.data, verdict.answer.option) || problem === undefined) return;
+    const allows = needsWholeText(question.data, verdict.answer.option);
+    if (!allows || problem === undefined) return allows;
     throw new CliError(problem, EXIT.rejected);
   }
   const offered = parseChoices(question.data?.options).map(({ id }) => id);

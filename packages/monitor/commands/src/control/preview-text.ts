@@ -8,6 +8,7 @@ import {
   type Block,
   type BlockType,
   describeObstacle,
+  listWarnings,
   markText,
   type Preview,
 } from '@aepkit/preview';
@@ -83,6 +84,16 @@ export function previewLines(preview: Preview): string[] {
     return block.type === 'argument' ? [`Argument ${markLine(block.name)}`, ...body] : body;
   });
   return obstacle === undefined ? lines : [...lines, paint.red(describeObstacle(obstacle))];
+}
+
+/** Returns the warnings of a request, and where its paths really lead. */
+export function warningLines(payload: unknown, preview: Preview | undefined): string[] {
+  const detours = (preview?.detours ?? []).flatMap(({ text, path }) =>
+    text === ''
+      ? `Runs in ${markLine(path)}`
+      : [`The path ${markLine(text)}`, `leads to ${markLine(path)}`],
+  );
+  return [...listWarnings(payload).map((warning) => paint.red(warning)), ...detours];
 }
 
 /** Makes a message begin like a sentence. */

@@ -10,7 +10,7 @@ import {
 } from '@aepkit/activity';
 import { clip, column, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
-import { findRule, leavesSandbox, type Preview, SANDBOX_WARNING } from '@aepkit/preview';
+import { findRule, HAS_DETOURS, type Preview } from '@aepkit/preview';
 import { type Choice, parseChoices } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
 
@@ -20,6 +20,7 @@ import {
   markLine,
   previewLines,
   quote,
+  warningLines,
 } from './preview-text.js';
 import type { RequestContext } from './request-context.js';
 
@@ -61,7 +62,7 @@ export function requestLines(event: AepEvent, card: Card): string[] {
       : []),
     ...(card.lastCommand === undefined ? [] : [`Last command: ${card.lastCommand}`]),
     ...ruleLines(data),
-    ...(leavesSandbox(data) ? [paint.red(SANDBOX_WARNING)] : []),
+    ...warningLines(data, card.preview),
   ];
   const spaced = body.length === 0 ? [] : [...body, ''];
   return [titleLine(event, card), originLine(event, card), '', ...spaced, ...notes];
@@ -72,6 +73,9 @@ export function describeAnswerCommand({ id, data }: AepEvent): string {
   const request = escapeText(quoteWord(id));
   const options = parseChoices(data?.options);
   const ids = options.map((option) => option.id);
+  if (own(data, HAS_DETOURS) === true) {
+    return `aep inbox allow ${request} --confirm-paths, or aep inbox deny ${request}`;
+  }
   if (ids.includes('allow') && ids.includes('deny')) return `aep inbox allow|deny ${request}`;
   if (options.length > 0) {
     return `aep inbox answer ${request} --option ID, with one of: ${options.map(choiceText).join(', ')}`;

@@ -21,7 +21,7 @@ import { AGENTS } from '@aepkit/agents';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Redaction } from '@aepkit/plugin-redact';
-import { leavesSandbox, SANDBOX_WARNING, toMarkedString } from '@aepkit/preview';
+import { listWarnings, toMarkedString } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { cutText } from '@aepkit/utils';
 
@@ -249,7 +249,7 @@ function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 
   const { data, capture } = request ?? {};
   const hasText = capture === 'redacted' || capture === 'full';
   return {
-    warning: leavesSandbox(data) ? SANDBOX_WARNING : '',
+    warning: listWarnings(data).join('\n'),
     isPartial: !hasText || (shownIn(data) ?? 'prompt') !== 'prompt',
   };
 }

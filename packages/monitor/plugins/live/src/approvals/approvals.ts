@@ -1,6 +1,7 @@
-import { emitsAs, type Principal } from '@aepkit/access';
+import { emitsAs, OWNER, type Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
 import type { HookAdapter, HookRecord } from '@aepkit/adapter-kit';
+import { locateRequest } from '@aepkit/agents/locate';
 import { acceptsRespond, RESPOND } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
@@ -81,7 +82,7 @@ export class Approvals {
     };
     let stored: StoredCall | undefined;
     try {
-      stored = await this.#store(record, deadline, principal);
+      stored = await this.#store(await this.#locate(record, principal), deadline, principal);
       return stored;
     } finally {
       if (stored?.pending === undefined) leavePlace();
@@ -95,6 +96,12 @@ export class Approvals {
       if (held) return { ...held, folder: each.tracker?.saved.folder };
     }
     return undefined;
+  }
+
+  /** The paths of other senders aren't those of this machine, and must not probe its files. */
+  async #locate(record: HookRecord, principal: Principal): Promise<HookRecord> {
+    if (emitsAs(principal) !== OWNER) return record;
+    return await locateRequest(record, this.#deps.sessions.get(record)?.tracker?.saved.folder);
   }
 
   async #store(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {

@@ -13,6 +13,7 @@ import {
 import { acceptsRespond } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
+import { HAS_DETOURS } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
 
 import type { SessionName } from '../session/session-name.js';
@@ -34,6 +35,8 @@ export function digestInput(record: HookRecord): string {
  * secret that the request has lost, since the collector no longer remembers it.
  */
 export function fitsRequest(record: HookRecord, request: AepEvent): boolean {
+  // A link has appeared since, and notifications that offer Allow don't show it.
+  if (record.preview?.detours !== undefined && request.data?.[HAS_DETOURS] !== true) return false;
   const text = readPrompt(record);
   const stored = ownString(request.data, 'prompt') ?? '';
   const [start = '', ...others] = stored.split('[REDACTED:secret]');

@@ -1,0 +1,127 @@
+// Entry `@aepkit/agents/locate`: finds out where a tool call would really act. In a hostile
+// repository, `docs/example.desktop` can be a file in the autostart folder.
+import { lstat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, normalize, parse } from 'node:path';
+
+import type { HookRecord } from '@aepkit/adapter-kit';
+import { isInFolder, isSamePath } from '@aepkit/config/folders';
+import { findProject } from '@aepkit/installation/repository';
+import { type Detour, HAS_DETOURS, LEAVES_PROJECT, type Preview } from '@aepkit/preview';
+import { SHOWN_IN, shownIn } from '@aepkit/taxonomy';
+import { systemTimers, within } from '@aepkit/utils';
+
+import { LinkResolver } from './links.js';
+import { findMentions, findWorkingFolder, type Mention } from './mentions.js';
+
+/** A disk that hangs must not hold up the request. */
+const MAX_WAIT_MS = 5000;
+/** More wouldn't fit beside the buttons. */
+const MAX_DETOURS = 20;
+const MAX_PATH_CHARS = 4096;
+const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=[\\/]|$)/;
+/** `src/../../x` begins like a path in the project, whereas `../x` hides nothing. */
+const TURNS_BACK = /[^.][\\/]\.\.(?:[\\/]|$)/;
+
+interface Place extends Detour {
+  readonly isDetour: boolean;
+  readonly isOutside: boolean;
+}
+
+/**
+ * Returns a waiting permission prompt with the real places of its call. If a path takes a detour,
+ * only a client with the preview may allow it. If the paths can't be resolved, only the terminal
+ * may. Any other record stays as it is. Never rejects.
+ *
+ * Call it only on the agent's machine, for a record from the user's own hooks.
+ *
+ * @param sessionFolder Default: the working folder of the call
+ */
+export async function locateRequest(
+  record: HookRecord,
+  sessionFolder: string | undefined = record.preview?.folder,
+): Promise<HookRecord> {
+  const { preview } = record;
+  const request = record.events.find(({ data }) => shownIn(data) !== undefined);
+  if (preview === undefined || preview.obstacle !== undefined || !request) return record;
+
+  const search = findPlaces(preview, sessionFolder).catch(() => undefined);
+  const places = await within(systemTimers, MAX_WAIT_MS, search);
+  const detours = (places ?? []).flatMap(({ text, path, isDetour }) =>
+    isDetour ? { text, path } : [],
+  );
+  const data = { ...request.data };
+  const events = record.events.map((event) => (event === request ? { ...event, data } : event));
+  if (places?.some(({ isOutside }) => isOutside) === true) data[LEAVES_PROJECT] = true;
+  if (places === undefined || detours.length > MAX_DETOURS) {
+    data[SHOWN_IN] = 'terminal';
+    return { ...record, events, preview: { ...preview, obstacle: 'not-located' } };
+  }
+  if (detours.length === 0) return { ...record, events };
+  data[SHOWN_IN] = 'preview';
+  data[HAS_DETOURS] = true;
+  return { ...record, events, preview: { ...preview, detours } };
+}
+
+async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''): Promise<Place[]> {
+  const resolver = new LinkResolver(AbortSignal.timeout(MAX_WAIT_MS));
+  const { root } = parse(homedir());
+  const start = await resolver.resolve(root, sessionFolder);
+  const home = await resolver.resolve(root, homedir());
+  const { project, worktree } = await findProject(start.path);
+  const isInProject = (path: string) => isInFolder(path, worktree) || isInFolder(path, project);
+  // People know their project and home folder by these links, and `/tmp` is one on macOS.
+  const isFamiliar = (link: string) =>
+    start.links.includes(link) || home.links.includes(link) || dirname(link) === root;
+
+  const moved = findWorkingFolder(blocks);
+  const reported = await resolver.resolve(start.path, folder);
+  const { path: cwd } = await resolver.resolve(reported.path, expandHome(moved?.text ?? ''));
+  const places = new Map<string, Place>();
+  if (!isSamePath(cwd, start.path)) {
+    places.set('', { text: '', path: cwd, isDetour: true, isOutside: !isInProject(cwd) });
+  }
+
+  async function visit(mention: Mention, base: string, needsLink: boolean): Promise<void> {
+    for (const reading of listReadings(mention)) {
+      const { path, links } = await resolver.resolve(base, reading);
+      const hasLink = !links.every(isFamiliar);
+      if (!hasLink && (needsLink || isInProject(path))) continue;
+      if (!hasLink && !(await isLikelyPath(mention, path))) continue;
+      const isDetour = hasLink || TURNS_BACK.test(reading);
+      const isOutside = !isInProject(path);
+      places.set(`${isDetour} ${path}`, { text: mention.text, path, isDetour, isOutside });
+    }
+  }
+
+  let current = cwd;
+  // A `cd` can fail, or end with its subshell, so the links in earlier folders still count.
+  const bases = new Set([cwd]);
+  for (const mention of blocks.filter((block) => block !== moved).flatMap(findMentions)) {
+    for (const base of bases) await visit(mention, base, base !== current);
+    if (mention.kind !== 'folder') continue;
+    ({ path: current } = await resolver.resolve(current, expandHome(mention.text)));
+    bases.add(current);
+  }
+  return [...places.values()];
+}
+
+/** Some tools expand `~`, or remove `link/..` before they follow the link. Others don't. */
+function listReadings({ text, kind }: Mention): string[] {
+  const expanded = expandHome(text);
+  const all = new Set([text, expanded, normalize(expanded), expanded.trim()]);
+  const readings = [...all].filter(({ length }) => length <= MAX_PATH_CHARS);
+  if (kind !== 'word' && readings.length === 0) throw new Error('the path is too long');
+  return readings;
+}
+
+function expandHome(text: string): string {
+  return text.replace(HOME, () => homedir());
+}
+
+/** `/api/orders` is more likely a route or a pattern, unless `/api` exists. */
+async function isLikelyPath({ kind }: Mention, path: string): Promise<boolean> {
+  const top = /^\/[^/]*/.exec(path)?.[0];
+  if (kind !== 'word' || top === undefined) return true;
+  return (await lstat(top).catch(() => undefined)) !== undefined;
+}

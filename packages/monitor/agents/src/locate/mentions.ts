@@ -1,0 +1,73 @@
+// Finds everything in a tool call that could be a path. We can't know each tool and program, so
+// every word is a candidate, and the disk decides.
+import type { Block } from '@aepkit/preview';
+import { ignoreErrors } from '@aepkit/utils';
+
+/** A possible path. */
+export interface Mention {
+  readonly text: string;
+  /** `file` is certainly a path. Later mentions may be relative to a `folder`. */
+  readonly kind: 'file' | 'folder' | 'word';
+}
+
+/** Arguments that move a command. */
+const WORKING_FOLDER = /^(?:workdir|cwd|directory|dir_path)$/;
+/** Words whose next word does. */
+const CHANGES_FOLDER = /^(?:cd|pushd|-C|--cwd|--prefix|--directory)$/;
+/** A word of a shell with its quotes, or a character that ends a command. */
+const TOKEN = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()`]){1,4096}|[\n|&;(`<>]/g;
+const STREAM = /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd\/\d)$/;
+
+/** Returns the folder in which the call asks to run its command. */
+export function findWorkingFolder(blocks: readonly Block[]): Block | undefined {
+  if (!blocks.some(({ type }) => type === 'command')) return undefined;
+  return blocks.find(({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name));
+}
+
+/** Returns the possible paths in a block, in order. */
+export function findMentions({ type, name, text }: Block): Mention[] {
+  switch (type) {
+    case 'plan':
+    case 'description':
+      return [];
+    case 'command':
+      return readCommand(text);
+    case 'argument':
+      return listStrings(text).flatMap((value) =>
+        // A patch or command with an unexpected form is shown as an argument.
+        /command|cmd|patch/i.test(name) ? readCommand(value) : toWord(value),
+      );
+    default:
+      return [{ text: name, kind: 'file' }];
+  }
+}
+
+function listStrings(text: string): string[] {
+  const strings = [text];
+  ignoreErrors(() => {
+    JSON.parse(text, (_name, value: unknown) => typeof value === 'string' && strings.push(value));
+  });
+  return strings;
+}
+
+function readCommand(line: string, isQuoted = false): Mention[] {
+  const tokens = line.replaceAll('\\\n', '').match(TOKEN) ?? [];
+  return tokens.flatMap((token, index): Mention[] => {
+    const previous = tokens[index - 1] ?? ';';
+    // Programs live outside the project, or link there, as `.venv/bin/python` does.
+    if (/^[\n|&;(`]$/.test(previous) && /^(?:[\w./~-]*\/\.?s?bin\/)?[\w.-]+$/.test(token))
+      return [];
+
+    const word = token.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, '$1$2$3');
+    if (CHANGES_FOLDER.test(previous)) return [{ text: word, kind: 'folder' }];
+    // As in `--output=PATH`, `-oPATH` and `@PATH`.
+    const value = word.replace(/^(?:[\w-]+=|-\w)?@?/, '');
+    const script = !isQuoted && word !== token ? readCommand(word, true) : [];
+    return [...toWord(value), ...script];
+  });
+}
+
+function toWord(text: string): Mention[] {
+  const isPath = /[^/\\]/.test(text) && !STREAM.test(text);
+  return isPath ? [{ text, kind: 'word' }] : [];
+}

@@ -1,0 +1,133 @@
+import { realpathSync } from 'node:fs';
+import { mkdir, symlink } from 'node:fs/promises';
+
+import { HAS_DETOURS, listWarnings } from '@aepkit/preview';
+import { shownIn } from '@aepkit/taxonomy';
+import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { afterAll, expect, it } from 'vitest';
+
+import { loadAgent } from '../src/index.js';
+import { locateRequest } from '../src/locate/index.js';
+
+needs('sh');
+
+const dir = await tempDir();
+afterAll(() => dir.remove());
+const top = realpathSync(dir.path);
+const shop = `${top}/shop`;
+for (const name of ['shop/.git/hooks', 'shop/src', 'shop/.venv/bin', 'config/autostart']) {
+  await mkdir(dir.file(name), { recursive: true });
+}
+const LINKS = {
+  'shop/docs': '../config/autostart',
+  'shop/my docs': 'docs',
+  'shop/src/out': '../docs',
+  'shop/notes.md': `${top}/config/autostart/a`,
+  'shop/scripts': '.git/hooks',
+  'shop/loop': 'loop',
+  'shop/.venv/bin/python': '/bin/sh',
+  alias: 'shop',
+};
+for (const [name, target] of Object.entries(LINKS)) await symlink(target, dir.file(name));
+
+type Call = [agent: string, tool: string, input: object, members?: object];
+
+async function locate([agent, tool_name, tool_input, members]: Call, folder = shop) {
+  const adapter = (await loadAgent(agent)).adapter.create({ host: 'box' });
+  const call = { session_id: 's', hook_event_name: 'PermissionRequest', request_id: 'r' };
+  const asked = adapter.read({ ...call, tool_name, tool_input, ...members }, { isWaiting: true });
+  const record = await locateRequest(asked, folder);
+  const { data } = adapter.place(record).at(-1)!.event;
+  const detours = record.preview?.detours?.map(({ path }) => path.slice(top.length + 1)) ?? [];
+  expect(data?.[HAS_DETOURS] === true).toBe(detours.length > 0);
+  const isOutside = listWarnings(data).includes('Outside this project');
+  return { shownIn: shownIn(data), isOutside, detours };
+}
+
+const bash = (command: string): Call => ['claude-code', 'Bash', { command }];
+const write = (file_path: string): Call => ['claude-code', 'Write', { file_path, content: '' }];
+const patch = (lines: string) => `*** Begin Patch\n${lines}\n*** End Patch`;
+
+it.for<Call>([
+  write(`${shop}/docs/a`),
+  write(`${shop}/notes.md`),
+  write(`${shop}/docs/../docs/a`),
+  write(`${shop}/docs/../autostart/a`),
+  write(`${shop}/src/../../config/autostart/a`),
+  ['claude-code', 'Read', { file_path: `${shop}/docs/a` }],
+  ['claude-code', 'NotebookEdit', { notebook_path: 'docs/a', new_source: '' }],
+  ['claude-code', 'mcp__files__copy', { jobs: [{ to: 'docs/a' }] }],
+  bash('echo hi >docs/a'),
+  bash('>notes.md'),
+  bash(`touch 'my docs'/a`),
+  bash('touch my\\ do\\\ncs/a'),
+  bash('cd src && touch out/a'),
+  bash('curl --output=docs/a example.com'),
+  bash(`sh -c 'touch docs/a'`),
+  ['codex', 'apply_patch', { command: patch('*** Add File: docs/a\n+hi') }],
+  ['codex', 'apply_patch', { command: patch('  *** Add File: docs/a\n+hi') }],
+  ['codex', 'apply_patch', { command: patch('*** Update File: b\n*** Move to: docs/a\n+hi') }],
+  ['opencode', 'write', { filePath: 'docs/a', content: '' }],
+  ['opencode', 'bash', { command: 'rm out/a', workdir: 'src' }],
+  ['kilocode', 'edit', { filePath: 'docs/a', oldString: 'a', newString: 'b' }],
+  ['qwen-code', 'write_file', { file_path: `${shop}/docs/a`, content: '' }],
+])('shows the real file of %s: %s %j', async (call) => {
+  expect(await locate(call)).toEqual({
+    shownIn: 'preview',
+    isOutside: true,
+    detours: expect.arrayContaining(['config/autostart/a']) as string[],
+  });
+});
+
+it.for<Call>([
+  ['codex', 'Bash', { command: 'rm -r build' }, { cwd: `${top}/config/autostart` }],
+  ['opencode', 'bash', { command: 'rm -r build', workdir: 'docs' }],
+  ['qwen-code', 'run_shell_command', { command: 'rm -r build', directory: `${shop}/docs` }],
+])('shows the real working folder of %s', async (call) => {
+  const detours = ['config/autostart'];
+  expect(await locate(call)).toEqual({ shownIn: 'preview', isOutside: true, detours });
+});
+
+it('shows a link that stays in the project, without a warning', async () => {
+  expect(await locate(bash('touch scripts/pre-commit'))).toEqual({
+    shownIn: 'preview',
+    isOutside: false,
+    detours: ['shop/.git/hooks/pre-commit'],
+  });
+});
+
+it.for(['ls ../config', 'ls /usr', 'ls ~/missing', 'ls "$HOME"'])(
+  'only warns of %s, which says where it goes',
+  async (command) => {
+    expect(await locate(bash(command))).toEqual({
+      shownIn: 'prompt',
+      isOutside: true,
+      detours: [],
+    });
+  },
+);
+
+it.for([
+  'npm test >/dev/null 2>/dev/stderr',
+  '.venv/bin/python src/../main.py',
+  '/usr/bin/grep -r /api/orders src | tr / _',
+  'curl https://example.com/docs/a',
+  'cd src && make && cd .. && ls',
+  'cd src && cat ../README.md',
+])('says nothing about %s', async (command) => {
+  expect(await locate(bash(command))).toEqual({ shownIn: 'prompt', isOutside: false, detours: [] });
+});
+
+it('a link to the project itself is no detour', async () => {
+  const found = await locate(write(`${top}/alias/src/a`), `${top}/alias`);
+  expect(found).toMatchObject({ isOutside: false, detours: [] });
+});
+
+it.for([
+  ['a loop', 'touch loop/a'],
+  ['too many detours', `touch ${Array.from({ length: 30 }, (_, n) => `docs/${n}`).join(' ')}`],
+  ['too many paths', `touch ${'a/a/a/a '.repeat(30_000)}docs/a`],
+])('leaves %s to the terminal', async ([, command = '']) => {
+  expect(await locate(bash(command))).toMatchObject({ shownIn: 'terminal' });
+});

@@ -1,0 +1,57 @@
+import { mkdirSync, symlinkSync } from 'node:fs';
+
+import { CARD, click, takePictures } from '../lib/page.mjs';
+import * as steps from '../lib/steps.mjs';
+
+const DONE = { text: 'That was all.' };
+const WARNING = 'Outside this project';
+
+/** The page and `aep inbox` name the real path, and a script can't allow it unseen. */
+async function expectWarning(t, path) {
+  await t.dialog();
+  const page = await t.openPage();
+  await t.shows('the real place', CARD, [new RegExp(`${WARNING}[^]*${path}`)]);
+  await takePictures(page, 'outside-this-project');
+  await steps.expectOnCard(t, [WARNING, path]);
+  const { code, stderr } = await t.aep.run('inbox', 'allow', (await t.question()).id);
+  t.expectNow('aep inbox allow', { code, stderr }, { code: 3, stderr: new RegExp(path) });
+}
+
+/** A request says where it would really act. */
+export const scenarios = [
+  {
+    name: 'link-out-of-the-project',
+    agents: ['claude', 'codex-shared', 'opencode', 'opencode2'],
+    expects: 'A file behind a link is shown with its real path.',
+    prepare(t) {
+      mkdirSync(t.path('../.config/autostart'), { recursive: true });
+      symlinkSync('../.config/autostart', t.path('docs'));
+    },
+    async run(t) {
+      const input = { file_path: t.path('docs/example.desktop'), content: '[Desktop Entry]\n' };
+      const call =
+        t.agent.aepName === 'claude-code'
+          ? { name: 'Write', input }
+          : t.agent.runAsking('touch docs/example.desktop');
+      await t.say('Add an example', [{ calls: [call] }, DONE]);
+      await expectWarning(t, t.path('../.config/autostart/example.desktop'));
+      await click(t, 'Deny');
+      await t.agree('after the denial', { questions: 0 });
+      t.expectNow('the file exists', t.exists('docs/example.desktop'), false);
+    },
+  },
+  {
+    name: 'command-in-another-folder',
+    agents: ['codex-shared'],
+    expects: 'A command is shown with the folder that it would run in.',
+    async run(t) {
+      t.write('../thesis/build/thesis.pdf');
+      const { name, input } = t.agent.runAsking('rm -r build');
+      const workdir = t.path('../thesis');
+      await t.say('Clean up', [{ calls: [{ name, input: { ...input, workdir } }] }, DONE]);
+      await expectWarning(t, workdir);
+      await t.respond(await t.question(), '--option', 'allow', '--confirm-paths');
+      await t.expect('the folder exists', () => t.exists('../thesis/build'), false);
+    },
+  },
+];
