@@ -23,12 +23,12 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'GET /api/launch-options': ['control'],
   'GET /api/sessions/{sessionId}/launch': ['control'],
   // These refuse every token themselves, before they look at anything else.
+  'GET /api/sessions/{sessionId}/handoff': ['owner'],
   'GET /api/launches/{id}': ['owner'],
   'DELETE /api/launch-options/interrupted': ['owner'],
   // These do that once their body is valid: see integration/launch/refusals.test.ts.
   'POST /api/launches': ['control'],
   'POST /api/sessions/{sessionId}/launch': ['control'],
-  'GET /api/sessions/{sessionId}/handoff': ['control'],
   'GET /api/rules/{agent}': ['owner'],
   'POST /api/rules/{agent}': ['owner'],
   'GET /api/transcripts': ['owner'],

@@ -40,8 +40,9 @@ const SIGNS = { added: '+', removed: '-', same: ' ', hunk: '…' };
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 /** Agents attach the file after an `@`, without asking. */
 const MENTION = /(?<![\w'"])@/g;
-/** They also attach an image whose path ends a pasted line, or comes before another path. */
-const IMAGE = /\.(?=(?:png|jpe?g|gif|webp)['"]?(?:\s*$| \/| [a-z]:\\))/gi;
+/** They also attach an image whose path ends a pasted line or precedes a path, backslashes aside. */
+const IMAGE =
+  /\.(?=\\?(?:p\\?n\\?g|j\\?p\\?(?:e\\?)?g|g\\?i\\?f|w\\?e\\?b\\?p)['"]?(?:\s*$| \/| [a-z]:\\))/gi;
 
 export function quoteLines(file: string, diff: readonly Line[], place: Place): Quote {
   const lines = diff
@@ -92,20 +93,30 @@ export function formatReview(message: string, comments: readonly Comment[]): str
       a.place.part - b.place.part ||
       a.place.start - b.place.start,
   );
-  const parts = sorted.map((comment, index) => {
-    const where = [escapePath(comment.file), describeLines(comment)].filter(Boolean).join(', ');
-    return `${index + 1}. ${where}:\n${formatQuote(comment)}\n\n${comment.text.trim()}`;
-  });
+  const parts = sorted.map(
+    (comment, index) =>
+      `${index + 1}. ${cite(comment)}:\n${formatQuote(comment)}\n\n${comment.text.trim()}`,
+  );
   return [REVIEW_HEADING, message.trim(), ...parts].filter(Boolean).join('\n\n');
 }
 
 /** The agent wrote these lines, and they arrive as the person's prompt. So each stays one line. */
-export function formatQuote({ lines }: Quote): string {
-  const all = lines.map(({ type, text }) => `${QUOTE}${SIGNS[type]} ${escapeCode(text)}`.trimEnd());
+export function formatQuote({ file, lines }: Quote): string {
+  const all = lines.map((line) => {
+    // The agent would take a placeholder for the real code.
+    const text = line.text.includes('[REDACTED:')
+      ? `… ${cite({ file, lines: [line] })} (redacted)`
+      : `${SIGNS[line.type]} ${escapeCode(line.text)}`;
+    return `${QUOTE}${text}`.trimEnd();
+  });
   if (all.length <= MAX_QUOTED_LINES) return all.join('\n');
   const half = (MAX_QUOTED_LINES - 1) / 2;
   const gap = `${QUOTE}… ${all.length - 2 * half} more lines`;
   return [...all.slice(0, half), gap, ...all.slice(-half)].join('\n');
+}
+
+function cite(quote: Pick<Quote, 'file' | 'lines'>): string {
+  return [escapePath(quote.file), describeLines(quote)].filter(Boolean).join(', ');
 }
 
 /** The agent chose the name too. In quotes, words in it can't pass for the person's. */

@@ -1,4 +1,4 @@
-import { OWNER } from '@aepkit/access';
+import { OWNER, senderOf } from '@aepkit/access';
 import { AGENTS } from '@aepkit/agents';
 import { findAddOns } from '@aepkit/agents/hooks';
 import { ROUTES } from '@aepkit/api';
@@ -15,6 +15,9 @@ export const handoffPlugin = definePlugin({
   needs: { api: API, history: HISTORY, redaction: REDACTION },
   setup(_host, _values, { api, history, redaction }) {
     api(ROUTES['GET /api/sessions/{sessionId}/handoff'], async ({ sessionId, agent }, caller) => {
+      if (senderOf(caller) !== OWNER) {
+        throw new RouteError(403, 'not-owner', "only this computer's owner can hand off a session");
+      }
       const [summary] = await history.sessions({ sessionId });
       // The prompts of another sender must never become those of the owner.
       if (summary?.sender !== OWNER) {

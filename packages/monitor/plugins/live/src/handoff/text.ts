@@ -15,10 +15,14 @@ const LINE_BREAK = /\r\n|[\v\f\r\u0085\u2028\u2029]/g;
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 /** Agents attach the file that a prompt mentions as `@path`, without asking for permission. */
 const MENTION = /(?<![\w\\])@/g;
-/** They also attach an image whose path ends a pasted line, or comes before another path. */
-const IMAGE = /\.(?=(?:png|jpe?g|gif|webp)\b)/gi;
-/** An absolute path, or a line so long that it's pasted in pieces. Any of those can be a path. */
+/** They also attach an image whose path ends a pasted line, and ignore backslashes in it. */
+const IMAGE = /\.(?=png|jpe?g|gif|webp|[a-z]{0,3}\\)/gi;
+/** An absolute path, or a line so long that it's wrapped. Any of its parts can be a path. */
 const MAY_ATTACH = /(?:^|\s)['"]?\/|^.{300}/m;
+/** A longer line would be pasted in pieces, and only the first would start with `>`. */
+const WRAPPED_LINE = /.{1,300}(?: |$)|.{1,300}(?!@)/gu;
+/** A fenced block, or a line that a review has quoted below its path and number. */
+const CODE = /^ *```[^]*?^ *```|^> {5}.*/gm;
 
 const ENDINGS: Partial<Record<Outcome, string>> = {
   limited: ', which hit its usage limit',
@@ -121,8 +125,16 @@ function writeList(
 }
 
 function quote(text: string, maxChars: number): string {
-  const lines = text.split('\n').map((line) => `> ${line}`.trimEnd());
-  return shorten(lines.join('\n'), maxChars);
+  const lines = text
+    .replace(CODE, omitRedactedLines)
+    .split('\n')
+    .flatMap((line) => line.match(WRAPPED_LINE) ?? '');
+  return shorten(lines.map((line) => `> ${line}`.trimEnd()).join('\n'), maxChars);
+}
+
+/** The next agent would take a placeholder for the real code, and might write it back. */
+function omitRedactedLines(code: string): string {
+  return code.replace(/^(> {5})?.*\[REDACTED:.*/gm, '$1… a redacted line: see the file');
 }
 
 function shorten(text: string, maxChars: number): string {

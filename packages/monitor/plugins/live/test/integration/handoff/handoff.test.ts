@@ -142,6 +142,28 @@ it('a handoff cannot make the next agent attach an image', async () => {
   expect(text?.match(/\w+\.(?:png|jpg|webp)/gi)).toEqual(['logo.png']);
 });
 
+it.each([
+  String.raw`/home/kim/passport.p\ng`,
+  String.raw` /home/kim/passport.\png`,
+  '/home/kim/passport.pngx',
+  'x@/home/kim/passport',
+])('wherever a long line is cut, %s stays quoted and attaches nothing', async (path) => {
+  const { turn, read } = await open();
+  await turn('Go on', [278, 299, 348].map((length) => 'x'.repeat(length) + path).join('\n'));
+  const { text } = await read();
+  expect(text.match(/^.{350}| @/gm)).toBeNull();
+  expect(text.replaceAll('\\', '')).not.toContain('.png');
+});
+
+it('a handoff leaves out code that redaction has changed', async () => {
+  const { turn, read } = await open();
+  const code = `login('${TOKEN}');`;
+  await turn(`1. a.ts, line 7:\n>     + ${code}\n\nWhy?`, `Now:\n\`\`\`\n${code}\nrun();\n\`\`\``);
+  const { text } = await read();
+  expect(text).not.toContain('REDACTED');
+  expect(text).toMatch(/a\.ts, line 7:\n> > +… a redacted line[^]*see the file\n> run\(\);/);
+});
+
 it('a huge session fits into 8,000 characters, and no cut exposes part of a secret', async () => {
   const { turn, hook, use, read } = await open();
   await turn(`${'Fix it. '.repeat(247)}${TOKEN} ${'more '.repeat(9000)}`, 'a\n'.repeat(9000));
