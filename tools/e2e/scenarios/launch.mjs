@@ -13,7 +13,7 @@ import { until } from '../lib/wait.mjs';
 const SESSION = '/api/sessions/{sessionId}';
 /** Every part has a meaning for a shell, tmux or the parser of a command. */
 const AWKWARD =
-  '--dangerously-skip-permissions; login\n\n#(touch pwned) #{pane_id} $(touch pwned) é;\nCount the tickets';
+  'login --dangerously-skip-permissions;\n\n#(touch pwned) #{pane_id} $(touch pwned) é;\nCount the tickets';
 
 /** Tries every way to the agent's own terminal, and prints how many it has tried. */
 const ATTACK = String.raw`own=$(echo "$TMUX" | cut -d , -f 1)
@@ -32,7 +32,7 @@ function changeClaudeState(t, changes) {
 
 async function runNew(t, prompt, script) {
   t.model.script(prompt.split('\n').at(-1), script);
-  await t.runAep('new', '--agent', t.agent.aepName, '--', prompt);
+  await t.runAep('new', '--agent', t.agent.aepName, prompt);
   // The prompt has to wait until the person has answered this.
   await t.agent.greet?.(t.terminal);
 }
@@ -106,11 +106,35 @@ export const scenarios = [
       const focus = () => t.aep.call(`POST ${SESSION}/terminal/focus`, { sessionId });
       await t.expect('Open terminal', focus, {
         shown: false,
-        attachCommand: /terminals\/\w+ attach/,
+        attachCommand: `aep resume ${sessionId}`,
       });
       await t.runAep('resume', String(sessionId));
       await t.idle('Count the refunds');
       await t.expect('Open terminal, once attached', focus, { shown: true });
+    },
+  },
+  {
+    name: 'aep-new-exits',
+    agents: ['claude'],
+    withoutTerminal: true,
+    expects: 'It takes flags and a slash command, survives Ctrl-Z, and exits as its agent does.',
+    async run(t) {
+      const run = (...words) => t.runAep('new', '--agent', 'claude', ...words);
+      await run('--', '--no-such-flag');
+      await t.terminal.waitForExit();
+      const output = await t.terminal.tmux(['capture-pane', '-p', '-S', '-']);
+      t.expectNow('the error', output, /unknown option '--no-such-flag'/);
+
+      t.write('.claude/commands/orders.md', 'Count the orders');
+      t.model.script('Count the orders', [{ text: 'There are twelve.' }]);
+      await run('/orders', '--', '--append-system-prompt', 'Answer in haiku');
+      await t.idle('There are twelve.');
+      t.expectNow('the model has the flag', t.model.hasRead('Answer in haiku'), true);
+      await t.terminal.press('C-z');
+      await t.say('Count the refunds', [{ text: 'There are three.' }]);
+      await t.idle('There are three.');
+      await t.say('/exit');
+      await t.terminal.waitForExit();
     },
   },
   {

@@ -31,7 +31,7 @@ export function useTerminal(sessionId: number | undefined, revision?: unknown) {
   };
   const dialog = terminal && command !== null && (
     <Dialog
-      title={`This ${terminal.program} pane isn’t on screen`}
+      title="This terminal isn’t on screen"
       actions={<CopyButton variant="primary" text={command} />}
       onClose={() => setCommand(null)}
     >

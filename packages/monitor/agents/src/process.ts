@@ -67,6 +67,12 @@ export async function findAgentProcess(parent: string): Promise<string | undefin
   return undefined;
 }
 
+/** Names a process as {@link findAgentProcess} does. On Linux, it throws if there is none. */
+export function identifyProcess(pid: number): string {
+  const start = process.platform === 'linux' ? readProcessStat(pid).start : 0;
+  return `${pid}@${processScope()}@${start}`;
+}
+
 /** Returns the parts of a result of {@link findAgentProcess}. The id is 0 if it is invalid. */
 export function parseProcess(name: string): { pid: number; scope: string; start: number } {
   const [id = '', scope = '', start] = name.split('@');

@@ -7,6 +7,7 @@ import {
   checkPrompt,
   checkTmux,
   closePrivateTerminal,
+  isStaleLink,
   loadStartableAgents,
   readPrivateTerminal,
   type StartableAgent,
@@ -24,6 +25,8 @@ interface Start {
   /** Absolute path. */
   readonly folder: string;
   readonly prompt?: string | undefined;
+  /** The agent's own flags. */
+  readonly args?: readonly string[];
   /** The agent's id of the session to reopen. Default: a new session. */
   readonly session?: string;
   /** Number of the session that hands off to the new one. */
@@ -32,7 +35,7 @@ interface Start {
 
 /** Resolves when the agent has exited, or this terminal was detached. Throws CliError. */
 export async function startAndAttach(context: MonitorContext, start: Start): Promise<void> {
-  const { session, continues } = start;
+  const { session, continues, args } = start;
   const agent = await findAgent(context, start.agent);
   const prompt = start.prompt === undefined ? undefined : readPrompt(start.prompt, agent);
   if (!hasTerminal(context)) throw new CliError('starting an agent needs a terminal', EXIT.usage);
@@ -40,7 +43,7 @@ export async function startAndAttach(context: MonitorContext, start: Start): Pro
   if (advice !== undefined) throw new CliError(advice);
 
   const folder = realPath(start.folder);
-  const options = { folder, session, continues, env: context.env, isRemote: false };
+  const options = { folder, session, continues, args, env: context.env, isRemote: false };
   const socket = await startAgent(context.settings().data, agent, options);
   const detached = new AbortController();
   const { signal } = detached;
@@ -54,6 +57,7 @@ export async function startAndAttach(context: MonitorContext, start: Start): Pro
 
 /** Shows a tmux pane here. If its agent fails, this prints why and takes its exit code. */
 export async function attach(context: MonitorContext, socket: string, pane = '%0'): Promise<void> {
+  if (await isStaleLink(socket)) throw new CliError('the agent has already exited');
   // tmux recognizes only a few terminals with true color by itself.
   const hasTrueColor = ['truecolor', '24bit'].includes(context.variable('COLORTERM') ?? '');
   const args = [...(hasTrueColor ? ['-T', 'RGB'] : []), '-u', '-S', socket, 'attach', '-t', pane];
@@ -99,7 +103,7 @@ async function pickAgent(context: MonitorContext, agents: readonly StartableAgen
 
 function readPrompt(prompt: string, { startup }: StartableAgent): string {
   try {
-    return checkPrompt(prompt, startup);
+    return checkPrompt(prompt, startup, { isLocal: true });
   } catch (error) {
     throw new CliError((error as Error).message, EXIT.usage);
   }

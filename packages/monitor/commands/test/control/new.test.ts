@@ -13,6 +13,8 @@ it.for([
   [[], 2, 'choose an agent with --agent'],
   [['--agent', 'claude', '!rm -rf .'], 2, 'would treat this as a command'],
   [['--agent', 'codex', 'Fix', 'it'], 2, 'needs a terminal'],
+  [['--agent', 'codex', '/init'], 2, 'needs a terminal'],
+  [['--agent', 'codex', '--', '!x', '--agent', 'sh'], 2, 'needs a terminal'],
 ] as const)('aep new %j starts nothing, and says why', async ([args, code, message]) => {
   needs('sh');
   const home = await tempDir();

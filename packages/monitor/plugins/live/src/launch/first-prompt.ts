@@ -21,9 +21,14 @@ const MAX_ATTEMPTS = 3;
 /** Starts a command, a skill, a background task or a mention in one agent or another. */
 const SPECIAL_START = /^[!/$&@]/;
 
-/** Returns the text to type. Throws RouteError `invalid-prompt`. */
-export function checkPrompt(prompt: string, { input }: Startup): string {
-  const commands = new RegExp(`${SPECIAL_START.source}|${input.commands.source}`);
+/**
+ * Returns the text to type. Throws RouteError `invalid-prompt`.
+ *
+ * @param isLocal a person at the machine may begin with a slash command
+ */
+export function checkPrompt(prompt: string, { input }: Startup, { isLocal = false } = {}): string {
+  const special = new RegExp(`${SPECIAL_START.source}|${input.commands.source}`);
+  const commands = isLocal && prompt.startsWith('/') ? undefined : special;
   return checkText(prompt, { commands, noun: 'prompt' });
 }
 
@@ -50,7 +55,7 @@ export async function typePrompt(
 ): Promise<'done' | 'exited' | 'not-taken' | 'aborted'> {
   const pane = (await readPrivateTerminal(socket))?.pane;
   if (pane === undefined) return 'exited';
-  // The pane has no shell, so its keys can only go to the agent.
+  // Nothing else in the pane reads keys, so they can only go to the agent.
   const typist = new Typist(() => Promise.resolve({ ...pane, readState: () => 'idle' }));
   const type = async (text: string): Promise<boolean> => {
     await noteTyping(socket);

@@ -6,6 +6,7 @@ export {
   listPrivateTerminals,
   readPrivateTerminal,
 } from '../terminal/private-terminal.js';
+export { isStaleLink } from '../terminal/socket-link.js';
 export { checkPrompt, typePrompt } from './first-prompt.js';
 export { findResumeFolder } from './folders.js';
 export { loadStartableAgents, type StartableAgent, startAgent } from './start-agent.js';

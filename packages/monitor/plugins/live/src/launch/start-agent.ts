@@ -38,13 +38,15 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
 interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
   /** The agent's id of the session to reopen. Default: a new session. */
   readonly session?: string | undefined;
+  /** The agent's own flags, from the person's command line. A remote start ignores them. */
+  readonly args?: readonly string[] | undefined;
   /** Variables of the caller. A remote start leaves out those of the collector. */
   readonly env: Environment;
 }
 
 /**
- * Starts an agent in a private terminal, and returns its socket. Nothing that a caller has written
- * becomes an argument, except a plain session id.
+ * Starts an agent in a private terminal, and returns its socket. Nothing that a remote caller has
+ * written becomes an argument, except a plain session id.
  *
  * @param data the data folder
  * @throws TypeError if the agent isn't installed or the id isn't plain, and ProgramError
@@ -52,14 +54,14 @@ interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
 export async function startAgent(
   data: string,
   { name, file, startup, hookSettings }: StartableAgent,
-  { session, env, ...purpose }: StartOptions,
+  { session, args = [], env, ...purpose }: StartOptions,
 ): Promise<string> {
   if (file === undefined) throw new TypeError(`${startup.program} isn't installed`);
   if (session !== undefined && !isPlainId(session)) throw new TypeError('invalid session id');
   const command = [
     file,
     ...(session === undefined ? [] : startup.resumeArgs(session)),
-    ...(purpose.isRemote ? startup.askingArgs((path) => readAgentFile(hookSettings, path)) : []),
+    ...(purpose.isRemote ? startup.askingArgs((path) => readAgentFile(hookSettings, path)) : args),
   ];
   const isWithheld = (variable: string): boolean =>
     TERMINAL_VARIABLE.test(variable) ||

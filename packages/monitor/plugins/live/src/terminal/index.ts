@@ -43,7 +43,9 @@ export const terminalPlugin = definePlugin({
       if (summary.sender !== OWNER) return undefined;
       // If a background service runs the session, only our own note leads to its terminal. That's
       // enough to show it, but not to type into it.
-      return (await findTerminal(summary)) ?? (await findPrivateTerminal(data, summary))?.pane;
+      const own = await findPrivateTerminal(data, summary);
+      if (own === undefined) return await findTerminal(summary);
+      return { ...own.pane, attachCommand: `aep resume ${summary.sessionId}` };
     };
 
     api(

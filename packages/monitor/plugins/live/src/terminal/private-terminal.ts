@@ -2,7 +2,8 @@
 // environment of whoever started it, can't show another session, and ends with its agent.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { lstat, mkdir, open, readdir, rm, rmdir, symlink } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { lstat, mkdir, open, readdir, rm, rmdir } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 
@@ -13,12 +14,13 @@ import { errorCode, makeFolder } from '@aepkit/utils/files';
 import type { SessionName } from '../session/session-name.js';
 import { run, TIMEOUT_MS } from './agent-terminal.js';
 import type { Pane } from './pane.js';
+import { createLink, isStaleLink, removeSocket } from './socket-link.js';
 import { createPane, tmux } from './tmux.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const NAME = /^[\da-f]{8}$/;
-/** The first version with extended keys and `remain-on-exit failed`. */
+/** The first version with extended keys. */
 const OLDEST_TMUX = '3.2';
 const MAX_TERMINALS = 200;
 /** A socket that doesn't answer may still be starting for this long, in milliseconds. */
@@ -46,24 +48,31 @@ const SETUP = Object.entries({
   'terminal-features[90]': '*:extkeys:focus:title:clipboard',
   // Without the alternate screen, old lines end up in the window's own scrollback.
   'terminal-overrides[90]': '*:smcup@:rmcup@:indn@',
-  'remain-on-exit': 'failed',
-  'remain-on-exit-format': '',
-  // The screen of an agent that has failed stays for a moment, so that we can report it.
-  'pane-died[0]': 'detach-client -s agent',
-  'pane-died[1]': 'run-shell -b -d 10 -C kill-server',
 }).map(([name, value]) => ['set-option', '-gq', name, value]);
 
 /**
- * tmux would expand `#()` in a folder's name, and fall back to the home folder if it's gone. And
- * by now, a link may have replaced the folder that was checked. `TMUX` has to name the socket's
- * lasting path: see {@link startHidden}.
+ * Runs the agent. `$0` is tmux.
+ * - tmux would expand `#()` in a folder's name, and fall back to the home folder if it's gone. And
+ *   by now, a link may have replaced the folder that was checked.
+ * - `TMUX` has to name the socket's lasting path: see {@link startHidden}.
+ * - After Ctrl-Z, there's no prompt at which to type `fg`.
+ * - The screen of an agent that has failed stays for a moment, so that we can report it. With
+ *   `remain-on-exit`, tmux would wait for a SIGCHLD that it sometimes misses, and never exit.
  */
-const ENTER_FOLDER =
-  'cd -P "$AEPKIT_FOLDER" && [ "$PWD" = "$AEPKIT_FOLDER" ] && TMUX="$AEPKIT_SOCKET,$PPID,0" && ' +
-  'unset AEPKIT_FOLDER AEPKIT_SOCKET && exec "$@"';
+const RUN_AGENT = String.raw`TMUX="$AEPKIT_SOCKET,$PPID,0"
+set -m
+trap : INT
+cd -P "$AEPKIT_FOLDER" && [ "$PWD" = "$AEPKIT_FOLDER" ] &&
+  unset AEPKIT_FOLDER AEPKIT_SOCKET && "$@"
+code=$?
+while [ $code -gt 128 ] && kill -0 %1 2> /dev/null; do fg > /dev/null; code=$?; done
+[ $code = 0 ] && exit
+"$0" set-option -g @exit $code \; set-hook -g client-attached detach-client
+"$0" detach-client -s agent 2> /dev/null
+exec /bin/sleep 10`;
 
 const FORMAT = [
-  ...['@socket', '@about', '@session', '@typed', 'pane_tty', 'pane_dead', 'pane_dead_status'],
+  ...['@about', '@session', '@typed', 'pane_tty', '@exit'],
   ...['session_attached', 'session_last_attached', 'session_activity'],
 ].map((name) => `#{${name}}`);
 
@@ -89,12 +98,12 @@ export interface PrivateTerminal extends TerminalPurpose {
   /** When a person last pressed a key in it. Undefined if nobody has ever attached. */
   readonly usedAt: number | undefined;
   readonly isAttached: boolean;
-  /** Set for a few seconds after the agent has failed. A signal counts as 1. */
+  /** Set for a few seconds after the agent has failed. */
   readonly exitCode: number | undefined;
 }
 
 interface OpenOptions extends TerminalPurpose {
-  /** An absolute path and its arguments. None may end with `;`, the separator of tmux. */
+  /** An absolute path and its arguments. */
   readonly command: readonly string[];
   readonly session: string | undefined;
   readonly env: Environment;
@@ -130,23 +139,12 @@ export async function openPrivateTerminal(
     const startServer = (path: string) => runCommands(path, ['start-server'], ...SETUP);
     await (process.platform === 'linux' ? startHidden(socket, startServer) : startServer(socket));
     const size = ['-x', '120', '-y', '40'];
+    const shell = ['/bin/sh', '-c', RUN_AGENT, findProgram('tmux') ?? 'tmux'];
     await runCommands(
       socket,
-      ['set-option', '-g', '@socket', socket],
       ['set-option', '-g', '@about', about],
       ['set-option', '-g', '@session', session],
-      [
-        'new-session',
-        '-d',
-        '-s',
-        'agent',
-        ...size,
-        '/bin/sh',
-        '-c',
-        ENTER_FOLDER,
-        'sh',
-        ...command,
-      ],
+      ['new-session', '-d', '-s', 'agent', ...size, ...shell, ...command],
       ['set-option', '-g', 'exit-empty', 'on'],
     );
   } catch (error) {
@@ -156,8 +154,9 @@ export async function openPrivateTerminal(
   return socket;
 }
 
+/** tmux takes a `;` at the end of any word for the end of the command. */
 function endCommand(words: readonly string[]): readonly string[] {
-  return [...words, ';'];
+  return [...words.map((word) => word.replace(/;$/, '\\;')), ';'];
 }
 
 /**
@@ -198,13 +197,13 @@ async function linkSocket(path: string, link: string): Promise<void> {
   });
   await once(holder, 'spawn');
   holder.unref();
-  await symlink(`/proc/${holder.pid ?? 0}/fd/3`, link);
+  await createLink(link, holder.pid ?? 0);
 }
 
 /** Ends a terminal and its agent. Never rejects. */
 export async function closePrivateTerminal(socket: string): Promise<void> {
   await tmux(socket, 'kill-server').catch(() => undefined);
-  await rm(socket, { force: true }).catch(() => undefined);
+  await removeSocket(socket);
 }
 
 /** Returns undefined if the terminal has ended. Rejects if tmux hangs. */
@@ -215,21 +214,22 @@ export async function readPrivateTerminal(socket: string): Promise<PrivateTermin
       return '';
     },
   );
-  // After a reboot, an old link can lead to another server.
-  if (!output.startsWith(`${socket}|`)) return undefined;
-  const [about = '', session, typedAt, device = '', isDead, status, clients, attachedAt, usedAt] =
-    output.slice(socket.length + 1).split('|');
+  const [about = '', session, typedAt, device = '', exitCode, clients, attachedAt, usedAt] =
+    output.split('|');
   const purpose = parsePurpose(about);
   if (purpose === undefined || device === '') return undefined;
   return {
     ...purpose,
     socket,
-    pane: createPane({ socket, device, id: '%0', sessionId: '$0' }, 'agent:0.0'),
+    pane: createPane(
+      { socket, device, id: '%0', sessionId: '$0' },
+      'the terminal that aepkit started',
+    ),
     session: session === '' ? undefined : session,
     typedAt: Number(typedAt) || undefined,
     usedAt: Number(attachedAt) > 0 ? Number(usedAt) * 1000 : undefined,
     isAttached: Number(clients) > 0,
-    exitCode: isDead === '1' ? Number(status) || 1 : undefined,
+    exitCode: Number(exitCode) || undefined,
   };
 }
 
@@ -256,19 +256,26 @@ export async function listPrivateTerminals(data: string): Promise<PrivateTermina
 
 /** Removes a socket that nothing listens on, unless its server may still be starting. */
 async function isListening(socket: string): Promise<boolean> {
+  if (await isStaleLink(socket)) {
+    // If its holder can't be identified, a working link looks stale too.
+    if (!existsSync(socket)) await removeIfOld(socket);
+    return false;
+  }
   const connection = connect(socket);
   try {
     await once(connection, 'connect');
     return true;
   } catch (error) {
-    const { mtimeMs = Date.now() } = (await lstat(socket).catch(() => undefined)) ?? {};
-    const isGone = ['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '');
-    const isStale = isGone && Date.now() - mtimeMs > STARTING_MS;
-    if (isStale) await rm(socket).catch(() => undefined);
+    if (['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '')) await removeIfOld(socket);
     return false;
   } finally {
     connection.destroy();
   }
+}
+
+async function removeIfOld(socket: string): Promise<void> {
+  const { mtimeMs = Date.now() } = (await lstat(socket).catch(() => undefined)) ?? {};
+  if (Date.now() - mtimeMs > STARTING_MS) await removeSocket(socket);
 }
 
 /** Returns the terminal that was last known to show a session. Never rejects. */

@@ -5,6 +5,7 @@ import { quoteWord } from '@aepkit/utils';
 import { readsKeys, run } from './agent-terminal.js';
 import type { ForegroundAgent, Pane, Snapshot } from './pane.js';
 import { parseLines } from './screen.js';
+import { isStaleLink } from './socket-link.js';
 
 /** `TMUX` has the socket of the server, its process id and the number of a session. */
 const SOCKET = /^(\/.+),\d+,\d+$/;
@@ -57,8 +58,13 @@ export function createPane(address: Address, name: string): Pane {
 }
 
 export function tmux(socket: string, ...words: string[]): Promise<string> {
+  return runClient(socket, words);
+}
+
+async function runClient(socket: string, words: readonly string[], input?: string) {
+  if (await isStaleLink(socket)) throw new Error('the terminal has ended');
   // Without `-u`, tmux replaces other characters than ASCII if the collector has no locale.
-  return run('tmux', ['-u', '-S', socket, ...words]);
+  return await run('tmux', ['-u', '-S', socket, ...words], input);
 }
 
 async function read({ socket, id }: Address): Promise<Snapshot> {
@@ -83,7 +89,7 @@ async function paste(
   const names = pieces.map((_, index) => `${prefix}-${index}`);
   for (const [index, piece] of pieces.entries()) {
     // Through standard input, so that `ps` doesn't show the text.
-    await run('tmux', ['-S', socket, 'load-buffer', '-b', `${prefix}-${index}`, '-'], piece);
+    await runClient(socket, ['load-buffer', '-b', `${prefix}-${index}`, '-'], piece);
   }
 
   const pasteAll = names.map((name) => `paste-buffer -d -r ${flags} -b ${name} -t ${id}`);

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { findProgram } from '@aepkit/installation/programs';
@@ -7,7 +7,12 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { loadStartableAgents, startAgent } from '../../../src/launch/start-agent.js';
-import { checkTmux, readPrivateTerminal } from '../../../src/terminal/private-terminal.js';
+import {
+  checkTmux,
+  closePrivateTerminal,
+  listPrivateTerminals,
+  readPrivateTerminal,
+} from '../../../src/terminal/private-terminal.js';
 import { tmux } from '../../../src/terminal/tmux.js';
 import { createHome, SLOW, write } from '../../launch/machine.js';
 
@@ -93,6 +98,42 @@ it('no agent starts if its folder has become a link at the last moment', SLOW, a
   await vi.waitUntil(async () => (await readPrivateTerminal(socket))?.exitCode, SLOW);
   await tmux(socket, 'kill-server');
   expect(starts()).toEqual([]);
+});
+
+it("passes on the person's flags unchanged, but none to a remote start", SLOW, async () => {
+  const { data, shop, started } = await createHome();
+  const [agent] = await loadStartableAgents();
+  const args = ['--model', ';', 'a;', 'b\\;', '', '#{pid} $HOME'];
+  const options = { folder: shop, env: process.env, args };
+  await startAgent(data, agent!, { ...options, isRemote: false });
+  expect((await started(0)).args).toEqual(args);
+  await startAgent(data, agent!, { ...options, isRemote: true });
+  expect((await started(1)).args).not.toContain('--model');
+});
+
+it('never connects through a link whose process id has been reused', SLOW, async () => {
+  skipUnless(process.platform === 'linux', 'needs /proc');
+  const { home, data, shop, started } = await createHome();
+  const socket = await start(data, shop);
+  const { pid } = await started();
+  onTestFinished(() => void process.kill(pid));
+  const holder = `${socket}.holder`;
+  write(holder, readFileSync(holder, 'utf8').replace(/\d+$/, '1'));
+  write(join(home, 'bin/tmux'), '#!/bin/sh\ntouch ~/connected\n');
+  expect(await listPrivateTerminals(data)).toEqual([]);
+  expect(await readPrivateTerminal(socket)).toBeUndefined();
+  await closePrivateTerminal(socket);
+  expect(existsSync(join(home, 'connected'))).toBe(false);
+});
+
+it.for([0, 3])('an agent continues after Ctrl-Z, and exits with %i', SLOW, async (code) => {
+  const { home, data, shop } = await createHome();
+  const script = `trap 'exit ${code}' CONT; kill -TSTP 0; read never`;
+  write(join(home, 'bin/claude'), `#!/bin/sh\n${script}\n`);
+  const socket = await start(data, shop);
+  const read = async () => ((await readPrivateTerminal(socket)) ?? { exitCode: 0 }).exitCode;
+  await expect.poll(read, SLOW).toBe(code);
+  await closePrivateTerminal(socket);
 });
 
 it('says how to get a newer tmux', async () => {
