@@ -138,7 +138,7 @@ export const scenarios = [
         { kind: 'edits', fileCount: 2, linesAdded: 2, linesRemoved: 1 },
         { kind: 'commit', title: 'Mend the price' },
         { kind: 'text', text: ANSWER },
-        { kind: 'end', outcome: 'done', changedFiles: 2, uncommittedFiles: 1 },
+        { kind: 'end', outcome: 'done', changedFiles: 2 },
       ];
       const withoutCalls = async () =>
         (await readItems(t)).filter(({ kind }) => !kind.startsWith('call'));

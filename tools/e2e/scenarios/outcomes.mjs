@@ -59,7 +59,7 @@ async function play(t, check) {
     { text: 'It is fixed.' },
   ]);
   await t.idle('It is fixed.');
-  await check({ tests: 'passed', testsPassed: 2, changedFiles: 1, uncommittedFiles: 1 });
+  await check({ tests: 'passed', testsPassed: 2, changedFiles: 1 });
 
   // This run prints nothing, so only its exit status can tell.
   await t.say('yes', [runs('make test'), runs(COMMIT), { text: 'It is committed.' }]);
@@ -76,7 +76,7 @@ function backdateMessages(t) {
   database.close();
 }
 
-const AT_THE_END = { tests: 'passed', testsPassed: null, changedFiles: 1, uncommittedFiles: 0 };
+const AT_THE_END = { tests: 'passed', testsPassed: null, changedFiles: 1 };
 
 const expectSession = (t, work) =>
   t.expect('the session', () => t.aep.sessions(), [{ outcome: 'done', ...work }]);
@@ -86,7 +86,7 @@ async function expectConversation(t) {
   for (const line of [
     /× node --test · 1 failed: .*off by a cent/,
     /✓ node --test 2>&1 \| tail -20 · 2 passed/,
-    /Done.* · 2 tests passed · 1 file \+1 −1 · uncommitted/,
+    /Done.* · 2 tests passed · 1 file \+1 −1/,
     /✓ make test · passed/,
     /Committed [\da-f]{7} Round totals/,
   ]) {

@@ -1,4 +1,4 @@
-// What came of a session or turn: tests, changed lines and commits. Unknown facts are left out.
+// What came of a session or turn: tests and changed lines. Unknown facts are left out.
 import type { Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
@@ -55,9 +55,4 @@ export function LineCounts({ linesAdded, linesRemoved }: LineCountsProps) {
       {!!linesRemoved && <span class="removed">−{formatNumber(linesRemoved)}</span>}
     </span>
   );
-}
-
-export function describeCommit(work: Pick<Session, 'changedFiles' | 'uncommittedFiles'>) {
-  if (!work.changedFiles || work.uncommittedFiles === null) return undefined;
-  return work.uncommittedFiles === 0 ? 'Committed' : 'Uncommitted';
 }

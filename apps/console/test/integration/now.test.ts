@@ -98,9 +98,7 @@ it('a request is its row, opened, with the outcome so far and what led up to it'
   await open();
   const card = role(page, 'article', 'Fix cart totals that are off by a cent');
   await card.getByText('I’ll push the branch first.').waitFor();
-  expect(await card.innerText()).toMatch(
-    /Wants to run[^]*shop\s+fix\/rounding\s+Tests passed[^]*Committed/,
-  );
+  expect(await card.innerText()).toMatch(/Wants to run[^]*shop\s+fix\/rounding\s+Tests passed/);
   expect(await page.getByRole('listitem').count()).toBe(0);
 });
 

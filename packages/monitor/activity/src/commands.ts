@@ -5,8 +5,10 @@ import { elementsOf, quoteWord } from '@aepkit/utils';
 
 import { type Change, memberAt, type SessionActivity, type Step, stringAt } from './activity.js';
 import { nameCommand } from './command-name.js';
-import { isDetached } from './command-output.js';
-import { judgeGit, planGit, readGitOutput } from './git-commands.js';
+import { isDetached, readOutput } from './command-output.js';
+import { listCommits } from './commits.js';
+import { type GitAction, planGit } from './git-commands.js';
+import { findQuietCommits, judgeGit, readGitOutput } from './git-results.js';
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
 import type { Call, TestResult } from './rows.js';
@@ -31,13 +33,29 @@ export function findCommandLine(input: JsonValue | undefined): string | undefine
 }
 
 /** Returns the commands in the input of a call, and the folder in which they start. */
-export function readCommandCall(
+function readCommandCall(
   input: JsonValue | undefined,
   current: string | null,
 ): { commands: ShellCommand[]; start: string | null } {
   const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
   const start = folder === null ? current : resolvePath(folder, current);
   return { commands: parseShell(findCommandLine(input) ?? ''), start };
+}
+
+/**
+ * Returns what the Git commands in the input of a shell call would do, in their order.
+ *
+ * @param folder where the call starts, unless its input names a folder
+ * @param end the data of its `tool.completed`. With it, only what has taken effect is returned
+ */
+export function findGitActions(input: JsonValue, folder: string, end?: JsonValue): GitAction[] {
+  const { commands, start } = readCommandCall(input, folder);
+  const actions = planGit(commands, start);
+  if (end === undefined) return actions;
+  const output = readOutput(end);
+  const runsOn = isDetached(input) || isDetached(findResult(end), output);
+  const isSuccess = !runsOn && (stringAt(end, 'status') ?? 'success') === 'success';
+  return judgeGit(actions, readGitOutput(actions, output), isSuccess ? 'success' : 'unknown');
 }
 
 export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
@@ -59,17 +77,17 @@ export function startCommand({ activity }: Step, call: Call, input: JsonValue | 
 }
 
 /** Takes the output of a call that has ended, and gives the call its test result. */
-export function endCommand(step: Step, call: Call, readOutput: () => readonly string[]): void {
+export function endCommand(step: Step, call: Call, getOutput: () => readonly string[]): void {
   const { activity } = step;
   const command = activity.ledger.commands.find((open) => open.call === call.number);
   if (command === undefined || call.outcome === 'denied') return;
-  const output = readOutput();
+  const output = getOutput();
   command.ended = {
     time: step.time,
     call: call.number,
     turn: call.turn,
     tests: command.tests && readTestOutput(output),
-    git: readGitOutput(output),
+    git: readGitOutput(command.git, output),
   };
   const runsOn = command.isDetached || isDetached(findResult(step.data), output);
   const exit = runsOn ? 'unknown' : findExit(step, call);
@@ -103,7 +121,14 @@ export function judgeCommand(step: Step, call: number, exit: Exit): TestResult |
   if (exit !== 'unknown') command.exit = exit;
   const { tests: testOutput, git: gitOutput, ...moment } = command.ended;
   const tests = command.tests && testOutput && judgeTests(command.tests, testOutput, command.exit);
-  addVerdict(step, moment, { tests, git: judgeGit(command.git, gitOutput, command.exit) });
+  const git = judgeGit(command.git, gitOutput, command.exit);
+  addVerdict(step, moment, { tests, git });
+  // While the call is open, a hook may still bring the output that announces its commits.
+  if (!command.hasListedCommits && !step.activity.openCalls.some(({ number }) => number === call)) {
+    const commits = findQuietCommits(git, gitOutput);
+    listCommits(step, moment, commits);
+    command.hasListedCommits = commits.length > 0;
+  }
   return tests;
 }
 

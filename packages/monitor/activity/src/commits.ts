@@ -1,11 +1,11 @@
-// Finds commits and pull requests in the output of calls. Only output counts, because a command
-// alone does not show that it has worked.
+// Lists the commits and pull requests of calls.
 import { type Step, stringAt } from './activity.js';
-import { COMMIT_LINE } from './git-commands.js';
+import type { Moment } from './changed-files.js';
+import { findCommits, type SeenCommit } from './git-results.js';
 import type { Call, Commit } from './rows.js';
 import { findToolAction } from './tools.js';
 
-/** Maximum number of commits, and of pull requests, from one call. */
+/** Maximum number of pull requests from one call. */
 const MAX_PER_CALL = 100;
 
 const COMMITS = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
@@ -16,14 +16,14 @@ const REQUEST_URL = /https:\/\/[\w.:/-]{1,300}\/(?:pull|merge_requests)\/\d{1,10
 const EXISTING_REQUEST = /already exists:\s*https:\S+/g;
 const TITLE_FLAG = /\s(?:--title[\s=]|-t\s)\s*(?:"(?<double>[^"\n]*)"|'(?<single>[^'\n]*)')/;
 
-type Found = Pick<Commit, 'kind' | 'ref' | 'branch' | 'title'>;
+type Found = SeenCommit & Partial<Pick<Commit, 'kind'>>;
 
-/** Adds the commits and pull requests of a call that has ended. It may have failed afterwards. */
+/** Adds the commits and pull requests in the output of a call. It may have failed afterwards. */
 export function addCommits(step: Step, call: Call, readOutput: () => readonly string[]): void {
   const command = findToolAction(call.tool) === 'command' ? (call.text ?? '') : '';
   // The row has only the beginning of a long command.
   const planned = step.activity.ledger.commands.find((open) => open.call === call.number);
-  const commits = COMMITS.test(command) || planned?.git.some(({ kind }) => kind === 'commit');
+  const commits = COMMITS.test(command) || planned?.git.some(({ effect }) => effect === 'commit');
 
   const found: Found[] = [];
   if (commits === true) found.push(...findCommits(readOutput()));
@@ -32,21 +32,21 @@ export function addCommits(step: Step, call: Call, readOutput: () => readonly st
     found.push(...findRequests(readOutput(), '').slice(0, 1));
   }
 
-  for (const commit of found) {
-    step.activity.commits += 1;
-    const row = { number: step.activity.commits, call: call.number, time: step.time, ...commit };
-    step.changed({ kind: 'commit', row });
-  }
+  listCommits(step, { call: call.number, time: step.time }, found);
 }
 
-function findCommits(output: readonly string[]): Found[] {
-  const matches = output.map((line) => COMMIT_LINE.exec(line)).filter((match) => match !== null);
-  return matches.slice(0, MAX_PER_CALL).map(({ groups }) => ({
-    kind: 'commit',
-    ref: groups?.hash ?? '',
-    branch: stringAt(groups?.branch),
-    title: stringAt(groups?.title?.trim()),
-  }));
+export function listCommits(
+  { activity, changed }: Step,
+  { call, time }: Omit<Moment, 'turn'>,
+  found: readonly Found[],
+): void {
+  for (const commit of found) {
+    activity.commits += 1;
+    changed({
+      kind: 'commit',
+      row: { number: activity.commits, call, time, kind: 'commit', ...commit },
+    });
+  }
 }
 
 function findRequests(output: readonly string[], command: string): Found[] {

@@ -1,229 +1,307 @@
-// Reads what a command line does to Git's index, to tell which changed files a commit has taken.
-import { resolvePath } from './paths.js';
+// The one grammar of Git commands: what a command line would do to changed files. It doesn't see
+// into scripts, aliases or `$(…)`.
+import { stringAt } from './activity.js';
+import { isAbsolute, resolvePath } from './paths.js';
 import { isIncidental, type ShellCommand } from './shell.js';
 import { skipFlags } from './shell-wrappers.js';
-import type { Exit } from './test-runs.js';
 
-/** The effect of one command on the files that it covers. */
-export interface GitAction {
-  /**
-   * `discard` throws changes away, `remove` deletes files without Git, and `rewind` takes commits
-   * back. `status` only tells something if it finds nothing to commit.
-   */
-  readonly kind: 'stage' | 'unstage' | 'commit' | 'discard' | 'remove' | 'rewind' | 'status';
-  /** Where it runs. Null if the session's folder is unknown. */
+/** How a file differs from the last commit. */
+export type GitChange = 'staged' | 'unstaged' | 'untracked';
+
+/** What one Git command, or `rm`, does to changed files. */
+export interface GitAction extends Pick<ShellCommand, 'setsStatus'> {
+  /** `remove` deletes files. `status` only tells something if it finds nothing to commit. */
+  readonly effect: 'discard' | 'stash' | 'stage' | 'unstage' | 'commit' | 'remove' | 'status';
+  readonly takes: readonly GitChange[];
+  /** Where it runs. It may begin with `~`. Null if the session's folder is unknown. */
   readonly folder: string | null;
-  /** The paths that it names, or else the files that it takes. */
-  readonly covers: readonly string[] | 'all' | 'tracked' | 'staged';
-  /** False if it may not have run, or may cover fewer files. */
-  readonly isCertain: boolean;
-  /** Number of files in a commit, if Git has printed it. */
-  readonly files?: number | null | undefined;
-}
-
-/** An action whose call hasn't ended yet. */
-export interface GitPlan extends GitAction, Pick<ShellCommand, 'setsStatus'> {
+  /** Files and folders, each with at most one `*`. Without any, it covers the whole worktree. */
+  readonly paths: readonly string[];
+  /** Whether it may take less than that, as with a variable or a name that could be a branch. */
+  readonly isVague: boolean;
   /** Whether it runs whatever the commands before it do. */
   readonly alwaysRuns: boolean;
-  /** Whether its output may be missing. */
-  readonly isQuiet: boolean;
-  /** Whether nothing follows it that could make the line fail. */
-  readonly isLast: boolean;
+  /** The subject of a commit, if the command spells it out. */
+  readonly title?: string | null;
 }
 
-/** What the output of a command line says about Git. */
-export interface GitOutput {
-  /** For each commit, its number of files. */
-  readonly commits: readonly (number | null)[];
-  readonly hasError: boolean;
-  readonly isClean: boolean;
+type Effect = Pick<GitAction, 'effect' | 'takes' | 'paths'> & Partial<Pick<GitAction, 'isVague'>>;
+
+/** A working folder. After `cd "$DIR"`, the one before is our best guess. */
+interface Place {
+  readonly folder: string | null;
+  readonly isGuessed: boolean;
+}
+
+interface Arguments {
+  /** Whether one of these flags is given, such as `-f` or `--force`. */
+  readonly has: (...flags: string[]) => boolean;
+  /** The first value of one of these flags. */
+  readonly get: (...flags: string[]) => string | undefined;
+  /** The words that aren't flags, before and after `--`. */
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+  readonly paths: readonly string[];
 }
 
 const MAX_ACTIONS = 20;
 const MAX_PATHS = 100;
 const MAX_PATH_CHARS = 500;
 
+const TRACKED = ['staged', 'unstaged'] as const;
+const ANY_CHANGE = [...TRACKED, 'untracked'] as const;
 const GIT_FLAGS = /^(?:-[Cc]|--git-dir|--work-tree)$/;
-const VALUE_FLAGS =
-  /^(?:-[a-z]*[mFCct]|--(?:message|file|author|date|fixup|squash|trailer|cleanup|source|reuse-message|template))$/;
-const PICKS_HUNKS = /^(?:-[pie]|--patch|--interactive|--pathspec-from-file.*)$/;
+/** The short flags that take a value, by subcommand. */
+const VALUE_LETTERS = new Map([
+  ['commit', 'mFCct'],
+  ['stash', 'm'],
+  ['clean', 'e'],
+  ['checkout', 'bB'],
+  ['switch', 'cC'],
+  ['restore', 's'],
+]);
+const VALUE_FLAG =
+  /^--(?:(?:re(?:use|edit)-)?message|file|author|date|fixup|squash|trailer|cleanup|source|template|exclude|orphan|pathspec-from-file)$/;
+const XARGS_VALUE_FLAG = /^-[adEILnPs]$/;
+/** Stands for paths that only the shell knows. They may be any file. */
+const ANY_PATH = ':/';
 /** Only the shell or Git could say which files such a path stands for. */
 const UNRESOLVED = /[$`?[{]|^:|\*.*\*/;
-const EARLIER_COMMIT = /^(?:HEAD|@)[~^]|^[\da-f]{7,40}$|^(?:origin|upstream)\//;
 
-type Effect = Pick<GitAction, 'kind' | 'covers'> | undefined;
-interface Arguments {
-  readonly paths: readonly string[];
-  readonly has: (flag: RegExp) => boolean;
-}
-
-const named = (kind: GitAction['kind'], paths: readonly string[]): Effect =>
-  paths.length === 0 ? undefined : { kind, covers: paths };
-
-const SUBCOMMANDS = new Map<string, (given: Arguments) => Effect>([
-  ['add', stage],
-  ['stage', stage],
-  ['rm', ({ paths }) => named('stage', paths)],
-  ['mv', ({ paths }) => named('stage', paths)],
-  [
-    'commit',
-    ({ paths, has }) =>
-      named('commit', paths) ?? {
-        kind: 'commit',
-        covers: has(/^-[a-ln-z]*a|^--all$/) ? 'tracked' : 'staged',
-      },
-  ],
+const SUBCOMMANDS = new Map<string, (given: Arguments) => Effect[]>([
+  ['add', add],
+  ['stage', add],
+  ['commit', commit],
   ['reset', reset],
-  ['restore', ({ paths, has }) => named(has(/^(?:-S|--staged)$/) ? 'unstage' : 'discard', paths)],
-  ['checkout', ({ paths, has }) => (has(/^-[bB]$/) ? undefined : named('discard', paths))],
-  ['status', ({ paths }) => (paths.length === 0 ? { kind: 'status', covers: 'all' } : undefined)],
+  ['restore', restore],
+  ['checkout', checkout],
+  ['switch', ({ has }) => when(has('-f', '--force', '--discard-changes'), discard(TRACKED, []))],
+  ['stash', stash],
+  ['clean', clean],
+  ['rm', removeTracked],
+  ['status', ({ paths }) => [{ effect: 'status', takes: ANY_CHANGE, paths }]],
 ]);
 
-function stage({ paths, has }: Arguments): Effect {
-  if (has(/^(?:-[nN]|--intent-to-add)$/)) return undefined;
-  if (has(/^(?:-u|--update)$/) && paths.every((path) => path === '.')) {
-    return { kind: 'stage', covers: 'tracked' };
+function when<T>(condition: boolean, value: T): T[] {
+  return condition ? [value] : [];
+}
+
+function discard(takes: readonly GitChange[], paths: readonly string[]): Effect {
+  return { effect: 'discard', takes, paths };
+}
+
+function add({ has, paths }: Arguments): Effect[] {
+  if (has('-n', '-N', '--intent-to-add')) return [];
+  const isTrackedOnly = has('-u', '--update', '-p', '--patch');
+  const takes: GitChange[] = isTrackedOnly ? ['unstaged'] : ['unstaged', 'untracked'];
+  const takesAny = paths.length > 0 || isTrackedOnly || has('-A', '--all');
+  return when(takesAny, { effect: 'stage', takes, paths });
+}
+
+function commit({ has, paths }: Arguments): Effect[] {
+  const takes = paths.length > 0 || has('-a', '--all') ? TRACKED : (['staged'] as const);
+  if (has('-i', '--include')) {
+    return [
+      { effect: 'stage', takes: ['unstaged'], paths },
+      { effect: 'commit', takes: ['staged'], paths: [] },
+    ];
   }
-  return named('stage', paths) ?? { kind: 'stage', covers: 'all' };
+  return [
+    { effect: 'commit', takes: paths.length === 0 && has('-o', '--only') ? [] : takes, paths },
+  ];
 }
 
-function reset({ paths, has }: Arguments): Effect {
-  if (paths.some((path) => EARLIER_COMMIT.test(path))) return { kind: 'rewind', covers: 'all' };
-  if (has(/^--hard$/)) return { kind: 'discard', covers: 'tracked' };
-  return named('unstage', paths) ?? { kind: 'unstage', covers: 'all' };
+function reset({ has, paths }: Arguments): Effect[] {
+  if (has('--hard')) return [discard(TRACKED, [])];
+  if (has('--merge')) return [discard(['staged'], [])];
+  const files = paths.filter((path) => path !== 'HEAD');
+  return when(!has('--soft', '--keep'), { effect: 'unstage', takes: ['staged'], paths: files });
 }
 
-/** Returns what a command line is about to do, if it starts in a folder. */
-export function planGit(commands: readonly ShellCommand[], start: string | null): GitPlan[] {
-  const plans: GitPlan[] = [];
-  const folders = followFolders(commands, start);
+function restore({ has, paths }: Arguments): Effect[] {
+  if (paths.length === 0) return [];
+  const isStaged = has('-S', '--staged');
+  if (isStaged && !has('-W', '--worktree')) {
+    return [{ effect: 'unstage', takes: ['staged'], paths }];
+  }
+  return [discard(isStaged || has('-s', '--source') ? TRACKED : ['unstaged'], paths)];
+}
+
+/** Without `--`, the first word is either a revision or a path. */
+function checkout({ has, before, after }: Arguments): Effect[] {
+  if (after.length > 0) return [discard(before.length > 0 ? TRACKED : ['unstaged'], after)];
+  if (before.length > 1) return [discard(TRACKED, before)];
+  if (has('-f', '--force')) return [discard(TRACKED, [])];
+  if (before.length === 0 || has('-b', '-B', '--orphan', '--detach')) return [];
+  // No branch begins with a dot.
+  return [{ ...discard(['unstaged'], before), isVague: !before[0]?.startsWith('.') }];
+}
+
+function stash({ has, before: [action = 'push', ...rest], after }: Arguments): Effect[] {
+  if (action !== 'push' && action !== 'save') return [];
+  const takes: GitChange[] = [
+    ...when(!has('-k', '--keep-index'), 'staged' as const),
+    ...when(!has('-S', '--staged'), 'unstaged' as const),
+    ...when(has('-u', '--include-untracked', '-a', '--all'), 'untracked' as const),
+  ];
+  // The words after `save` are its message.
+  return [{ effect: 'stash', takes, paths: action === 'save' ? [] : [...rest, ...after] }];
+}
+
+/** With `-X` it takes only ignored files, and we can't tell which those are. */
+function clean({ has, paths }: Arguments): Effect[] {
+  const effect = discard(['untracked'], paths.length === 0 ? ['.'] : paths);
+  return when(!has('-n'), { ...effect, isVague: has('-X', '-e', '--exclude') });
+}
+
+function remove({ has, paths }: Arguments): Effect[] {
+  // One unknown path says nothing about the others.
+  const known = paths.flatMap(expand).filter((path) => path !== '' && isResolved(path));
+  return when(known.length > 0 && !has('-i'), {
+    effect: 'remove',
+    takes: ['untracked'],
+    paths: known,
+  });
+}
+
+/** Without `--force`, Git refuses to remove a file that has changes. */
+function removeTracked(given: Arguments): Effect[] {
+  const { has, paths } = given;
+  if (has('-n', '--cached') || paths.length === 0) return [];
+  return [...when(has('-f', '--force'), discard(TRACKED, paths)), ...remove(given)];
+}
+
+/** Returns what a command line is about to do, in order, if it starts in a folder. */
+export function planGit(commands: readonly ShellCommand[], start: string | null): GitAction[] {
+  const actions: GitAction[] = [];
   let canHaveFailed = false;
-  for (const [index, command] of commands.entries()) {
-    const { words, isConditional, setsStatus } = command;
-    const action = readAction(words, folders[index] ?? null);
-    if (action !== undefined) {
-      const isQuiet =
-        words.some((word) => /^-[a-ln-z]*q|^--quiet$/.test(word)) ||
-        commands[index + 1]?.isPiped === true;
-      const isLast = setsStatus && commands.slice(index + 1).every(isIncidental);
-      plans.push({
-        ...action,
-        setsStatus,
-        isQuiet,
-        isLast,
-        alwaysRuns: !isConditional || !canHaveFailed,
-      });
-    }
-    canHaveFailed ||=
-      !isIncidental(command) && action?.kind !== 'stage' && action?.kind !== 'status';
+  for (const [command, place] of followFolders(commands, start)) {
+    const { isConditional, setsStatus } = command;
+    const alwaysRuns = !isConditional || !canHaveFailed;
+    actions.push(
+      ...readCommand(command, place).map((each) => ({ ...each, setsStatus, alwaysRuns })),
+    );
+    canHaveFailed ||= !isIncidental(command);
   }
-  return plans.slice(0, MAX_ACTIONS);
+  return actions.slice(0, MAX_ACTIONS);
 }
 
-/** Returns the folder in which each command of a line runs. */
-export function followFolders(
+function readCommand({ words, document }: ShellCommand, current: Place) {
+  const [program, ...rest] =
+    words[0] === 'xargs' ? [...skipFlags(words.slice(1), XARGS_VALUE_FLAG), ANY_PATH] : words;
+  if (program === 'rm') return remove(readArguments(rest)).map((each) => locate(each, current));
+  if (program !== 'git') return [];
+
+  const [name = '', ...args] = skipFlags(rest, GIT_FLAGS);
+  const place = followGitFlags(rest.slice(0, -args.length - 1), current);
+  const given = readArguments(args, VALUE_LETTERS.get(name));
+  if (given.has('--dry-run', '--help', '-h')) return [];
+  return (SUBCOMMANDS.get(name)?.(given) ?? []).map((each) => ({
+    ...locate(each, place),
+    ...(given.has('-p', '--patch', '--interactive') && { isVague: true }),
+    ...(each.effect === 'commit' && { title: findSubject(given, document?.firstLine) }),
+  }));
+}
+
+function locate(effect: Effect, { folder, isGuessed }: Place) {
+  const paths = effect.paths.slice(0, MAX_PATHS + 1).flatMap(expand);
+  if (paths.length > MAX_PATHS || !paths.every(isResolved)) {
+    return { ...effect, folder, paths: [], isVague: true };
+  }
+  const needsFolder = paths.length === 0 || !paths.every(isAbsolute);
+  const isVague = effect.isVague === true || (isGuessed && needsFolder);
+  return { ...effect, folder, paths: paths.map((path) => resolvePath(path, folder)), isVague };
+}
+
+function findSubject({ get }: Arguments, documentLine: string | undefined): string | null {
+  const message = get('-m', '--message') ?? '';
+  if (message === '$()' || get('-F', '--file') === '-') return stringAt(documentLine);
+  const [subject = ''] = message.trim().split('\n', 1);
+  return /\$[({A-Za-z_]/.test(subject) ? null : stringAt(subject.trim());
+}
+
+/** Returns each command of a line with the place in which it runs. */
+function followFolders(
   commands: readonly ShellCommand[],
-  start: string | null,
-): (string | null)[] {
-  const moves: { readonly subshell: string; readonly folder: string | null }[] = [];
-  return commands.map(({ words: [program, ...args], subshell = '' }) => {
+  folder: string | null,
+): [ShellCommand, Place][] {
+  const start = { folder, isGuessed: false };
+  const moves: { readonly subshell: string; readonly place: Place }[] = [];
+  return commands.map((command) => {
+    const { words, subshell = '' } = command;
+    const [program, ...args] = words;
     const earlier = moves.filter((move) => subshell.startsWith(move.subshell));
-    const [folder = start, previous = start] = earlier.map((move) => move.folder).reverse();
+    const [place = start, previous = start] = earlier.map((move) => move.place).reverse();
     if (program === 'popd' || (program === 'cd' && args[0] === '-')) {
-      moves.push({ subshell, folder: previous });
+      moves.push({ subshell, place: previous });
     } else if (program === 'cd' || program === 'pushd') {
-      moves.push({ subshell, folder: moveTo(skipFlags(args)[0], folder) });
+      moves.push({ subshell, place: moveTo(skipFlags(args)[0], place) });
     }
-    return folder;
+    return [command, place];
   });
 }
 
-/** Returns the subcommand of a Git command, its arguments, and its folder after any `-C`. */
-export function splitGit(
-  [program, ...rest]: readonly string[],
-  current: string | null,
-): { name: string; args: readonly string[]; folder: string | null } | undefined {
-  const [name, ...args] = skipFlags(rest, GIT_FLAGS);
-  if (program !== 'git' || name === undefined) return undefined;
-  let folder = current;
-  for (const [index, word] of rest.slice(0, -args.length - 1).entries()) {
-    if (word === '-C' || word === '--work-tree') folder = moveTo(rest[index + 1], folder);
-    if (word.startsWith('--work-tree=')) folder = moveTo(word.slice(word.indexOf('=') + 1), folder);
+function followGitFlags(flags: readonly string[], start: Place): Place {
+  return flags.reduce((place, word, index) => {
+    if (word === '-C' || word === '--work-tree') return moveTo(flags[index + 1], place);
+    return word.startsWith('--work-tree=')
+      ? moveTo(word.slice(word.indexOf('=') + 1), place)
+      : place;
+  }, start);
+}
+
+function moveTo(path: string | undefined, { folder, isGuessed }: Place): Place {
+  if (path === undefined || !isResolved(path)) return { folder, isGuessed: true };
+  return { folder: stringAt(resolvePath(path, folder)), isGuessed: isGuessed && !isAbsolute(path) };
+}
+
+function isResolved(path: string): boolean {
+  return path.length <= MAX_PATH_CHARS && !UNRESOLVED.test(path);
+}
+
+function readArguments(words: readonly string[], valueLetters = ''): Arguments {
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const flags = new Map<string, string | undefined>();
+  const before: string[] = [];
+  const rest = words.slice(0, end).values();
+  for (const word of rest) {
+    if (!word.startsWith('-')) before.push(word);
+    else {
+      const found = readFlags(word, valueLetters, () => rest.next().value);
+      for (const [name, value] of found) flags.set(name, flags.get(name) ?? value);
+    }
   }
-  return { name, args, folder };
-}
-
-/** A folder such as `$(git rev-parse --show-toplevel)` is most likely near the current one. */
-function moveTo(path: string | undefined, folder: string | null): string | null {
-  if (path === undefined || UNRESOLVED.test(path) || path.length > MAX_PATH_CHARS) return folder;
-  return resolvePath(path, folder);
-}
-
-function readAction(words: readonly string[], current: string | null): GitAction | undefined {
-  const [program, ...rest] = words;
-  const command =
-    program === 'rm' ? { name: program, args: rest, folder: current } : splitGit(words, current);
-  if (command === undefined) return undefined;
-  const { name, args, folder } = command;
-
-  const own = args.filter(
-    (_word, index) => program === 'rm' || !VALUE_FLAGS.test(args[index - 1] ?? ''),
-  );
-  const has = (flag: RegExp): boolean => own.some((word) => flag.test(word));
-  const paths = own.filter((word) => !word.startsWith('-') && word !== 'HEAD' && word !== '');
-  const effect =
-    program === 'rm' ? named('remove', paths) : SUBCOMMANDS.get(name)?.({ paths, has });
-  if (effect === undefined || has(/^(?:--dry-run|--help)$/)) return undefined;
-
-  const isVague =
-    paths.length > MAX_PATHS ||
-    paths.some((path) => UNRESOLVED.test(path) || path.length > MAX_PATH_CHARS);
-  if (!isVague) return { ...effect, folder, isCertain: !has(PICKS_HUNKS) };
-  return effect.kind === 'remove'
-    ? undefined
-    : { ...effect, folder, covers: 'all', isCertain: false };
-}
-
-/** Git prints `[main 1a2b3c4] Subject`. */
-// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
-export const COMMIT_LINE: RegExp =
-  /^\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/;
-const FILE_COUNT = /^ (\d{1,9}) files? changed/;
-/** Git can print the date and the author between a commit's subject and its numbers. */
-const LINES_TO_COUNT = 16;
-const GIT_ERROR = /^(?:fatal|error): |^nothing (?:added )?to commit|^no changes added to commit/;
-
-export function readGitOutput(output: readonly string[]): GitOutput {
-  const commits = output.flatMap((line, index) => {
-    if (!COMMIT_LINE.test(line)) return [];
-    const counts = output.slice(index, index + LINES_TO_COUNT).map((each) => FILE_COUNT.exec(each));
-    const count = counts.find((match) => match !== null)?.[1];
-    return [count === undefined ? null : Number(count)];
-  });
+  const after = [...words.slice(end + 1), ...when(flags.has('--pathspec-from-file'), ANY_PATH)];
   return {
-    commits: commits.slice(0, MAX_ACTIONS),
-    hasError: output.some((line) => GIT_ERROR.test(line)),
-    isClean: output.includes('nothing to commit, working tree clean'),
+    has: (...names) => names.some((name) => flags.has(name)),
+    get: (...names) => names.map((name) => flags.get(name)).find(Boolean),
+    before,
+    after,
+    paths: [...before, ...after],
   };
 }
 
-/** Returns what a command line has done, or may have done. */
-export function judgeGit(plans: readonly GitPlan[], output: GitOutput, exit: Exit): GitAction[] {
-  const commits = plans.filter(({ kind }) => kind === 'commit');
-  const hasCommittedAll = commits.length > 0 && output.commits.length >= commits.length;
+type Flag = readonly [name: string, value?: string | undefined];
 
-  return plans.flatMap((plan): GitAction[] => {
-    const { setsStatus, alwaysRuns, isQuiet, isLast, ...action } = plan;
-    const hasSucceeded = exit === 'success' && setsStatus;
-    if (action.kind === 'status') return output.isClean ? [action] : [];
-    if (action.kind !== 'commit') {
-      const hasRun = hasSucceeded || hasCommittedAll || (alwaysRuns && !output.hasError);
-      return [{ ...action, isCertain: action.isCertain && hasRun }];
-    }
-    if (hasCommittedAll) return [{ ...action, files: output.commits[commits.indexOf(plan)] }];
-    if (hasSucceeded) return [action];
-    // Git announces each commit, unless it's told not to.
-    const mayBeSilent = isQuiet && !(exit === 'failure' && isLast);
-    return mayBeSilent || output.commits.length > 0 ? [{ ...action, isCertain: false }] : [];
-  });
+/** Returns the flags of a word such as `-am`. The last one may take the next word as its value. */
+function readFlags(word: string, valueLetters: string, next: () => string | undefined): Flag[] {
+  if (word.startsWith('--')) {
+    const [name = ''] = word.split('=', 1);
+    return [[name, VALUE_FLAG.test(word) ? next() : word.slice(name.length + 1)]];
+  }
+  const flags: Flag[] = [];
+  for (let at = 1; at < word.length; at += 1) {
+    const letter = word.charAt(at);
+    if (valueLetters.includes(letter))
+      return [...flags, [`-${letter}`, word.slice(at + 1) || next()]];
+    flags.push([`-${letter}`]);
+  }
+  return flags;
+}
+
+/** Expands one pair of braces, as in `src/{a,b}.ts`. */
+function expand(path: string): string[] {
+  const [, start = '', list = '', end = ''] = /^([^{$]*)\{([^{}]*)\}([^{]*)$/.exec(path) ?? [];
+  if (!list.includes(',') || path.length > MAX_PATH_CHARS) return [path];
+  return list.split(',').map((part) => start + part + end);
 }

@@ -21,7 +21,7 @@ export const GUARDRAIL_OPTIONS: ReadonlyMap<string, string> = new Map([
 
 /**
  * Why a guardrail has paused an agent. After "Continue", it asks again at `next`. With
- * `shared-folder`, a Git command would take the uncommitted `files` of the session `sessionId`.
+ * `shared-folder`, a Git command could take the changed `files` of the session `sessionId`.
  */
 export type GuardrailReason = Readonly<
   | { rule: 'failures'; tool: string; times: number; next: number }
@@ -60,7 +60,7 @@ export function describeGuardrailReason(reason: GuardrailReason): string {
   }
   if (reason.rule === 'shared-folder') {
     const { effect, files, sessionId } = reason;
-    return `A Git command would ${effect} ${formatCount(files, 'file')} that session ${sessionId} changed and hasn't committed.`;
+    return `A Git command could ${effect} ${formatCount(files, 'file')} that session ${sessionId} changed.`;
   }
   const subject = reason.rule === 'turn-cost' ? 'This turn has' : 'Today, your agents have';
   return `${subject} cost ${formatCost(reason)}.`;

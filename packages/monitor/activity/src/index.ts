@@ -59,13 +59,14 @@ export {
 } from './guardrails.js';
 export { endedInError, isTrouble, OUTCOME_NAMES, toOutcome } from './outcome.js';
 export { OUTCOMES } from './rows.js';
-export { isUncommitted } from './work.js';
+export { listOpenFiles } from './work.js';
 export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
 export { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';
-export { findCommandLine } from './commands.js';
-export { findGitRisks, type GitRisk } from './git-risks.js';
+export { findCommandLine, findGitActions } from './commands.js';
+export type { GitAction } from './git-commands.js';
+export { coversFile, type FileState, stateAfterEdit, stateAfterGit } from './changed-files.js';
 export { groupByFile } from './file-histories.js';
 export { combineDiffs } from './net-diff.js';
 export { countLines, formatHunks, sumLines } from './patches.js';

@@ -1,6 +1,7 @@
 // The records from which `work.ts` sums up a turn or a session.
-import type { ChangedFile, GitStep, Moment } from './changed-files.js';
-import type { GitOutput, GitPlan } from './git-commands.js';
+import type { ChangedFile, Moment } from './changed-files.js';
+import type { GitAction } from './git-commands.js';
+import type { GitOutput } from './git-results.js';
 import type { TestResult } from './rows.js';
 import type { Exit, TestOutput, TestPlan } from './test-runs.js';
 
@@ -8,10 +9,12 @@ import type { Exit, TestOutput, TestPlan } from './test-runs.js';
 interface OpenCommand {
   readonly call: number;
   readonly tests: TestPlan | undefined;
-  readonly git: readonly GitPlan[];
+  readonly git: readonly GitAction[];
   readonly isDetached: boolean;
   /** As far as it's known. A transcript can report it before a hook brings the output. */
   exit: Exit;
+  /** Whether its quiet commits have their rows. */
+  hasListedCommits?: boolean;
   /** Set once its call has ended. */
   ended?: Moment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
 }
@@ -22,8 +25,6 @@ export interface Ledger {
   files: ChangedFile[];
   /** The last test run of each turn. */
   testRuns: (TestResult & Moment)[];
-  /** The latest steps, oldest first, for edits that arrive after them. */
-  gitSteps: GitStep[];
-  /** Time of the last step that has left `gitSteps`. */
-  gitForgottenAt: number;
+  /** Time of the latest commit, for earlier edits that arrive after it. */
+  committedAt: number;
 }

@@ -3,9 +3,19 @@
 /** A redacted path can begin with `~`. */
 const ABSOLUTE = /^(?:[\\/]|~(?:[\\/]|$)|[A-Za-z]:[\\/])/;
 
+export function isAbsolute(path: string): boolean {
+  return ABSOLUTE.test(path);
+}
+
+/** Whether a path is a folder, or inside it. */
+export function isWithin(path: string, folder: string): boolean {
+  const parent = folder.replace(/[\\/]$/, '');
+  return path.startsWith(parent) && /^[\\/]?$/.test(path.charAt(parent.length));
+}
+
 /** Returns a path that begins with the folder, unless it is absolute or the folder is unknown. */
 export function resolvePath(path: string, folder: string | null): string {
-  if (folder === null || ABSOLUTE.test(path)) return path;
+  if (folder === null || isAbsolute(path)) return path;
   const separator = folder.includes('\\') ? '\\' : '/';
   const parts = folder.replace(/[\\/]$/, '').split(separator);
   for (const part of path.split(/[\\/]/)) {

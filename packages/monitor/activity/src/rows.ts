@@ -45,11 +45,6 @@ export interface Work extends Omit<TestResult, 'tests'> {
   changedFiles: number;
   linesAdded: number;
   linesRemoved: number;
-  /**
-   * Changed files that the agent hasn't committed: for a turn, within that turn. Null if it may
-   * have committed all of them, but its commands don't show that.
-   */
-  uncommittedFiles: number | null;
 }
 
 export const NO_WORK: Readonly<Work> = {
@@ -57,7 +52,6 @@ export const NO_WORK: Readonly<Work> = {
   changedFiles: 0,
   linesAdded: 0,
   linesRemoved: 0,
-  uncommittedFiles: 0,
 };
 
 /** A prompt and all that the agent did until it stopped: a `run` of AEP. */
@@ -266,8 +260,8 @@ export interface Commit {
   readonly call: number;
   readonly time: number;
   readonly kind: 'commit' | 'pull-request';
-  /** Short hash of a commit, or address of a pull request. */
-  readonly ref: string;
+  /** Short hash of a commit, or address of a pull request. Null for a commit that printed none. */
+  readonly ref: string | null;
   readonly branch: string | null;
   readonly title: string | null;
 }

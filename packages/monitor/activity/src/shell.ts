@@ -17,6 +17,13 @@ export interface ShellCommand {
   readonly setsStatus: boolean;
   /** The `( )` and `bash -c` around it, such as `4/9/`. A `cd` inside one ends with it. */
   readonly subshell?: string;
+  /** Its first here-document, which may be inside a `$(…)`. */
+  readonly document?: Readonly<HereDocument> | undefined;
+}
+
+interface HereDocument {
+  readonly delimiter: string;
+  firstLine?: string;
 }
 
 const MAX_CHARS = 200_000;
@@ -75,8 +82,9 @@ class Parser {
   #depth: number;
   #at = 0;
   #hasPipefail = false;
-  /** The words that end the here-documents of the current line. */
-  #delimiters: string[] = [];
+  readonly #documents: HereDocument[] = [];
+  /** The documents from this index on begin after the current line. */
+  #nextDocument = 0;
 
   constructor(text: string, depth: number) {
     this.#text = text;
@@ -119,7 +127,9 @@ class Parser {
     const place = this.#at;
     const opening = this.#take(OPENING)?.[0];
     const group = opening === undefined ? undefined : this.#readGroup();
+    const documentsBefore = this.#documents.length;
     const all = this.#readWords();
+    const document = this.#documents[documentsBefore];
     if (group !== undefined) return opening === '(' ? inSubshell(group, place) : group;
 
     const start = all.findIndex((word) => !KEYWORDS.has(word));
@@ -131,7 +141,7 @@ class Parser {
     const flag = SHELLS.test(program) ? words.findIndex((word) => SCRIPT_FLAG.test(word)) : -1;
     const commands =
       flag < 0 || this.#depth >= MAX_DEPTH
-        ? [{ words, isPiped: false, isConditional: false, setsStatus: true }]
+        ? [{ words, document, isPiped: false, isConditional: false, setsStatus: true }]
         : inSubshell(new Parser(words[flag + 1] ?? '', this.#depth + 1).readList(), place);
     return start === 0
       ? commands
@@ -155,7 +165,7 @@ class Parser {
       const word = this.#readWord();
       if (redirection === undefined && this.#at === start) break;
       if (redirection === undefined) words.push(word);
-      else if (/^\d?<<(?!<)/.test(redirection)) this.#delimiters.push(word);
+      else if (/^\d?<<(?!<)/.test(redirection)) this.#documents.push({ delimiter: word });
     }
     // Such as a form feed. Without this, the same character would be read forever.
     this.#take(/[^\S\n]/y);
@@ -179,11 +189,13 @@ class Parser {
   }
 
   #skipHereDocuments(): void {
-    for (const delimiter of this.#delimiters) {
+    for (const document of this.#documents.slice(this.#nextDocument)) {
+      const { delimiter } = document;
       let line = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
+      document.firstLine = line.trim();
       while (line !== '' && line.trim() !== delimiter) line = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
     }
-    this.#delimiters = [];
+    this.#nextDocument = this.#documents.length;
   }
 
   #take(pattern: RegExp): RegExpExecArray | null {

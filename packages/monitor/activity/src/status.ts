@@ -180,7 +180,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
 /** Returns only the properties of {@link Work}. */
 export function pickWork(work: Readonly<Work>): Work {
   const { tests, testsPassed, testsFailed } = work;
-  const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = work;
+  const { changedFiles, linesAdded, linesRemoved } = work;
   return {
     tests,
     testsPassed,
@@ -188,7 +188,6 @@ export function pickWork(work: Readonly<Work>): Work {
     changedFiles,
     linesAdded,
     linesRemoved,
-    uncommittedFiles,
   };
 }
 

@@ -1,22 +1,20 @@
 // Sums up what came of a turn and of its session: tests, changed files and commits.
-import { groupBy } from '@aepkit/utils';
-
 import type { SessionActivity, Step } from './activity.js';
 import {
-  applyGitStep,
   type ChangedFile,
   compareMoments,
-  isPending,
-  isWithin,
+  coversFile,
   type Moment,
+  stateAfterEdit,
+  stateAfterGit,
 } from './changed-files.js';
 import type { GitAction } from './git-commands.js';
 import { sumLines } from './patches.js';
+import { isWithin } from './paths.js';
 import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 
 const MAX_FILES = 200;
 const MAX_TEST_RUNS = 30;
-const MAX_GIT_STEPS = 40;
 
 /** Outside the project, these hold scratch files, and the plans and notes of agents. */
 const SCRATCH =
@@ -40,11 +38,9 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
     if (turn !== undefined) count(turn, edit, ofTurn === undefined);
     if (ofTurn !== undefined && compareMoments(ofTurn, moment) > 0) continue;
 
-    const file = toFile(edit, moment, known);
-    if (time < ledger.gitForgottenAt) {
-      Object.assign(file, { state: 'committed?', settledIn: call.turn });
-    }
-    for (const later of ledger.gitSteps) applyGitStep([file], later, root);
+    const before = known.toSorted(compareMoments).at(-1)?.state;
+    const state = time < ledger.committedAt ? 'settled' : stateAfterEdit(edit.change, before);
+    const file = { path, ...moment, state };
     ledger.files = [...ledger.files.filter((each) => each !== ofTurn), file];
     if (ledger.files.length > MAX_FILES) forgetFile(ledger.files);
   }
@@ -80,26 +76,6 @@ function count(work: Work, { linesAdded, linesRemoved }: Edit, isFirst: boolean)
   work.linesRemoved += linesRemoved;
 }
 
-function toFile(
-  { path, change }: Edit,
-  moment: Moment,
-  known: readonly ChangedFile[],
-): ChangedFile {
-  const before = findLatest(known.filter((file) => compareMoments(file, moment) <= 0));
-  const isUntracked =
-    before === undefined || before.state === 'dropped'
-      ? change === 'added'
-      : before.kind === 'untracked' && before.state === 'changed';
-  const file = { path, ...moment, state: 'changed' } as const;
-  if (change !== 'deleted') return { ...file, kind: isUntracked ? 'untracked' : 'tracked' };
-  // A file that has come and gone leaves nothing to commit.
-  return {
-    ...file,
-    kind: 'deleted',
-    ...(isUntracked && { state: 'dropped', settledIn: moment.turn }),
-  };
-}
-
 /** Makes room, if possible by dropping a record that a later one of its file has replaced. */
 function forgetFile(files: ChangedFile[]): void {
   const last = new Map(files.map((file) => [file.path, file]));
@@ -123,44 +99,36 @@ export function addVerdict(
       .slice(-MAX_TEST_RUNS);
   }
 
-  const steps = git.map((action) => ({ ...action, ...moment }));
-  for (const each of steps) applyGitStep(ledger.files, each, findRoot(activity));
-  const others = ledger.gitSteps.filter(({ call }) => call !== moment.call);
-  ledger.gitSteps = [...others, ...steps].sort(compareMoments);
-  const forgotten = ledger.gitSteps.splice(0, ledger.gitSteps.length - MAX_GIT_STEPS).at(-1);
-  ledger.gitForgottenAt = Math.max(ledger.gitForgottenAt, forgotten?.time ?? 0);
+  for (const action of git) applyGit(activity, action, moment);
   sumUp(step, findTurn(activity, moment.turn));
 }
 
-/**
- * Returns whether the agent has left changes to a file uncommitted. Null if that's unclear.
- *
- * @param path as in its {@link Edit}
- */
-export function isUncommitted({ ledger }: SessionActivity, path: string): boolean | null {
-  const file = findLatest(ledger.files.filter((each) => each.path === path));
-  return file === undefined || file.state === 'committed?' ? null : isPending(file);
+function applyGit(activity: SessionActivity, action: GitAction, moment: Moment): void {
+  const { ledger } = activity;
+  const { effect, folder, paths } = action;
+  const root = findRoot(activity);
+  const top = root !== null && folder !== null && isWithin(folder, root) ? root : folder;
+  const scope = paths.length === 0 && top !== null ? { effect, paths: [top] } : action;
+  for (const file of ledger.files) {
+    if (compareMoments(file, moment) > 0 || !coversFile(scope, file.path)) continue;
+    file.state = stateAfterGit(action, file.state);
+  }
+  if (effect === 'commit') ledger.committedAt = Math.max(ledger.committedAt, moment.time);
+}
+
+/** Returns the files that a session has changed, and wasn't seen to commit or discard since. */
+export function listOpenFiles({ ledger }: SessionActivity): ChangedFile[] {
+  const latest = new Map(ledger.files.toSorted(compareMoments).map((file) => [file.path, file]));
+  return [...latest.values()].filter(({ state }) => state !== 'settled');
 }
 
 function sumUp({ activity, changed }: Step, turn: Turn | undefined): void {
   const { files, testRuns } = activity.ledger;
-  const latest = [...groupBy(files, ({ path }) => path).values()].flatMap(
-    (records) => findLatest(records) ?? [],
-  );
-  update(activity, latest, testRuns.at(-1));
+  update(activity, files, testRuns.at(-1));
   if (turn === undefined) return;
 
-  // What later turns have committed doesn't change how this one has ended.
-  const own = files
-    .filter((file) => file.turn === turn.number)
-    .map((file): ChangedFile =>
-      file.settledIn === turn.number ? file : { ...file, state: 'changed' },
-    );
-  update(
-    turn,
-    own,
-    testRuns.find((run) => run.turn === turn.number),
-  );
+  const isOwn = (moment: Moment): boolean => moment.turn === turn.number;
+  update(turn, files.filter(isOwn), testRuns.find(isOwn));
   changed({ kind: 'turn', row: turn });
 }
 
@@ -169,22 +137,12 @@ function update(
   files: readonly ChangedFile[],
   run: (TestResult & Moment) | undefined,
 ): void {
-  const pending = files.filter(isPending).length;
-  const isCommitted =
-    files.length === work.changedFiles &&
-    files.some(({ state }) => state === 'committed') &&
-    files.every(({ state }) => state !== 'committed?');
-  work.uncommittedFiles = pending > 0 || isCommitted || work.changedFiles === 0 ? pending : null;
   if (run === undefined) return;
 
   const isStale = run.tests !== null && files.some((file) => compareMoments(file, run) > 0);
   work.tests = isStale ? 'stale' : run.tests;
   work.testsPassed = isStale ? null : run.testsPassed;
   work.testsFailed = isStale ? null : run.testsFailed;
-}
-
-function findLatest(files: readonly ChangedFile[]): ChangedFile | undefined {
-  return files.toSorted(compareMoments).at(-1);
 }
 
 function findTurn({ recentTurns }: SessionActivity, number: number | null): Turn | undefined {

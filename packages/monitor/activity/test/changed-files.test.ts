@@ -1,7 +1,7 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
-import { describeWork, isUncommitted } from '../src/index.js';
+import { describeWork, listOpenFiles } from '../src/index.js';
 import {
   type Action,
   call,
@@ -21,11 +21,11 @@ const made = (files: number): string =>
 const CHANGES = [edit('src/a.ts'), edit('src/b.ts'), create('new.ts')];
 const PATHS = ['src/a.ts', 'src/b.ts', 'new.ts'];
 
-/** For each of the three files: `c` if it's committed, `u` if it isn't, `?` if that's unclear. */
+/** For each of the three files: `u` if another session could still undo its changes, or else `c`. */
 function statesAfter(actions: readonly Action[]): string {
   const { activity } = play(...CHANGES, ...actions);
-  const states = PATHS.map((path) => isUncommitted(activity, `${FOLDER}/${path}`));
-  return states.map((state) => (state === null ? '?' : 'cu'.charAt(Number(state)))).join('');
+  const open = listOpenFiles(activity).map(({ path }) => path);
+  return PATHS.map((path) => (open.includes(`${FOLDER}/${path}`) ? 'u' : 'c')).join('');
 }
 
 const CASES: [string, Action[], string][] = [
@@ -39,11 +39,6 @@ const CASES: [string, Action[], string][] = [
   ['a commit of one path', [run('git add -A; git commit -m Fix -- src/b.ts', made(1))], 'ucu'],
   ['a subfolder', [run('cd src && git add . && git commit -m Fix', made(2))], 'ccu'],
   ['a pattern', [run('git add src/*.ts && git commit -m Fix', made(2))], 'ccu'],
-  [
-    'a shell that has moved',
-    [run('cd src'), run('git add a.ts && git commit -m Fix', made(1))],
-    'cuu',
-  ],
   [
     'another repository',
     [run('git -C ../lib add -A && git -C ../lib commit -m Fix', made(9))],
@@ -98,49 +93,53 @@ const CASES: [string, Action[], string][] = [
     ],
     'ccc',
   ],
-  ['a quiet commit with a hidden status', [run('git add -A; git commit -qm Fix; true')], '???'],
-  ['picked hunks', [run('git add -p src && git commit -m Fix', made(2))], '??u'],
-  ['a variable', [run('git add $FILES && git commit -m Fix', made(3))], '???'],
-  ['fewer files than expected', [run('git add -A && git commit -m Fix', made(2))], '???'],
-  [
-    'a commit that is taken back',
-    [run('git commit -am Fix', made(2)), run('git reset --soft HEAD~1')],
-    '??u',
-  ],
-  ["someone else's commit", [run('git status', 'nothing to commit, working tree clean')], '???'],
+  ['a quiet commit with a hidden status', [run('git add -A; git commit -qm Fix; true')], 'uuu'],
+  ['a variable', [run('git add $FILES && git commit -m Fix', made(3))], 'ccc'],
+  ["someone else's commit", [run('git status', 'nothing to commit, working tree clean')], 'ccc'],
+  ['a forced checkout', [run('git checkout -f')], 'ccu'],
+  ['a full restore', [run('git restore --staged --worktree .')], 'ccu'],
+  ['a forced switch', [run('git switch --discard-changes main')], 'ccu'],
+  ['a clean', [run('git clean -fd')], 'uuc'],
+  ['a stash', [run('git stash -u')], 'uuu'],
+  ['a checkout of what may be a branch', [run('git checkout src')], 'uuu'],
+  ['a reset in an unknown folder', [run('cd "$DIR" && git reset --hard')], 'uuu'],
   ['a scratch file that is removed', [run('rm new.ts && git commit -am Fix', made(2))], 'ccc'],
 ];
 
-it.each(CASES)('%s leaves the right files uncommitted', (_name, actions, expected) => {
+it.each(CASES)('%s leaves the right files open', (_name, actions, expected) => {
   expect(statesAfter(actions)).toBe(expected);
 });
 
-it('changes that are thrown away are neither uncommitted nor committed', () => {
-  const { activity } = play(edit('a.ts'), run('git checkout -- a.ts'));
-  expect(describeWork(activity)).toEqual(['1 file +1 −1']);
+it.each<[string, string, number, string[]]>([
+  ['git commit -m Fix', made(1), 0, ['1a2b3c4 Fix']],
+  ['git commit -m "$TITLE"', made(1), 0, ['1a2b3c4 Fix']],
+  ['git commit -qam"Fix it\n\nWhy" -m More', '', 0, ['null Fix it']],
+  [
+    'git commit -q --message=Fix && git log --oneline',
+    '1a2b3c4 Fix\n5d6e7f8 Old',
+    0,
+    ['1a2b3c4 Fix'],
+  ],
+  ['git commit -qF - <<EOF\nFix\n\nWhy\nEOF\ngit log --oneline', '1a2b3c4 Fix', 0, ['1a2b3c4 Fix']],
+  [`cat >a <<A\nText\nA\ngit commit -qm "$(cat <<'B'\nFix\nB\n)"`, '', 0, ['null Fix']],
+  ['git commit -m Fix a && git commit -qm More b', made(1), 0, ['1a2b3c4 Fix', 'null More']],
+  ['git commit -qm "$TITLE"', '', 0, ['null null']],
+  ['git commit -qm Fix', 'lint failed', 1, []],
+  ['git commit -qm Fix; git log --oneline', 'lint failed\n5d6e7f8 Old', 0, []],
+  ['git commit -qm Fix; git log --oneline', 'nothing to commit\n1a2b3c4 Fix', 0, []],
+  ['git commit -qm Fix --dry-run', '', 0, []],
+])('lists the commits of %j with the output %j', (command, output, code, expected) => {
+  const { commits } = play(run(command, output, code));
+  expect(commits.map(({ ref, title }) => `${ref} ${title}`)).toEqual(expected);
 });
 
-it('a turn says how it has left its own files, and the session how all are now', () => {
-  const { activity, turns } = play(
-    ...CHANGES,
-    run('git commit -am Fix', made(2)),
-    NEXT_TURN,
-    edit('src/a.ts'),
-    edit('src/a.ts'),
-    run('git add -A && git commit -m More', made(2)),
-  );
-  expect(turns.map(describeWork)).toEqual([
-    ['3 files +3 −2', '1 uncommitted'],
-    ['1 file +2 −2', 'committed'],
-  ]);
-  expect(describeWork(activity)).toEqual(['3 files +5 −4', 'committed']);
-});
-
-it('a session with more files than it remembers never claims that all are committed', () => {
-  const edits = Array.from({ length: 250 }, (_, index) => edit(`f${index}.ts`));
-  const { activity } = play(...edits, run('git commit -am Fix', made(250)));
-  expect(activity).toMatchObject({ changedFiles: 250, uncommittedFiles: null });
-  expect(activity.ledger.files).toHaveLength(200);
+it('lists a quiet commit once, whether a transcript confirms it before or after its hook', () => {
+  const hooks = call('Bash', { command: 'git commit -qm Fix' }, 'tool.completed', {
+    status: 'unknown',
+  });
+  const status = ['x.codex.tool.status', { status: 'success' }] as const;
+  const orders = [hooks, [...hooks, status], hooks.toSpliced(1, 0, status)];
+  expect(orders.map((action) => play(action).commits.length)).toEqual([0, 1, 1]);
 });
 
 const LONG_SESSION = toEvents([
@@ -172,6 +171,6 @@ it.each([
   ];
   expect(summarize(read(reordered))).toEqual(summarize(read(LONG_SESSION)));
   expect(summarize(read(reordered))).toMatchObject({
-    session: ['done', 'not retested', '2 files +8 −8', 'uncommitted', 'unfinished'],
+    session: ['done', 'not retested', '2 files +8 −8', 'unfinished'],
   });
 });

@@ -1,6 +1,12 @@
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 
-import { buildActivity, type Call, type SessionActivity, type Turn } from '../src/index.js';
+import {
+  buildActivity,
+  type Call,
+  type Commit,
+  type SessionActivity,
+  type Turn,
+} from '../src/index.js';
 import { SOURCE, writer } from './events.js';
 
 /** What an agent does: the Events of a call or of the edge of a turn, without their run. */
@@ -56,19 +62,22 @@ export interface Played {
   readonly activity: SessionActivity;
   readonly turns: readonly Turn[];
   readonly calls: readonly Call[];
+  readonly commits: readonly Commit[];
 }
 
 /** Reads Events in the order of the list, whatever their times. */
 export function read(events: readonly AepEvent[]): Played {
   const turns: Turn[] = [];
   const calls: Call[] = [];
+  const commits: Commit[] = [];
   const ordered = events.map((event, seq) => ({ ...event, seq }));
   const activity = buildActivity(SOURCE, 's', ordered, ({ kind, row }) => {
     if (kind === 'turn') turns[row.number - 1] = row;
     if (kind === 'call') calls[row.number - 1] = row;
+    if (kind === 'commit') commits.push(row);
     if (kind === 'correction') Object.assign(calls[row.number - 1] ?? {}, row);
   });
-  return { activity, turns, calls };
+  return { activity, turns, calls, commits };
 }
 
 export const play = (...actions: readonly Action[]): Played => read(toEvents(actions));

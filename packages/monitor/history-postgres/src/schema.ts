@@ -155,6 +155,7 @@ export const HISTORY_SCHEMA: Schema = {
     { from: 1, to: 2, sql: REBUILD },
     { from: 2, to: 3, sql: DELETE + MOVE + LOG_RULES },
     { from: 3, to: 4, sql: PLUGIN_STATE },
+    { from: 4, to: 5, sql: REBUILD },
   ],
 };
 

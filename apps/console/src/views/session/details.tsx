@@ -14,7 +14,7 @@ import * as icons from '../../ui/icons.js';
 import { Agent } from '../../ui/labels.js';
 import { findState, findTone, Meter, STATE_NAMES, StateMark } from '../../ui/marks.js';
 import { Text, toPlainLine } from '../../ui/text.js';
-import { describeCommit, LineCounts, TestResult } from '../../ui/work.js';
+import { LineCounts, TestResult } from '../../ui/work.js';
 import type { TabProps } from './shared.js';
 
 const MAX_FILES = 12;
@@ -169,7 +169,7 @@ function Files(props: {
     onClick: onLeave,
   });
   return (
-    <Section title="Files" note={describeCommit(session)}>
+    <Section title="Files">
       {changes.files.slice(0, MAX_FILES).map((file) => (
         <li key={file.path}>
           <a {...toLink(file.name)}>

@@ -98,12 +98,12 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
   const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
   useKeys({ v: () => go(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 
-  // The session's own counts are sums of edits. The tab shows the net change, as its content does.
-  const { changedFiles, linesAdded, linesRemoved, uncommittedFiles } = session;
+  // An edit or a commit can leave the net counts as they were, but it takes time in a tool.
+  const { changedFiles, linesAdded, linesRemoved, toolMs } = session;
   const files = useLoad(
     'GET /api/sessions/{sessionId}/files',
     { sessionId, count: 5000 },
-    { revision: [changedFiles, linesAdded, linesRemoved, uncommittedFiles, session.state].join() },
+    { revision: [changedFiles, linesAdded, linesRemoved, toolMs, session.state].join() },
   );
   const contents = {
     conversation: isPlain(session) ? 'Activity' : 'Conversation',

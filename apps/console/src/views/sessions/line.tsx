@@ -10,7 +10,7 @@ import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';
 import { findState, findTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
-import { describeCommit, LineCounts, Tests } from '../../ui/work.js';
+import { LineCounts, Tests } from '../../ui/work.js';
 import type { Selection } from './selection.js';
 
 /** These states need no word beside their mark. */
@@ -29,7 +29,6 @@ const CELLS = {
   tested: (session) => session.tests !== null && <Tests {...session} />,
   changed: (session) =>
     [session.linesAdded, session.linesRemoved].some(Boolean) && <LineCounts {...session} />,
-  commit: (session) => describeCommit(session) ?? false,
   'by-agent': ({ agent }) => <Agent agent={agent} />,
   cost: ({ cost }) => !!cost?.usd && formatCost(cost),
 } satisfies Record<string, (session: Session) => ComponentChildren>;

@@ -92,7 +92,7 @@ function Guardrails() {
         When all agents together cost this much in one day.
       </SettingField>
       <SettingSwitch setting="guardrail-shared-folder" label="Shared folders">
-        When a Git command would discard or commit another session’s uncommitted work.
+        When a Git command could discard or commit another session’s work.
       </SettingSwitch>
     </Card>
   );

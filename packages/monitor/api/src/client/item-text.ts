@@ -51,7 +51,9 @@ export function describeItem(item: ConversationItem, style: LineStyle): string {
     case 'calls':
       return describeCalls(item, style);
     case 'commit':
-      return `Committed ${item.hash === null ? '' : style.code(item.hash)} ${plain(item.title)}`.trim();
+      return ['Committed', item.hash && style.code(item.hash), plain(item.title)]
+        .filter(Boolean)
+        .join(' ');
     case 'pull-request':
       return `Opened a pull request ${item.url === null ? '' : style.code(item.url)}`.trim();
     case 'edits':
@@ -154,7 +156,7 @@ function describeEnd(item: ItemOf<'end'>, { plain }: LineStyle): string {
   return describeEnding(item) + error;
 }
 
-/** Returns a line such as "Done in 5m · 42 tests passed · 4 files +19 −4 · committed". */
+/** Returns a line such as "Done in 5m · 42 tests passed · 4 files +19 −4". */
 export function describeEnding(item: ItemOf<'end'>): string {
   const { outcome, ms } = item;
   // Nobody knows when an interrupted turn has ended, and some transcripts have no times.

@@ -1,4 +1,4 @@
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
 
@@ -7,7 +7,6 @@ import { readPart, readText } from './files.js';
 
 const HASH = /^(?:[\da-f]{40}|[\da-f]{64})$/;
 const SHORT_HASH_LENGTH = 7;
-const MAX_PACKED_REFS_BYTES = 16_777_216;
 /** What `HEAD` contains if the real one is in a reftable. */
 const IN_REFTABLE = 'ref: refs/heads/.invalid';
 /** Git merges tables as they pile up, so it has far fewer. */
@@ -28,37 +27,6 @@ export async function readBranch(gitDir: string): Promise<string | undefined> {
   const head = file === IN_REFTABLE ? await readReftables(join(gitDir, 'reftable')) : file;
   if (HASH.test(head)) return head.slice(0, SHORT_HASH_LENGTH);
   return /^ref: refs\/heads\/([^\s\p{Cc}]{1,255})$/u.exec(head)?.[1];
-}
-
-/**
- * Returns the hash of a branch's last commit. Undefined if it has none, or is in a reftable. Never
- * rejects.
- *
- * @param gitDir from {@link findProject}
- * @param branch default: what is checked out
- */
-export async function readCommit(gitDir: string, branch?: string): Promise<string | undefined> {
-  const head =
-    branch === undefined ? await readText(join(gitDir, 'HEAD')) : `ref: refs/heads/${branch}`;
-  if (HASH.test(head)) return head;
-  const ref = /^ref: (refs(?:\/[^\s\\/.][^\s\\/]*)+)$/.exec(head)?.[1];
-  if (ref === undefined) return undefined;
-
-  const commonDir = findCommonDir(gitDir);
-  const loose = await readText(join(commonDir, ref));
-  if (HASH.test(loose)) return loose;
-  const packed = await readText(join(commonDir, 'packed-refs'), MAX_PACKED_REFS_BYTES);
-  const [hash = ''] =
-    packed
-      .split('\n')
-      .find((line) => line.endsWith(` ${ref}`))
-      ?.split(' ') ?? [];
-  return HASH.test(hash) ? hash : undefined;
-}
-
-/** Returns the folder with the objects and refs that all worktrees of a repository share. */
-export function findCommonDir(gitDir: string): string {
-  return basename(dirname(gitDir)) === 'worktrees' ? dirname(dirname(gitDir)) : gitDir;
 }
 
 /** Returns HEAD as its file would have it. The newest table that mentions it counts. */

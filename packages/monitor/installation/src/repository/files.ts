@@ -1,17 +1,17 @@
 import { constants, open, realpath, stat } from 'node:fs/promises';
 import { parse, resolve } from 'node:path';
 
-/** Returns a part of a regular file. It's empty for anything else, such as a named pipe. */
-export async function readPart(path: string, maxBytes = 4096, start = 0): Promise<Buffer> {
+/** Returns the beginning of a regular file. It's empty for anything else, such as a named pipe. */
+export async function readPart(path: string, maxBytes = 4096): Promise<Buffer> {
   try {
     const stats = await stat(path);
     // Merely opening a device can have effects.
     if (!stats.isFile()) return Buffer.alloc(0);
-    const count = Math.min(maxBytes, stats.size - start);
+    const count = Math.min(maxBytes, stats.size);
     // The path may be a pipe by now. On Windows the flag is undefined, which counts as 0.
     const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(count), 0, count, start);
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(count), 0, count, 0);
       return buffer.subarray(0, bytesRead);
     } finally {
       await file.close();

@@ -88,7 +88,7 @@ export function findWorktreeSync(folder: string): string {
 }
 
 /** Returns the top of the checkout around a folder without links. */
-export async function findTop(folder: string): Promise<string | undefined> {
+async function findTop(folder: string): Promise<string | undefined> {
   for (const path of listAncestors(folder)) {
     const marker = await lstat(join(path, '.git')).catch(() => undefined);
     if (marker !== undefined) return (await isShared(path)) ? undefined : path;

@@ -18,7 +18,7 @@ const SHORT_HASH = 7;
 
 /** The content of a file's header. */
 export function FileTitle({ file }: { file: ChangedFile }) {
-  const { name, oldName, change, isUncommitted, byCommand } = file;
+  const { name, oldName, change, byCommand } = file;
   return (
     <>
       <h2>
@@ -27,7 +27,6 @@ export function FileTitle({ file }: { file: ChangedFile }) {
       <LineCounts {...file} />
       {TAGS[change] && <span class="tag">{TAGS[change]}</span>}
       {oldName !== null && <span class="small dim">from {visible(oldName)}</span>}
-      {isUncommitted && <span class="tag">Uncommitted</span>}
       <span class="end small dim">{byCommand && 'Changed by a shell command'}</span>
     </>
   );

@@ -218,7 +218,7 @@ function StepWords({ item }: { item: StepItem }) {
     case 'commit':
       return (
         <Words icon={icons.commit} verb="Committed" text={item.title}>
-          <code>{visible(item.hash?.slice(0, SHORT_HASH) ?? '')}</code>
+          {item.hash !== null && <code>{visible(item.hash.slice(0, SHORT_HASH))}</code>}
         </Words>
       );
     case 'pull-request':

@@ -119,7 +119,7 @@ it('a conversation folds calls between texts, and puts a late message at its tim
     'subagent: Subagent: Audit (1 tool call, 7s)',
     'question: Asked: Red? You answered: No',
     'text: Done.',
-    'end: Done in 21s · 1 file +1 −1 · uncommitted',
+    'end: Done in 21s · 1 file +1 −1',
   ]);
 
   const fold = await api.call(`${CONVERSATION}/{item}/calls`, { sessionId, item: 'calls-1' });
@@ -157,7 +157,7 @@ it('commands are named, with the results of tests, the error, the commit and the
     'call: npm test · 3 passed',
     'call: git add . && git commit -m Round',
     'commit: Committed f1995c8 Round',
-    'end: Done in 11s · 3 tests passed · 1 file +1 −0 · committed',
+    'end: Done in 11s · 3 tests passed · 1 file +1 −0',
   ]);
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
   expect(markdown).toMatch(

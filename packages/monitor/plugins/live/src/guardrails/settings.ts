@@ -24,7 +24,7 @@ export const guardrailSettings = {
     default: false,
     live: true,
     editable: true,
-    help: "Pauses an agent and asks you before a Git command that would discard or commit another live session's uncommitted work.",
+    help: "Pauses an agent and asks you before a Git command that could discard or commit another live session's work.",
   }),
 };
 

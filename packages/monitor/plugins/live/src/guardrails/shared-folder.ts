@@ -1,21 +1,24 @@
-// Holds a Git command that would take another live session's uncommitted work.
+// Holds a Git command that could take another live session's work.
 //
-// Hook calls tell who changed a file, and the repository tells whether it's still uncommitted. So
-// a commit counts whoever made it, and nothing depends on stored text.
-import { dirname, isAbsolute, resolve } from 'node:path';
+// It goes by the rules of "Possible conflict", but on hook calls, so it needs no stored text. Git's
+// index, objects and ignore patterns are never read: an agent could craft them to crash us.
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
-import { findCommandLine, findGitRisks, type GitRisk, isUncommitted } from '@aepkit/activity';
+import {
+  coversFile,
+  type FileState,
+  findCommandLine,
+  findGitActions,
+  type GitAction,
+  listOpenFiles,
+  stateAfterEdit,
+  stateAfterGit,
+} from '@aepkit/activity';
 import { expandPath } from '@aepkit/config/folders';
 import type { JsonValue } from '@aepkit/envelope';
 import type { SessionSummary } from '@aepkit/history';
-import {
-  type FileStatus,
-  findProject,
-  matchesPathspecs,
-  readCommit,
-  Worktree,
-} from '@aepkit/installation/repository';
+import { findProject, followExisting } from '@aepkit/installation/repository';
 import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 
 import type { FileWork } from '../hooks/file-work.js';
@@ -25,34 +28,29 @@ import { type GuardrailsContext, toQuestion } from './guardrails.js';
 
 const MAX_FILES = 1000;
 const MAX_LISTED_FILES = 12;
-const PARALLEL_READS = 16;
 /** A disk that hangs must not hang the agent. Hooks wait a little longer than each of these. */
 const CHECK_MS = 15_000;
-const EDIT_MS = 2000;
-/** A hook call and a file's modification time come from clocks that can differ this much. */
-const CLOCK_SLACK_MS = 20;
+const SETTLE_MS = 2000;
+const THREATS = ['discard', 'stash', 'stage', 'commit'] as const;
 
 /** A session's latest edit of a file. */
 interface Edit {
   readonly path: string;
-  /** In milliseconds since 1970. */
-  readonly time: number;
-  /** The last commit at that time, if it was read. */
-  base?: { readonly commit: string | undefined };
-  /** Whether the file was without changes when another session began to edit it. */
-  isSettled?: boolean;
+  state: FileState;
+  /** Its path without links, and the checkout around it. Looked up when first needed. */
+  place?: { readonly file: string; readonly worktree: string };
 }
 
-/** An uncommitted file of another session. */
-interface OpenFile extends Omit<FileStatus, 'changes'> {
+/** A changed file that a command covers. */
+interface OpenFile {
+  readonly name: string;
   readonly owner: SharedFolderGuard;
   readonly edit: Edit;
-  changes: FileStatus['changes'];
 }
 
-/** The files that a command would take. */
+/** The files that a command could take. */
 interface Threat {
-  readonly effect: Exclude<GitRisk['effect'], 'unstage'>;
+  readonly effect: (typeof THREATS)[number];
   readonly files: readonly OpenFile[];
 }
 
@@ -76,58 +74,50 @@ export class SharedFolderGuard implements SessionPart {
     this.#listGuards = listGuards;
   }
 
-  async onFileWork(work: FileWork, folder: string | undefined): Promise<void> {
+  async onFileWork({ edits, command }: FileWork, folder: string | undefined): Promise<void> {
     if (folder === undefined || !isAbsolute(folder)) return;
-    const done = this.#take(work, folder).catch((err: unknown) => {
+    // Edits are noted while it's off too, so that turning it on protects work in progress.
+    for (const edit of edits) {
+      const path = resolve(folder, edit.path);
+      this.#edits.set(path, {
+        path,
+        state: stateAfterEdit(edit.change, this.#edits.get(path)?.state),
+      });
+    }
+    if (command === undefined || !this.#context.values['guardrail-shared-folder']) return;
+
+    const { input, end } = command;
+    const actions = findGitActions(input, folder, end);
+    const work = end === undefined ? this.#check(actions, input) : this.#settle(actions);
+    const done = work.catch((err: unknown) => {
       const { agent } = this.#session.name;
       this.#context.log.warn({ err, agent }, 'cannot check a shared folder');
     });
-    await within(backgroundTimers, work.type === 'will-run-git' ? CHECK_MS : EDIT_MS, done);
+    await within(backgroundTimers, end === undefined ? CHECK_MS : SETTLE_MS, done);
   }
 
-  async #take(work: FileWork, folder: string): Promise<void> {
-    const isOn = this.#context.values['guardrail-shared-folder'];
-    if (work.type === 'will-run-git') {
-      if (isOn) await this.#check(work.input, folder);
-      return;
+  /** A commit counts for every session, whichever has made it. */
+  async #settle(actions: readonly GitAction[]): Promise<void> {
+    for (const action of actions) {
+      for (const { edit } of await this.#findCovered(action, [this, ...this.#findOthers()])) {
+        edit.state = stateAfterGit(action, edit.state);
+      }
     }
-    for (const path of work.paths.map((each) => resolve(folder, each))) {
-      // Edits are noted while it's off too, so that turning it on protects work in progress.
-      if (work.type === 'edited') this.#edits.set(path, { path, time: Date.now() });
-      if (isOn) await (work.type === 'edited' ? this.#noteBase(path) : this.#settleOthers(path));
-    }
-  }
-
-  async #noteBase(path: string): Promise<void> {
-    const edit = this.#edits.get(path);
-    const { gitDir } = await findProject(dirname(path));
-    if (edit && gitDir !== undefined) edit.base = { commit: await readCommit(gitDir) };
-  }
-
-  /** If a file has no changes now, whatever follows isn't the work of its earlier editors. */
-  async #settleOthers(path: string): Promise<void> {
-    const edits = this.#findOthers().flatMap((other) => other.#edits.get(path) ?? []);
-    if (edits.every(({ isSettled }) => isSettled)) return;
-    const { worktree, gitDir } = await findProject(dirname(path));
-    if (gitDir === undefined) return;
-    const status = await (await Worktree.open(worktree, gitDir)).readStatus(path);
-    if (status?.changes.length === 0) for (const edit of edits) edit.isSettled = true;
   }
 
   #findOthers(): SharedFolderGuard[] {
     return this.#listGuards().filter((other) => other !== this && other.#session.running);
   }
 
-  async #check(input: JsonValue, folder: string): Promise<void> {
+  async #check(actions: readonly GitAction[], input: JsonValue): Promise<void> {
     const { name, running } = this.#session;
     const deadline = Date.now() + CHECK_MS;
-    const risks = findGitRisks(input, folder);
     // Without numbers, a question would have no payload, and nobody could answer it.
-    if (risks.length === 0 || running?.allowsNumbers !== true) return;
+    if (actions.length === 0 || running?.allowsNumbers !== true) return;
     const run = await this.#findOpenRun();
     if (run === undefined) return;
 
-    const question = await this.#createQuestion(await this.#findThreats(risks, run), input, run);
+    const question = await this.#createQuestion(await this.#findThreats(actions, run), input, run);
     // After the deadline the command has run, and the question would hold an innocent one.
     if (question && Date.now() < deadline) this.#context.pauses.ask(name, run, question);
   }
@@ -149,59 +139,49 @@ export class SharedFolderGuard implements SessionPart {
     return hasText ? { ...question, preview: await this.#describe(input, taken) } : question;
   }
 
-  async #findThreats(risks: readonly GitRisk[], run: string): Promise<Threat[]> {
+  async #findThreats(actions: readonly GitAction[], run: string): Promise<Threat[]> {
     const threats: Threat[] = [];
-    const opened = new Map<string, { worktree: Worktree; files: OpenFile[] }>();
-    for (const { effect, takes, pathspecs, unlessBranch, ...risk } of risks) {
-      const folder = expandPath(risk.folder);
-      const { worktree: top, gitDir, exists } = await findProject(folder);
-      // The line itself may create that folder, as a clone or a worktree.
-      if (gitDir === undefined || !exists) continue;
-      if (unlessBranch !== undefined && (await readCommit(gitDir, unlessBranch))) continue;
-      const { worktree, files: open } = opened.get(top) ?? (await this.#open(top, gitDir));
-      opened.set(top, { worktree, files: open });
-
-      const prefix = await worktree.toName(folder);
-      const patterns = await Promise.all(pathspecs.map((each) => toPattern(each, worktree)));
-      const files = open.filter(
-        ({ name, changes, edit }) =>
-          changes.some((change) => takes.includes(change)) &&
-          matchesPathspecs(name, patterns, prefix) &&
+    for (const action of actions) {
+      const effect = THREATS.find((each) => each === action.effect);
+      if (effect === undefined) continue;
+      // A person may have staged anything, but asking before every plain commit would be useless.
+      const takesAny = action.takes.some((change) => change !== 'staged');
+      const files = (await this.#findCovered(action, this.#findOthers())).filter(
+        ({ edit }) =>
+          (takesAny || edit.state === 'staged') &&
           !(effect === 'commit' && this.#staged.get(edit) === run),
       );
-      if (effect === 'unstage') for (const file of files) file.changes = ['unstaged'];
-      else if (files.length > 0) threats.push({ effect, files });
+      if (files.length > 0) threats.push({ effect, files });
     }
     return threats;
   }
 
-  /** Returns a checkout, and the uncommitted files that other sessions have in it. */
-  async #open(top: string, gitDir: string): Promise<{ worktree: Worktree; files: OpenFile[] }> {
-    const worktree = await Worktree.open(top, gitDir);
+  async #findCovered(action: GitAction, owners: readonly SharedFolderGuard[]): Promise<OpenFile[]> {
+    const { worktree, gitDir, exists } = await findProject(expandPath(action.folder ?? ''));
+    // The line itself may create that folder, as a clone or a worktree.
+    if (gitDir === undefined || !exists) return [];
+    const paths = await Promise.all(action.paths.map((path) => followExisting(expandPath(path))));
+
     const files: OpenFile[] = [];
-    for (const owner of this.#findOthers()) {
+    for (const owner of owners) {
       await owner.#addStoredEdits();
-      const left = [...owner.#edits.values()];
-      while (left.length > 0) {
-        const reads = left.splice(0, PARALLEL_READS).map(async (edit) => {
-          const status = await findOpenStatus(worktree, edit);
-          if (status !== undefined) files.push({ ...status, owner, edit });
-        });
-        await Promise.all(reads);
+      for (const edit of [...owner.#edits.values()].filter(({ state }) => state !== 'settled')) {
+        edit.place ??= await locate(edit.path);
+        const { file } = edit.place;
+        if (edit.place.worktree !== worktree || !coversFile({ ...action, paths }, file)) continue;
+        files.push({ name: relative(worktree, file).replaceAll(sep, '/'), owner, edit });
       }
     }
-    return { worktree, files };
+    return files;
   }
 
   /** If the history has paths, it also knows the edits from before this collector started. */
   async #addStoredEdits(): Promise<void> {
     const activity = (await this.#readSummary())?.activity;
     if (activity === undefined) return;
-    for (const { path, time } of activity.ledger.files) {
+    for (const { path, state } of listOpenFiles(activity)) {
       const file = expandPath(path);
-      if (!this.#edits.has(file) && isUncommitted(activity, path)) {
-        this.#edits.set(file, { path: file, time });
-      }
+      if (!this.#edits.has(file)) this.#edits.set(file, { path: file, state });
     }
   }
 
@@ -231,23 +211,9 @@ export class SharedFolderGuard implements SessionPart {
   }
 }
 
-/** Returns the status of a file, unless an edit of it is no longer among its changes. */
-async function findOpenStatus(
-  worktree: Worktree,
-  { path, time, base, isSettled }: Edit,
-): Promise<FileStatus | undefined> {
-  const status = isSettled === true ? undefined : await worktree.readStatus(path);
-  if (status === undefined || status.changes.length === 0) return undefined;
-  const isRewritten = (status.modifiedAt ?? Infinity) > time + CLOCK_SLACK_MS;
-  const isCommitted =
-    isRewritten && base && (await worktree.wasCommittedSince(base.commit, status.name));
-  return isCommitted === true ? undefined : status;
-}
-
-/** Git also takes absolute paths, which may lead through links. */
-async function toPattern(pathspec: string, worktree: Worktree): Promise<string> {
-  const isWhole = isAbsolute(pathspec) || pathspec.startsWith('~/');
-  return isWhole ? `:(top)${await worktree.toName(expandPath(pathspec))}` : pathspec;
+async function locate(path: string): Promise<NonNullable<Edit['place']>> {
+  const file = await followExisting(path);
+  return { file, worktree: (await findProject(dirname(file))).worktree };
 }
 
 function listNames(files: readonly OpenFile[]): string[] {

@@ -63,7 +63,7 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
       request && quote(clean(request), BUDGETS.request),
     'Latest messages': writeMessages(messages, from, clean),
     [`Remaining tasks, according to ${from}`]: writeTasks(recap, clean),
-    ...writeChanges(recap, clean),
+    'Changed files': writeChanges(recap, clean),
     'Last test run': tests,
   };
   return [
@@ -99,17 +99,9 @@ function writeTasks({ todos }: Recap, clean: Clean): string {
   return writeList(items, { total: items.length, noun: 'task', budget: BUDGETS.tasks });
 }
 
-/** Committed work is in Git's log, so it's only listed if nothing else is left. */
-function writeChanges({ changes }: Recap, clean: Clean): Record<string, string> {
-  const { files, total } = changes;
-  const open = files.filter(({ isUncommitted }) => isUncommitted !== false);
-  const listed = open.length > 0 ? open : files;
-  const names = listed.map(({ name }) => clean(name ?? ''));
-  const count = total - (files.length - listed.length);
-  const list = writeList(names, { total: count, noun: 'file', budget: BUDGETS.files });
-  if (open.length === 0) return { 'Committed changes': list };
-  const isCertain = open.every(({ isUncommitted }) => isUncommitted === true);
-  return { [isCertain ? 'Uncommitted changes' : 'Changed files']: list };
+function writeChanges({ changes: { files, total } }: Recap, clean: Clean): string {
+  const names = files.map(({ name }) => clean(name ?? ''));
+  return writeList(names, { total, noun: 'file', budget: BUDGETS.files });
 }
 
 function writeList(

@@ -1,14 +1,15 @@
 // What a hook call says about files, before its capture level removes that. None of it is stored.
-import { findCommandLine, findFileDiffs, findToolAction } from '@aepkit/activity';
+import { type FileDiff, findCommandLine, findFileDiffs, findToolAction } from '@aepkit/activity';
 import type { HookEvent } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
-/** Paths may be relative to the working folder. */
-export type FileWork = Readonly<
-  | { type: 'will-edit' | 'edited'; paths: readonly string[] }
-  | { type: 'will-run-git'; input: JsonValue }
->;
+export interface FileWork {
+  /** What a completed call has edited. Paths may be relative to the working folder. */
+  readonly edits: readonly Pick<FileDiff, 'path' | 'change'>[];
+  /** A command line with Git or `rm`. Once it has run, `end` has the data of its Event. */
+  readonly command: { readonly input: JsonValue; readonly end: JsonValue | undefined } | undefined;
+}
 
 /** Takes the Events of `AdapterDefinition.describe`. */
 export function findFileWork(events: readonly HookEvent[]): FileWork | undefined {
@@ -17,11 +18,10 @@ export function findFileWork(events: readonly HookEvent[]): FileWork | undefined
     return undefined;
   }
   const { name, input } = tool;
-  const diffs = findFileDiffs(name, input, own(data, 'result'));
-  const paths = diffs.map(({ path }) => path);
-  if (paths.length > 0) return { type: type === 'tool.requested' ? 'will-edit' : 'edited', paths };
-
-  const isCommand = type === 'tool.requested' && findToolAction(name) === 'command';
-  const runsGit = isCommand && /\bgit\b/.test(findCommandLine(input) ?? '');
-  return runsGit ? { type: 'will-run-git', input } : undefined;
+  const end = type === 'tool.completed' ? ({ ...data } as JsonValue) : undefined;
+  const diffs = end ? findFileDiffs(name, input, own(end, 'result')) : [];
+  const edits = diffs.map(({ path, change }) => ({ path, change }));
+  const line = findToolAction(name) === 'command' ? findCommandLine(input) : undefined;
+  const command = /\b(?:git|rm)\b/.test(line ?? '') ? { input, end } : undefined;
+  return edits.length > 0 || command ? { edits, command } : undefined;
 }

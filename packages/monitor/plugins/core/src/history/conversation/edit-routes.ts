@@ -2,7 +2,6 @@ import {
   type FileHistory,
   findToolAction,
   groupByFile,
-  isUncommitted,
   shortenPaths,
   sumLines,
 } from '@aepkit/activity';
@@ -195,11 +194,7 @@ async function combineFiles(
     if (!known.has(key)) known.set(key, await reader.combine(history, 0));
     const net = known.get(key) ?? null;
     if (net === null) continue;
-    const file = { ...sumFile(history, activity.folder), ...net };
-    files.push({
-      history,
-      file: { ...file, isUncommitted: isUncommitted(activity, history.path) },
-    });
+    files.push({ history, file: { ...sumFile(history, activity.folder), ...net } });
   }
   return files;
 }

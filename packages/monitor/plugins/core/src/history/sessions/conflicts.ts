@@ -1,9 +1,9 @@
 // Two agents that change one file in the same worktree can undo each other's work.
-import { isUncommitted, QUIET_AFTER_MS, type SessionActivity } from '@aepkit/activity';
+import { listOpenFiles, QUIET_AFTER_MS, type SessionActivity } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import { withTilde } from '@aepkit/config/folders';
 
-/** The uncommitted files of a session that hasn't ended. */
+/** The files that a live session has changed, and wasn't seen to commit. */
 export interface OpenFiles {
   /** The same for sessions that share their files. */
   readonly machine: string;
@@ -20,18 +20,17 @@ interface Writer {
 
 /** Returns the files of a session that could be in a conflict. Undefined if there are none. */
 export function findOpenFiles(activity: SessionActivity, sender: string): OpenFiles | undefined {
-  const { endedAt, lastAt, ledger, source } = activity;
+  const { endedAt, lastAt, source } = activity;
   if (endedAt !== null || Date.now() - lastAt >= QUIET_AFTER_MS) return undefined;
-  const files = ledger.files.filter(({ path }) => isUncommitted(activity, path) === true);
+  const files = listOpenFiles(activity);
   if (files.length === 0) return undefined;
-  const oldestFirst = files.toSorted((a, b) => a.time - b.time);
   return {
     machine: `${sender} ${URL.parse(source)?.hostname ?? ''}`,
-    times: new Map(oldestFirst.map(({ path, time }) => [withTilde(path), time])),
+    times: new Map(files.map(({ path, time }) => [withTilde(path), time])),
   };
 }
 
-/** Returns the live sessions that have uncommitted files. */
+/** Returns the live sessions that have open files. */
 export function findWriters<Each extends Writer>(all: readonly Each[], now: number): Each[] {
   return all.filter(({ openFiles, lastAt }) => openFiles && now - lastAt < QUIET_AFTER_MS);
 }

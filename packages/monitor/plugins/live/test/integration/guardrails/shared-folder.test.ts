@@ -1,7 +1,7 @@
 // The guard on real repositories, with the real hook route, at the default capture level.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, realpath, symlink, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, open as openFile, readFile, realpath, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
@@ -14,10 +14,12 @@ import {
 } from '@aepkit/hook-client/protocol';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { needs, skipUnless } from '@aepkit/testkit/system';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { freshHome } from '../../fakes.js';
 import { startLive } from '../../support.js';
+
+vi.mock('node:fs/promises', { spy: true });
 
 skipUnless(spawnSync('git', ['--version']).status === 0, 'install git');
 
@@ -77,6 +79,8 @@ async function start(settings: object = {}) {
         );
         return headers[TICKET_HEADER];
       },
+      ran: (command: string, stdout = '') =>
+        call('PostToolUse', 'Bash', { command }, { tool_response: { stdout } }),
       /** Returns those of the commands that are held. */
       async findHeld(...commands: string[]) {
         const held: string[] = [];
@@ -99,9 +103,8 @@ async function start(settings: object = {}) {
   return { home, top, git, write, live, open, mine: await open(), other: await open() };
 }
 
-it('holds every way to take a changed file, and nothing else', async () => {
-  const { mine, other, top, git } = await start();
-  git('branch', 'src');
+it('holds every way to take a changed file, and no command that cannot', async () => {
+  const { mine, other, top } = await start();
   await other.edit('src/cart.ts');
   await mine.edit('src/tax.ts');
   const held = [
@@ -125,11 +128,13 @@ it('holds every way to take a changed file, and nothing else', async () => {
     ],
     ...['(cd /; ls); git stash', 'cd / && cd - && git stash', 'ls | xargs git checkout --'],
     ...['cd ~/shop\ngit stash', '/usr/bin/git stash -- src'],
+    // Only the repository could tell that these are harmless.
+    ...['git clean -fd', 'git checkout src', "git add -A -- . ':!src/cart.ts'"],
   ];
   const passed = [
     ...['git stash list', 'git stash pop', 'git stash -- docs', 'git stash --staged', 'git status'],
-    ...['git clean -fd', 'git restore --staged .', 'git reset', 'git reset --soft HEAD~1'],
-    ...['git checkout -b src', 'git checkout main', 'git checkout src', 'git switch -c fix'],
+    ...['git clean -nd', 'git restore --staged .', 'git reset', 'git reset --soft HEAD~1'],
+    ...['git checkout -b src', 'git checkout main', 'git switch -c fix'],
     ...[
       'echo "git reset --hard"',
       'git commit -m "git add -A"',
@@ -137,7 +142,7 @@ it('holds every way to take a changed file, and nothing else', async () => {
       'git add -n .',
     ],
     ...['git add src/tax.ts', 'git add src/cart', 'git add "*.md"', 'git commit -a --dry-run'],
-    ...['cd docs && git add .', 'git -C docs checkout .', "git add -A -- . ':!src/cart.ts'"],
+    ...['cd docs && git add .', 'git -C docs checkout .'],
     ...[
       'git -C .. reset --hard',
       'git clone x new && cd new && git reset --hard',
@@ -148,39 +153,51 @@ it('holds every way to take a changed file, and nothing else', async () => {
   expect(await mine.findHeld(...held, ...passed)).toEqual(held);
 });
 
-it('tells new, ignored and staged files apart', async () => {
-  const { mine, other, git } = await start();
-  await other.edit('dist/out.js');
-  const forIgnored = ['git clean -fdx', 'git stash --all', 'git add -f dist'];
-  const forNew = ['git clean -fd', 'git stash -u', 'git add -A'];
-  const forStaged = ['git commit -m Fix', 'git commit -am Fix', 'git reset --hard', 'git stash'];
-  const never = ['git clean -nd', 'git checkout .', 'git reset && git commit -m Fix'];
-  const findHeld = () => mine.findHeld(...forIgnored, ...forNew, ...forStaged, ...never);
-  expect(await findHeld()).toEqual(forIgnored);
-  await other.edit('src/money.ts');
-  expect(await findHeld()).toEqual([...forIgnored, ...forNew]);
-  git('add', 'src/money.ts');
-  expect(await findHeld()).toEqual([...forIgnored, 'git stash -u', ...forStaged]);
+it('never opens the index, objects or ignore patterns, which an agent can craft to crash it', async () => {
+  const { mine, other, top, git, write } = await start();
+  git('init', 'sub');
+  // In version 4, each name extends the one before, so a small file unfolds to gigabytes.
+  const header = Buffer.from('DIRC\0\0\0\x04\0\0\x10\0');
+  const entry = Buffer.concat([Buffer.alloc(63), Buffer.from(`${'a'.repeat(40)}\0`)]);
+  await writeFile(join(top, 'sub/.git/index'), [header, ...Array<Buffer>(4096).fill(entry)]);
+  await write(join(top, 'sub/.gitignore'), `${'*a'.repeat(100)}b\n`.repeat(1000));
+  await other.edit('sub/cart.ts');
+  await other.edit('src/cart.ts');
+
+  expect(await mine.findHeld('git -C sub add .', 'git stash')).toHaveLength(2);
+  const opened = [openFile, readFile].flatMap((read) =>
+    vi.mocked(read).mock.calls.map(([path]) => path),
+  );
+  expect(opened).toContain(join(top, '.git/HEAD'));
+  expect(opened).not.toContainEqual(expect.stringMatching(/\.git(?:ignore|.index|.objects|.info)/));
 });
 
-it('lets go of work that anyone has committed or discarded, even if the file changes again', async () => {
-  const { mine, other, git, write, top } = await start();
-  const isHeld = async () => (await mine.findHeld('git reset --hard')).length > 0;
+it('holds a plain commit only while another session has staged its work', async () => {
+  const { mine, other } = await start();
   await other.edit('src/cart.ts');
-  git('commit', '-am', 'By hand');
-  expect(await isHeld()).toBe(false);
-  await write(join(top, 'src/cart.ts'));
-  await utimes(join(top, 'src/cart.ts'), new Date(), new Date(Date.now() + 60_000));
-  expect(await isHeld()).toBe(false);
+  await other.ran('git add src');
+  expect(await mine.findHeld('git commit -m Fix')).toHaveLength(1);
+  await other.ran('git reset');
+  expect(await mine.findHeld('git commit -m Fix')).toEqual([]);
+});
 
-  await other.edit('src/tax.ts');
-  git('stash');
-  expect(await isHeld()).toBe(false);
-  git('stash', 'pop');
-  expect(await isHeld()).toBe(true);
-  git('restore', '.');
-  await mine.edit('src/tax.ts');
-  expect(await isHeld()).toBe(false);
+it('lets go of work that any agent has committed or discarded, but not if that has failed', async () => {
+  const { mine, other } = await start();
+  const isHeld = async () => (await mine.findHeld('git reset --hard')).length > 0;
+  for (const [command, output, staysHeld] of [
+    ['git commit -qam Fix', '', false],
+    ['git restore .', '', false],
+    ['git status', 'nothing to commit, working tree clean', false],
+    ['git commit -am Fix | tail', 'lint failed', true],
+    ['git commit -qm Fix docs', '', true],
+    ['git stash', '', true],
+  ] as const) {
+    for (const session of [mine, other]) {
+      await other.edit('src/cart.ts');
+      await session.ran(command, output);
+      expect(await isHeld(), command).toBe(staysHeld);
+    }
+  }
 
   await other.edit('src/tax.ts');
   expect(await isHeld()).toBe(true);

@@ -97,7 +97,7 @@ it('a handoff has the request, the last turns, the open tasks and the changed fi
     > - Resolve conflicts
     > - Show a banner
 
-    ## Uncommitted changes
+    ## Changed files
     > - src/queue.ts"
   `);
 });

@@ -1,0 +1,85 @@
+// Decides from its output and exit status what a command line has really done.
+import { stringAt } from './activity.js';
+import type { GitAction } from './git-commands.js';
+import type { Commit } from './rows.js';
+import type { Exit } from './test-runs.js';
+
+export type SeenCommit = Pick<Commit, 'ref' | 'branch' | 'title'>;
+
+/** What the output of a command line says about its actions. */
+export interface GitOutput {
+  /** The subjects of the commits that Git has announced. */
+  readonly announced: readonly (string | null)[];
+  /** The line's own commits, as `git log --oneline` shows them. */
+  readonly logged: readonly SeenCommit[];
+  readonly hasError: boolean;
+  readonly isClean: boolean;
+}
+
+const MAX_COMMITS = 100;
+
+/** Git prints `[main 1a2b3c4] Subject`. */
+const COMMIT_LINE =
+  /^\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/;
+const LOG_LINE = /^(?<hash>[\da-f]{7,64}) (?:\(HEAD[^)]*\) )?(?<title>.*)$/;
+const ERROR =
+  /^(?:fatal|error|rm): |\bcd:|no matches found|^nothing (?:added )?to commit|^no changes added to commit/;
+
+/** Returns the commits that Git has announced. */
+export function findCommits(
+  output: readonly string[],
+  pattern: RegExp = COMMIT_LINE,
+): SeenCommit[] {
+  const found = output
+    .map((line) => pattern.exec(line)?.groups)
+    .filter((each) => each !== undefined);
+  return found.slice(0, MAX_COMMITS).map(({ hash, branch, title }) => ({
+    ref: stringAt(hash),
+    branch: stringAt(branch),
+    title: stringAt(title?.trim()),
+  }));
+}
+
+export function readGitOutput(actions: readonly GitAction[], output: readonly string[]): GitOutput {
+  const log = findCommits(output, LOG_LINE);
+  return {
+    announced: findCommits(output).map(({ title }) => title),
+    logged: actions.flatMap(({ title }) => log.find((commit) => commit.title === title) ?? []),
+    hasError: output.some((line) => ERROR.test(line)),
+    isClean: output.includes('nothing to commit, working tree clean'),
+  };
+}
+
+/** Returns the actions that have taken effect. */
+export function judgeGit(
+  actions: readonly GitAction[],
+  output: GitOutput,
+  exit: Exit,
+): GitAction[] {
+  const { announced, logged, hasError, isClean } = output;
+  const commits = actions.filter(({ effect }) => effect === 'commit');
+  const hasCommittedAll = commits.length > 0 && announced.length >= commits.length;
+
+  return actions.filter(({ effect, title, setsStatus, alwaysRuns }) => {
+    if (effect === 'status') return isClean;
+    if (exit === 'success' && setsStatus) return true;
+    if (effect === 'stage') return hasCommittedAll || !hasError;
+    if (effect !== 'commit') return alwaysRuns && !hasError && exit !== 'unknown';
+    // A hook can reject a commit in any words, so silence proves nothing.
+    return hasCommittedAll || (!hasError && logged.some((commit) => commit.title === title));
+  });
+}
+
+/** Returns the commits among the result of {@link judgeGit} that Git hasn't announced. */
+export function findQuietCommits(
+  done: readonly GitAction[],
+  { announced, logged }: GitOutput,
+): SeenCommit[] {
+  const titles = done.filter(({ effect }) => effect === 'commit').map(({ title }) => title ?? null);
+  return titles
+    .filter((title) => !announced.includes(title))
+    .slice(0, Math.max(0, titles.length - announced.length))
+    .map(
+      (title) => logged.find((each) => each.title === title) ?? { ref: null, branch: null, title },
+    );
+}
