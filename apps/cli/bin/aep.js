@@ -14,8 +14,10 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
   process.exit(isHook ? 0 : 2);
 }
 // Agents wait for a hook command before each tool call, so it does not load the full program.
-if (isHook) await import('../dist/hook.mjs');
-else {
+if (isHook) {
+  const { default: guard } = await import('../dist/hook-guard.js');
+  if (guard.admitHook()) await import('../dist/hook.mjs');
+} else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
   // Not in the default folder: other users can write there, and the cache would remain after an
   // uninstall. Node ignores a read-only folder.

@@ -19,6 +19,7 @@ const built = (name, path) => join(packages.get(`@aepkit/${name}`).folder, 'dist
 // hold in the bundle, because each file keeps its name.
 const ENTRY_POINTS = {
   main: 'src/main.ts',
+  'hook-guard': 'src/agent-guard/hook.ts',
   'call-thread': built('plugin-live', 'hooks/call-thread.js'),
   'redact-thread': built('plugin-redact', 'redact-thread.js'),
   'transcript-thread': built('plugin-live', 'transcripts/transcript-thread.js'),

@@ -83,7 +83,7 @@ it('without flags, an agent may run exactly these commands', async () => {
       ...['emit', 'tail', 'roster', 'validate', 'conformance', 'identity verify', 'relay'],
       ...['weida inspect', 'weida push', 'weida request', 'weida serve', 'weida sub'],
       ...['collector', 'collector run', 'collector status', 'collector autostart'],
-      ...['agents list', 'config check', 'config list', 'hook', 'mcp', 'mcp scope', 'completion'],
+      ...['agents list', 'config check', 'config list', 'mcp', 'mcp scope', 'completion'],
     ].sort(),
   );
 });
@@ -105,6 +105,12 @@ type Case = [line: string, isAllowed: boolean, caller?: Caller];
 it.each<Case>([
   ['mcp scope: all', false],
   ['status: --seen', false],
+
+  // A query must not carry words to another server.
+  ...['status', 'sessions', 'show', 'search', 'usage', 'insights'].flatMap((name): Case[] => [
+    [`${name}: --url http://127.0.0.1:9`, false],
+    [name, false, { env: { AEP_URL: 'https://a.example' } }],
+  ]),
 
   // Credentials.
   ...['conformance', 'roster', ...SERVERS].map((name): Case => [`${name}: --token-file f`, false]),

@@ -3,7 +3,8 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { isInWorkspace, type MonitorContext } from '@aepkit/monitor-commands';
+import { isInWorkspace, isUsersPlace, type MonitorContext } from '@aepkit/monitor-commands';
+import { isLoopback } from '@aepkit/spool/target-name';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
@@ -34,6 +35,21 @@ export function checkArgument(
       if (HTTP.test(value) || WEIDA.test(value)) return checkArgument(context, 'url', value);
       return checkArgument(context, 'file', value) ?? checkLinks(context, value);
   }
+}
+
+/** Like {@link checkArgument}, for the collector that a history command would ask. */
+export async function checkCollector(
+  context: MonitorContext,
+  url: string | undefined = context.variable('AEP_URL'),
+): Promise<string | undefined> {
+  const problem = 'read a collector other than the local one, as with --url or AEP_URL';
+  const owner = await context.local.findOwner(url);
+  if (owner === undefined) return url === undefined ? undefined : problem;
+  // In a data folder of its own, the agent can write any address.
+  const isLocal =
+    isLoopback(URL.parse(owner.url)?.hostname ?? '') ||
+    isUsersPlace(context, context.settings().data);
+  return isLocal ? undefined : problem;
 }
 
 /** `aep tail` follows the links in a folder of logs. */

@@ -6,12 +6,12 @@ import { CliError, EXIT } from '@aepkit/commands';
 import type { MonitorContext } from '@aepkit/monitor-commands';
 import { appendAudit } from '@aepkit/plugin-core/audit-log';
 import { historyFile } from '@aepkit/storage/data-folder';
-import { ignoreErrors } from '@aepkit/utils';
+import { ignoreErrors, ownString } from '@aepkit/utils';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { findAgent } from './agent.js';
 import { ALLOWLIST, type ArgumentKind, isListed, type Rule } from './allowlist.js';
-import { checkArgument } from './arguments.js';
+import { checkArgument, checkCollector } from './arguments.js';
 
 /** Allowed flags whose value is checked like an argument. */
 const FLAG_KINDS: Readonly<Record<string, ArgumentKind | undefined>> = { url: 'url', keys: 'file' };
@@ -74,7 +74,7 @@ export async function logChange(
 async function checkRule(
   context: MonitorContext,
   command: CommandUnknownOpts,
-  { flags, args: kinds = [], settings }: Rule,
+  { flags, args: kinds = [], settings, isLocal }: Rule,
 ): Promise<string | undefined> {
   const given: Record<string, unknown> = {};
   for (const option of command.options) {
@@ -94,6 +94,7 @@ async function checkRule(
     if (problem !== undefined) return problem;
   }
 
+  if (isLocal === true) return await checkCollector(context, ownString(given, 'url'));
   if (settings === undefined) return undefined;
   const { checkSettings } = await import('./settings.js');
   return await checkSettings(context, settings, given);

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readdir, readFile, realpath, rm, stat, symlink } from 'node:fs/promises';
+import { readdir, readFile, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
@@ -183,6 +183,30 @@ it('the process name of an autostarted collector opens no other command', () => 
 it('an agent can look things up, and send Events', async () => {
   expect(await run('status', AGENT)).toMatchObject({ code: 0 });
   expect(await run('emit --type run.started --session s', AGENT)).toMatchObject({ code: 0 });
+});
+
+it('an agent may name the local collector, but not one that it has made up', async () => {
+  expect(await run(`sessions --url ${collector.url}`, AGENT)).toMatchObject({ code: 0 });
+
+  const owner = await readFile(`${data}/owner-token`, 'utf8');
+  await writeFiles(home, { 'forged/.git/HEAD': '' });
+  const forged = owner.replace('127.0.0.1', 'a.invalid');
+  await writeFile(home.file('forged/owner-token'), forged, { mode: 0o600 });
+  const { stderr } = await run('search secret', { ...AGENT, AEP_DATA: home.file('forged') });
+  expect(stderr).toContain('run-by-agent');
+});
+
+it("an agent can't add a prompt to a session with aep hook", async () => {
+  const input = JSON.stringify({ session_id: 'victim', hook_event_name: 'UserPromptSubmit' });
+  const env = { AEP_HOOK_TIMEOUT_MS: '60000' };
+  const read = async () => (await run('tail --no-follow --no-resume --json')).stdout;
+
+  const forged = await aep.run(['hook', 'claude-code'], { input, env: { ...env, ...AGENT } });
+  expect(forged.stderr).toContain('run-by-agent');
+  expect(await read()).not.toContain('victim');
+
+  await aep.run(['hook', 'claude-code'], { input, env });
+  expect(await read()).toContain('victim');
 });
 
 it('neither unsetting its variable, nor a terminal, nor the background hides an agent (needs script)', async () => {

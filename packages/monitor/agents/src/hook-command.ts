@@ -66,11 +66,10 @@ export function hookCommand(
   const call = formatCall(options);
 
   // The launcher needs `sh`, so Windows runs the hook command directly.
-  if (system.platform === 'win32' && !shared) {
+  if (system.platform === 'win32' && (!shared || onWindows === undefined)) {
     const [node, program] = [nodePath(system), join(folder, PROGRAM_NAME)].map(quoteForWindows);
     return `${node} ${program} hook ${call}`;
   }
-  if (system.platform === 'win32' && onWindows === undefined) return `aep hook ${call}`;
 
   const launcher = shared ? `"${SHARED_FOLDER}/launch"` : quoteWord(`${folder}/launch`);
   // An empty launcher would succeed without reading the call. `test` is part of the shell, so it

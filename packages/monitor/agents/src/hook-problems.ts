@@ -1,5 +1,5 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { delimiter, isAbsolute, join } from 'node:path';
+import { basename, delimiter, isAbsolute, join } from 'node:path';
 
 import type {
   AgentPlace,
@@ -123,15 +123,15 @@ async function findMissingPrograms({
   const problems: HookProblem[] = [];
 
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
-    if (await exists(file)) continue;
-    const [state, remedy] = isAbsolute(file)
-      ? ['is missing', `Run: aep agents connect ${name}`]
-      : ['is not on the search path', 'Install it: npm install -g @aepkit/cli'];
-    problems.push({
-      code: 'missing-program',
-      message: `hooks need ${file}, which ${state}`,
-      remedy,
-    });
+    const remedy = `Run: aep agents connect ${name}`;
+    if (/^aep(?:\.(?:js|cmd|exe|ps1))?$/i.test(basename(file))) {
+      const message = 'hooks run aep hook, which does nothing under an agent';
+      problems.push({ code: 'missing-program', message, remedy });
+    } else if (!(await exists(file))) {
+      const state = isAbsolute(file) ? 'is missing' : 'is not on the search path';
+      const message = `hooks need ${file}, which ${state}`;
+      problems.push({ code: 'missing-program', message, remedy });
+    }
   }
 
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {

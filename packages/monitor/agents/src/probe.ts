@@ -59,9 +59,9 @@ export async function sendProbe(
 }
 
 function findFolder(command: string, agent: string): string | undefined {
-  // The hooks of a project can have this form on Windows. It leads to the default folder.
-  const isBare = process.platform === 'win32' && command.startsWith('aep hook ');
-  return isBare ? hookFolder() : parseHookCommand(command, agent)?.folder;
+  const { folder, files = [] } = parseHookCommand(command, agent) ?? {};
+  // On Windows, hooks run the program without the launcher.
+  return folder ?? (process.platform === 'win32' ? dirname(files.at(-1) ?? '') : undefined);
 }
 
 /** Runs the hook command of a hook folder, as a plugin does. */

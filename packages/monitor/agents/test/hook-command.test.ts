@@ -46,7 +46,7 @@ it('hookCommand names no path of this machine in shared settings', () => {
   expect(hookCommand(shared, linux)).toBe(
     `test -s "$HOME/.local/share/aepkit/hook/launch" && /bin/sh "$HOME/.local/share/aepkit/hook/launch" codex${end}`,
   );
-  expect(hookCommand(shared, windows)).toBe('aep hook codex');
+  expect(hookCommand(shared, windows)).toBe(hookCommand({ ...shared, shared: false }, windows));
 });
 
 it.each(['bash', { powerShellMember: 'commandWindows' }] as const)(

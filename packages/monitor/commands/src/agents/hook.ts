@@ -5,7 +5,7 @@ import { Argument, Command } from '@commander-js/extra-typings';
 /** Help of `aep hook`. The command itself is in `@aepkit/hook-client`. */
 export function hookCommand() {
   return new Command('hook')
-    .description('Report one hook call from standard input. Agents run this command.')
+    .description('Report one hook call from standard input. For trying hooks by hand.')
     .addArgument(
       new Argument('<agent>', 'The agent that runs the hook').choices([...AGENTS.keys()]),
     )
@@ -19,6 +19,6 @@ export function hookCommand() {
     )
     .addHelpText(
       'after',
-      `\nIt always exits with 0, and prints nothing but your answer to a request.\nExample, in ${EXAMPLE_AGENT.title}'s settings: "command": "aep hook ${EXAMPLE_AGENT.name}", "timeout": 5`,
+      `\nIt always exits with 0, and prints nothing but your answer to a request.\nUnder an agent it does nothing: aep agents connect installs the real hooks.\nExample: aep hook ${EXAMPLE_AGENT.name} < call.json`,
     );
 }
