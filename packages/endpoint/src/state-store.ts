@@ -15,6 +15,8 @@ import {
   writeState,
 } from '@aepkit/plugin/state-files';
 import {
+  after,
+  backgroundTimers,
   coalesced,
   elementsOf,
   ignoreErrors,
@@ -29,6 +31,7 @@ import type { StateTable } from './definition.js';
 import { SharedState, SharedStates } from './shared-state.js';
 
 const MAX_NOTICES = 50;
+const RETRY_MS = 2000;
 const NOTICE_LIFETIME_MS = 7 * 86_400_000;
 
 type SavedNotice = ReturnType<Notices['list']>[number];
@@ -95,6 +98,10 @@ export class EndpointState implements StateStore {
   readonly #open = new Map<string, OpenState<unknown> | SharedState<unknown>>();
   /** All access to the files takes turns, so a sweep never finds a draft in flight. */
   readonly #inOrder = serial();
+  /** States whose last write failed. After a restart, a removed phone would be back. */
+  readonly #unsaved = new Map<string, OpenState<unknown>>();
+  #cancelRetry: (() => void) | undefined;
+  #isClosed = false;
   readonly #notices = this.#register(NOTICES);
 
   /** @param data the data folder. Without one, nothing is written */
@@ -161,8 +168,10 @@ export class EndpointState implements StateStore {
     });
   }
 
-  /** Resolves when no write is in flight. */
+  /** Tries failed writes once more, and resolves when none is in flight. */
   async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#retry();
     await this.#inOrder(() => undefined);
   }
 
@@ -188,11 +197,39 @@ export class EndpointState implements StateStore {
 
   #register<T>(definition: StateDefinition<T>): OpenState<T> {
     const { name, ephemeral = false } = definition;
-    const state = new OpenState<T>(async (value) => {
-      if (this.#data !== undefined && !ephemeral) await writeState(this.#data, definition, value);
+    const state: OpenState<T> = new OpenState<T>(async (value) => {
+      if (this.#data === undefined || ephemeral) return;
+      try {
+        await writeState(this.#data, definition, value);
+      } catch (error) {
+        // A value that is too large would fail every time.
+        if (!(error instanceof RangeError)) this.#retryLater(name, state);
+        throw error;
+      }
+      if (this.#unsaved.delete(name)) void this.notices.remove(`unsaved-${name}`);
     }, this.#inOrder);
     this.#open.set(name, state);
     return state;
+  }
+
+  #retryLater(name: string, state: OpenState<unknown>): void {
+    if (this.#isClosed) return;
+    if (!this.#unsaved.has(name) && name !== NOTICES.name) {
+      void this.notices.add({
+        id: `unsaved-${name}`,
+        text: `A change couldn't be saved to ${stateFile(this.#data ?? '', name)}, so a restart undoes it.`,
+        remedy:
+          'Make sure that the folder is writable and has space. aepkit keeps trying while it runs.',
+      });
+    }
+    this.#unsaved.set(name, state);
+    this.#cancelRetry ??= after(backgroundTimers, RETRY_MS, () => void this.#retry());
+  }
+
+  async #retry(): Promise<void> {
+    this.#cancelRetry?.();
+    this.#cancelRetry = undefined;
+    await Promise.allSettled([...this.#unsaved.values()].map((state) => state.save(state.value)));
   }
 
   async #read<T>(definition: StateDefinition<T>, state: OpenState<T>): Promise<void> {

@@ -7,7 +7,7 @@ import { SILENT_LOG } from '@aepkit/server/wiring';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { own } from '@aepkit/utils';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import type { StateTable } from '../src/definition.js';
 import { EndpointState, readNotices } from '../src/state-store.js';
@@ -171,3 +171,24 @@ it('writes no file for an ephemeral state', async () => {
   await notes.save({ sessions: [ONE] });
   expect(await readdir(dir.path)).toEqual([]);
 });
+
+it.for(['a while', 'a shutdown'])(
+  'retries a failed write after %s, with a notice until then',
+  async (when) => {
+    await using dir = await tempDir();
+    const file = await saved(dir.path);
+    const { store, notes } = await restart(dir.path);
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    await rm(file);
+    await mkdir(`${file}/in-the-way`, { recursive: true });
+    await expect(notes.save({ sessions: [ONE] })).rejects.toThrow();
+    expect(store.notices.list()).toMatchObject([{ id: 'unsaved-notes' }]);
+
+    await rm(file, { recursive: true });
+    await (when === 'a while' ? vi.runOnlyPendingTimersAsync() : store.close());
+    await expect.poll(() => store.notices.list()).toEqual([]);
+    await store.close();
+    expect((await restart(dir.path)).notes.value).toEqual({ sessions: [ONE] });
+  },
+);

@@ -41,7 +41,8 @@ export interface State<T> {
   readonly value: T | undefined;
   /**
    * Replaces the value at once, and resolves when it would survive a power cut. `undefined` removes
-   * it. Rejects with the error of the file system, or with a RangeError above 64 MiB.
+   * it. Rejects with the error of the file system, or with a RangeError above 64 MiB. A file
+   * that can't be written is tried again until it works, and the owner sees a notice meanwhile.
    */
   save(value: T | undefined): Promise<void>;
   /**
