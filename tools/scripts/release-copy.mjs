@@ -38,7 +38,7 @@ export function copyForRelease({ rootDir, packages }, target, { repository, tag 
     const manifest = toPublishedManifest(packageJson, place);
     writeFileSync(join(copy, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     const readme = readFileSync(join(dir, 'README.md'), 'utf8');
-    writeFileSync(join(copy, 'README.md'), withAbsoluteLinks(readme, place));
+    writeFileSync(join(copy, 'README.md'), withAbsoluteLinks(withRegistryInstalls(readme), place));
   }
 }
 
@@ -52,6 +52,14 @@ function toPublishedManifest(manifest, { repository, tag, directory }) {
     scripts: undefined,
     devDependencies: undefined,
   };
+}
+
+/** Returns a README that installs our packages from the registry, instead of from a clone. */
+export function withRegistryInstalls(readme) {
+  return readme.replace(
+    /npm --prefix \S+ run pack:kit((?: [\w-]+)+)(?: && npm install)?/g,
+    (_line, names) => `npm install${names.replaceAll(' ', ' @aepkit/')}`,
+  );
 }
 
 /** Returns a README whose relative links lead to GitHub, so that they work on the registry. */

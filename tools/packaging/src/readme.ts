@@ -8,5 +8,7 @@ export function findPrograms(readme: string): string[] {
 export function findInstalledNames(readme: string): string[] {
   const lines = readme.match(/(?<=npm install )[^`\n#]+/g) ?? [];
   const words = lines.flatMap((line) => line.trim().split(/\s+/));
-  return [...new Set(words.filter((word) => /^@?[a-z]/.test(word)))];
+  const packed = readme.match(/(?<=run pack:kit(?: [\w-]+)* )[\w-]+/g) ?? [];
+  const names = [...packed.map((name) => `@aepkit/${name}`), ...words];
+  return [...new Set(names.filter((word) => /^@?[a-z]/.test(word)))];
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { launchNode } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { chooseTag, withAbsoluteLinks } from '../release-copy.mjs';
+import { chooseTag, withAbsoluteLinks, withRegistryInstalls } from '../release-copy.mjs';
 
 it('the release asks for the address of the repository if the remote has none', async () => {
   const args = ['--dry-run', '--repository', '../clone'];
@@ -29,4 +29,9 @@ it.each([
     { packageJson: { name: '@aepkit/envelope', version: '1.0.1' } },
   ];
   expect(chooseTag(packages, tags)).toBe(expected);
+});
+
+it('a published README installs from the registry', () => {
+  const line = '`npm --prefix PATH/TO/aepkit run pack:kit binding-sse hub && npm install hono`';
+  expect(withRegistryInstalls(line)).toBe('`npm install @aepkit/binding-sse @aepkit/hub hono`');
 });

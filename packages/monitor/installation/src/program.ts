@@ -57,7 +57,7 @@ function createEntry(main: string): string {
 const main = new URL(${JSON.stringify(pathToFileURL(main).href)});
 if (existsSync(main)) await import(main.href);
 else {
-  console.error('aepkit was removed. Install it again: npm install -g @aepkit/cli');
+  console.error('aepkit was removed. Install it again, as its README describes.');
   process.exitCode = process.env.AEPKIT_SERVICE === '1' ? 0 : 1;
 }
 `;
