@@ -62,3 +62,9 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
   expect(guides).not.toEqual([]);
   expect(guides.filter((page) => !contents.includes(`](${page.replace(sep, '/')})`))).toEqual([]);
 });
+
+// Until the scope is registered, anyone could publish under it. See "Release" in CONTRIBUTING.md.
+it('no page installs one of our packages from the registry', () => {
+  const install = /\b(?:npx|npm i(?:nstall)?|pnpm add)(?: [\w-]+)*\s@aepkit\//;
+  expect(pages.filter((page) => install.test(readFileSync(join(ROOT, page), 'utf8')))).toEqual([]);
+});

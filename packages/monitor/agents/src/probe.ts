@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 
 import type { InstalledHook } from '@aepkit/adapter-kit';
-import { hookFolder, isSamePath } from '@aepkit/config/folders';
+import { isSamePath } from '@aepkit/config/folders';
 import { checkPath, runProgram } from '@aepkit/installation/programs';
 
 import { parseHookCommand } from './hook-command.js';
