@@ -298,6 +298,8 @@ export class Linker {
     if (run === undefined || this.#session.hasEnded(run)) {
       const { run: named, time } = this.#record;
       if (named === undefined) this.#session.earlyEnd = { event, time };
+      // We missed the start of this turn, but its dialogs are gone all the same.
+      if (run === undefined) this.#closeOwnRequests();
       this.#addLateAnswer(event);
     } else {
       this.#endKnownRun(event, run);

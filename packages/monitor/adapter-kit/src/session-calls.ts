@@ -194,6 +194,11 @@ export class SessionCalls {
     this.#setEnding('StopFailure', { error: type, error_details: message });
   }
 
+  /** Notes an error that may not belong to the turn. It can't fail one that has its answer. */
+  errorLogged(message: string | undefined, type?: string): void {
+    if (!this.hasAnswered) this.failed(message, type);
+  }
+
   /** Notes that the agent has not finished. If nothing follows, the turn was cancelled. */
   unfinished(): void {
     this.#setEnding('Interrupt', {});

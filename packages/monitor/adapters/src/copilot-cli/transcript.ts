@@ -138,7 +138,7 @@ const READERS: Readonly<Record<string, DataReader>> = {
     calls.endTurn();
   },
   'session.error'(calls, data) {
-    calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
+    calls.errorLogged(ownString(data, 'message'), ownString(data, 'errorType'));
     calls.endTurn();
   },
   'tool.execution_start'(calls, data) {

@@ -119,7 +119,7 @@ function readRequest(calls: SessionCalls, id: string, request: unknown): void {
   const name = ownString(request, 'event.name');
   // The error of a subagent is the result of its call.
   if (name === 'qwen-code.api_error' && own(request, 'subagent_name') === undefined) {
-    calls.failed(ownString(request, 'error_message'), ownString(request, 'error_type'));
+    calls.errorLogged(ownString(request, 'error_message'), ownString(request, 'error_type'));
   }
   if (name !== 'qwen-code.api_response') return;
   const input = ownCount(request, 'input_token_count');

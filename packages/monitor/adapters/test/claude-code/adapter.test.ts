@@ -114,3 +114,13 @@ describe('restore', () => {
     },
   );
 });
+
+it('the end of a turn whose start was missed closes its request', () => {
+  const adapter = testAdapter();
+  const call = { session_id: 's', tool_name: 'Bash', tool_input: { command: 'make' } };
+  adapter.handle({ ...call, hook_event_name: 'PreToolUse', tool_use_id: 'c' });
+  adapter.handle({ ...call, hook_event_name: 'PermissionRequest' });
+  expect(adapter.requests('s')).toHaveLength(1);
+  adapter.handle({ session_id: 's', hook_event_name: 'Stop' });
+  expect(adapter.requests('s')).toEqual([]);
+});

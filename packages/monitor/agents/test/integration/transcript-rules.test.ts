@@ -181,3 +181,36 @@ it.for([...TRANSCRIPT_FORMATS])(
     expect(Object.fromEntries(faults)).toEqual({});
   },
 );
+
+/** Agents that also log errors from outside the turn, such as those of background requests. */
+const LOGGED_ERRORS = {
+  'copilot-cli': { id: 'late', type: 'session.error', data: { message: 'Offline' } },
+  'qwen-code': {
+    uuid: 'late',
+    type: 'system',
+    subtype: 'ui_telemetry',
+    systemPayload: { uiEvent: { 'event.name': 'qwen-code.api_error', error_message: 'Offline' } },
+  },
+};
+
+it.for(Object.entries(LOGGED_ERRORS))(
+  'an error that %s logs fails a turn only before its answer',
+  async ([name, error]) => {
+    const agent = agents.find((each) => each.name === name)!;
+    const format = await TRANSCRIPT_FORMATS.get(name)!();
+    const file = (await findAll(agent)).find((each) => findSaid(name, each).length > 0)!;
+    const findEnd = (lines: readonly string[]) =>
+      toEvents(agent, readSteps(agent, format, { ...file, lines }).steps, 'full').findLast(
+        ({ type }) => /^run\.\w+$/.test(type),
+      )?.type;
+
+    const changes = file.lines.map((line, index) => {
+      const lines = file.lines.slice(0, index + 1);
+      const late = JSON.stringify({ ...(JSON.parse(line) as object), ...error });
+      return `${findEnd(lines)} → ${findEnd([...lines, late])}`;
+    });
+    expect(changes).toContain('run.cancelled → run.failed');
+    expect(changes).toContain('run.finished → run.finished');
+    expect(changes).not.toContain('run.finished → run.failed');
+  },
+);

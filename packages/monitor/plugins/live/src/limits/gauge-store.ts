@@ -78,14 +78,18 @@ export class GaugeStore {
   #setLimits(agent: string, { limits, time = Infinity }: Gauges): void {
     const known = this.#agents.get(agent)?.limits ?? [];
     const reported = limits.map((limit) => this.#checkThresholds(agent, limit, known));
-    // After its reset, an agent leaves a limit out until it has a new figure.
+    // After its reset, an agent leaves a limit out until it has a new figure. If it does so
+    // earlier, the plan no longer has that limit.
+    const updatedAt = Math.min(time, Date.now());
     const others = known.filter((limit) => findWindow(limits, limit) === undefined);
     const all = [
       ...reported,
-      ...others.filter(({ resetsAt }) => Date.now() - resetsAt < MAX_AGE_MS),
+      ...others.filter(
+        ({ resetsAt }) => resetsAt <= updatedAt && Date.now() - resetsAt < MAX_AGE_MS,
+      ),
     ];
     all.sort((a, b) => a.windowMs - b.windowMs);
-    this.#agents.set(agent, { agent, updatedAt: Math.min(time, Date.now()), limits: all });
+    this.#agents.set(agent, { agent, updatedAt, limits: all });
   }
 
   #checkThresholds(agent: string, limit: UsageLimit, known: readonly KnownLimit[]): KnownLimit {

@@ -64,3 +64,14 @@ it('a period that has ended causes no warning', () => {
   report('s', 100, { resetsAt: Date.now() - 1 });
   expect(warnings).toEqual([]);
 });
+
+it.for([
+  ['drops a limit that is left out before its reset', RESETS_AT, [5]],
+  ['keeps a limit that is left out after its reset', Date.now() - 1000, [91, 5]],
+] as const)('%s', ([, resetsAt, expected]) => {
+  const { store, report } = createStore();
+  report('s', 91, { resetsAt });
+  const longer = { windowMs: 2 * WINDOW_MS, usedPercent: 5, resetsAt: RESETS_AT };
+  store.add({ agent: 'a', session: 's' }, { limits: [longer] });
+  expect(store.state.agents[0]?.limits.map(({ usedPercent }) => usedPercent)).toEqual(expected);
+});
