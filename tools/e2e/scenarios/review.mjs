@@ -45,23 +45,34 @@ async function send(t, name, answer) {
 }
 
 /** Has the agent run a Git command, and answers the guardrail. */
-async function answer(t, prompt, choice) {
+async function answer(t, prompt, choice, note) {
   const calls = [t.agent.run('git reset --hard; touch ran.txt')];
-  await t.say(prompt, [{ calls }, { text: 'It is reset.' }]);
+  await t.say(prompt, [{ calls }, { text: `After ${choice}.` }]);
   const { session } = await t.question('brake');
   const { sessionId } = (await t.aep.sessions()).find((each) => each.session === session);
   await t.page.goto(new URL(`/s/${sessionId}?tab=conversation`, t.page.url()).href);
-  await t.shows('the question', CARD, [/git reset --hard[^]*would discard 1 file[^]*tax\.js/]);
+  await t.shows('the question', CARD, [/git reset --hard[^]*could discard 1 file[^]*tax\.js/]);
   t.expectNow('the command during the question', t.exists('ran.txt'), false);
+  const readOutcome = async () =>
+    (await t.aep.sessions()).find((each) => each.session === session).lastCommand?.outcome;
+  await t.expect('the held command', readOutcome, 'held');
   await takePictures(t.page, 'shared-folder', ['wide', 'phone']);
   // A card ignores a tap if it has just appeared. Then a person taps again.
   const tapUntilAnswered = async () => {
-    await button(t.page.locator(CARD), choice)
+    const card = t.page.locator(CARD);
+    const hasField = await card.getByRole('textbox').isVisible();
+    if (hasField)
+      await card
+        .getByRole('textbox')
+        .fill(note, { timeout: TAP_MS })
+        .catch(() => undefined);
+    await button(card, hasField ? 'Deny' : choice)
       .tap({ timeout: TAP_MS })
       .catch(() => undefined);
     return (await t.aep.call('GET /api/requests')).requests.length;
   };
   await t.expect(`open requests after ${choice}`, tapUntilAnswered, 0);
+  return readOutcome;
 }
 
 export const scenarios = [
@@ -120,11 +131,16 @@ export const scenarios = [
       await t.openPage(PHONE);
       await t.startAgent({ isTrusted: true });
 
+      const readOutcome = await answer(t, 'Clean up', 'Deny with a note', 'Use a worktree instead');
+      await t.idle('After Deny with a note.');
+      t.expectNow('the model has the note', t.model.hasRead('Use a worktree instead'), true);
+      await t.expect('the command after Deny', readOutcome, 'denied');
       await answer(t, 'Start over', 'Stop');
       await t.expect('the terminal works', () => t.terminal.has(t.agent.screen.busy), false);
       t.expectNow('the work after Stop', [t.exists('tax.js'), t.exists('ran.txt')], [true, false]);
-      await answer(t, 'Reset it anyway', 'Continue');
-      await t.expect('the command after Continue', () => t.exists('ran.txt'), true);
+      await t.expect('the command after Stop', readOutcome, 'denied');
+      await answer(t, 'Reset it anyway', 'Run anyway');
+      await t.expect('the command after Run anyway', () => t.exists('ran.txt'), true);
     },
   },
 ];

@@ -82,7 +82,7 @@ export function testHost<Calls>(
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    passPausePoint: (_session: string) => Promise.resolve<'go' | 'stop'>('go'),
+    passPausePoint: (_session: string) => Promise.resolve<string | undefined>(undefined),
     /** Passes a message of the collector to the plugin. */
     message: (message: Message) => Promise.all([...listeners].map((listener) => listener(message))),
     flush: () => Promise.resolve(),

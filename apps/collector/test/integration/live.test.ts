@@ -117,7 +117,7 @@ it('a guardrail asks about a call that keeps failing, and "Stop" ends the turn',
   await expect.poll(turn.phase).toBe('pausing');
   const waiting = turn.pass();
   expect(await turn.answer('stop')).toMatchObject({
-    prompt: 'The same Bash call failed 2 times. Continue or stop?',
+    prompt: 'The same Bash call failed 2 times.',
   });
   expect(await waiting).toMatchObject({ output: { continue: false } });
 });

@@ -1,15 +1,21 @@
-// The card on which a guardrail asks whether to continue. Neither answer is primary.
-import { GUARDRAIL_OPTIONS, type GuardrailReason, GUESS_NOTE } from '@aepkit/activity';
+// Why a guardrail holds a call. It has the answers of any other request, but none is primary.
+import {
+  GUARDRAIL_OPTIONS,
+  type GuardrailReason,
+  GUESS_NOTE,
+  nameGuardrailOption,
+} from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
 import { agentName, type Question, sessions } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { sessionHref } from '../shell/route.js';
-import { Button } from '../ui/button.js';
 import { formatCost, visible } from '../ui/format.js';
-import { Actions, useCard } from './actions.js';
 import { useRecentWork } from './context.js';
 import { readItems } from './fields.js';
+import { Options } from './options.js';
+import { toParts } from './parts.js';
+import { PreviewView } from './preview-view.js';
 import { usePreview } from './use-preview.js';
 
 export function describeGuardrail(reason: GuardrailReason): string {
@@ -26,9 +32,11 @@ interface GuardrailProps {
 }
 
 export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
-  const { decide } = useCard();
   const offered = isPaired() ? readItems(question.question?.options).map(({ id }) => id) : [];
-  const upTo = 'usd' in reason ? `, up to $${reason.next}` : '';
+  const options = GUARDRAIL_OPTIONS.filter((id) => offered.includes(id)).map((id) => ({
+    id,
+    label: nameGuardrailOption(id, reason),
+  }));
   return (
     <>
       <div class="request-input">
@@ -39,15 +47,7 @@ export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
           <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
         )}
       </div>
-      <Actions step="guardrail">
-        {[...GUARDRAIL_OPTIONS]
-          .filter(([id]) => offered.includes(id))
-          .map(([id, label]) => (
-            <Button key={id} onClick={() => decide({ option: id })}>
-              {id === 'go-on' ? label + upTo : label}
-            </Button>
-          ))}
-      </Actions>
+      <Options options={options} isPlan={false} rule={undefined} more={undefined} />
     </>
   );
 }
@@ -81,17 +81,17 @@ interface SharedFolderProps {
 function SharedFolder({ question, reason: { effect, files, sessionId } }: SharedFolderProps) {
   const [command, ...lists] = usePreview(question, isPaired())?.blocks ?? [];
   const other = sessions.value.get(sessionId);
-  const title = other ? `“${visible(other.name)}”` : `session ${sessionId}`;
+  const title = other ? `“${visible(other.name)}”` : 'another session';
   return (
     <>
-      {command && <pre class="well command">{visible(command.text)}</pre>}
+      {command && <PreviewView parts={toParts([command])} />}
       <p>
-        {command ? 'This' : 'A Git command'} would {effect} {formatCount(files, 'file')} that{' '}
+        {command ? 'This' : 'A Git command'} could {effect} {formatCount(files, 'file')} that{' '}
         {other ? agentName(other.agent) : 'another agent'} changed in{' '}
         <a class="address" href={sessionHref(sessionId, { tab: 'changes' })}>
           {title}
-        </a>{' '}
-        and hasn’t committed.
+        </a>
+        .
       </p>
       {lists.map(({ name, text }) => (
         <pre key={name} class="bad">

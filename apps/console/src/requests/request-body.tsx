@@ -59,7 +59,8 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
     result,
     note: [children, <HowToAnswer question={question} reason={reason} />],
   };
-  const showsContext = hasContext && reason === undefined;
+  // A loop's card has the last command already.
+  const showsContext = hasContext && reason?.rule !== 'failures';
   return (
     <OnCard value>
       {header?.(reason ? describeGuardrail(reason) : describeAction(question, preview))}

@@ -372,9 +372,9 @@ describe('a pause by aepkit', () => {
     expect(decisions(collector)).toEqual([{ option }]);
   });
 
-  it('an agent that cannot be stopped gets "Deny this call" instead', async () => {
-    await ask(pausedBy({ rule: 'failures', times: 3, next: 6 }, 'go-on', 'deny-call'));
-    expect(enabledButtons()).toEqual(['Continue', 'Deny this call']);
+  it('an agent that cannot be stopped can still be denied', async () => {
+    await ask(pausedBy({ rule: 'failures', times: 3, next: 6 }, 'go-on', 'deny'));
+    expect(enabledButtons()).toEqual(['Continue', ...DENY_ONLY]);
     expect(pageText()).toContain('If nobody answers in time, the call is denied');
   });
 
@@ -407,7 +407,7 @@ describe('the result', () => {
     ['Denied elsewhere', decided('deny')],
     ['Denied elsewhere', decided('deny-call')],
     ['Continued elsewhere', decided('go-on')],
-    ['Always allowed elsewhere', decided(ALWAYS_ALLOW)],
+    ['Allowed and rule saved elsewhere', decided(ALWAYS_ALLOW)],
     ['Allowed in the terminal', decided('allow', { decidedVia: 'oob' })],
     ['Denied in the terminal', decided('deny', { decidedBy: 'aep-cli' })],
     ['Allowed from a notification', decided('allow', { decidedBy: 'aepkit-notification' })],

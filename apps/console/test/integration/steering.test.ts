@@ -153,7 +153,7 @@ it('Always allow lets the call run, and has the agent keep the rule', async ({
   expect(JSON.parse(await output)).toMatchObject({
     decision: { behavior: 'allow', keepsRule: true },
   });
-  await page.getByRole('status').getByText('Always allowed').waitFor();
+  await page.getByRole('status').getByText('Allowed and rule saved').waitFor();
 });
 
 it('Always allow after a denial from elsewhere adds no rule', async ({ collector, open, page }) => {
@@ -170,5 +170,5 @@ it('Always allow after a denial from elsewhere adds no rule', async ({ collector
   await button(page, 'Save rule and allow').click();
   expect((await response).status()).toBe(409);
   expect(await output).not.toMatch(/keepsRule|"allow"/);
-  expect(await page.getByText('Always allowed').count()).toBe(0);
+  expect(await page.getByText('Allowed and rule saved').count()).toBe(0);
 });

@@ -13,10 +13,8 @@ export function skipWait(step: Step, request: Request): void {
 
 /** Moves the start of each call that has waited in a pause, which has just ended. */
 export function skipPause(step: Step, pausedAt: number): void {
-  const { openCalls, callsBeforePause = Infinity } = step.activity;
-  for (const call of openCalls) {
-    // An earlier call has run on during the pause.
-    if (call.number > callsBeforePause) moveStart(step, call, pausedAt);
+  for (const call of step.activity.openCalls) {
+    if (call.outcome === 'held') moveStart(step, call, pausedAt);
   }
 }
 
@@ -41,10 +39,10 @@ export function setDuration({ activity, time }: Step, call: Call, statedMs: numb
   const measuredMs = Math.max(0, time - call.startedAt);
   const waitedMs = activity.callWaits.find((wait) => wait.call === call.number)?.ms;
 
-  if (waitedMs === undefined) {
-    call.ms = statedMs ?? measuredMs;
-  } else if (call.outcome === 'denied') {
+  if (call.outcome === 'denied') {
     call.ms = null;
+  } else if (waitedMs === undefined) {
+    call.ms = statedMs ?? measuredMs;
   } else if (measuredMs === 0) {
     // Only the end of the call has shown that it was allowed, so we do not know when that was.
     call.ms = statedMs;

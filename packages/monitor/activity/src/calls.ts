@@ -11,6 +11,7 @@ import { findErrorLine } from './error-line.js';
 import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
 import { findInput, findResult } from './payloads.js';
+import { holdCalls } from './phase.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
 import { type Call, NO_TESTS } from './rows.js';
 import { findToolAction } from './tools.js';
@@ -31,9 +32,10 @@ export function startCall(step: Step): void {
   if (step.time <= (findTurn(step)?.endedAt ?? -1)) call.outcome = 'unfinished';
   const { openCalls } = step.activity;
   openCalls.push(call);
+  holdCalls(step);
   if (openCalls.length <= MAX_OPEN_CALLS) return;
   const oldest = openCalls.shift();
-  if (oldest?.outcome !== 'running') return;
+  if (oldest?.outcome !== 'running' && oldest?.outcome !== 'held') return;
   oldest.outcome = 'unfinished';
   step.changed({ kind: 'call', row: oldest });
 }
@@ -78,6 +80,7 @@ export function endCall(
 function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call['outcome'] {
   // Agents report the denial by a person as a failure, or not at all.
   if (before === 'denied') return reported === 'completed' ? reported : before;
+  if (before === 'held' && reported === 'unfinished') return 'denied';
   if (before === 'failed') return before;
   return before === 'completed' && reported === 'unfinished' ? before : reported;
 }

@@ -12,12 +12,15 @@ import { formatCost } from './format.js';
  */
 export const GUARDRAIL_SUBJECT = 'brake';
 
-/** Button labels by option id. `deny-call` replaces `stop` if the agent cannot be stopped. */
-export const GUARDRAIL_OPTIONS: ReadonlyMap<string, string> = new Map([
-  ['go-on', 'Continue'],
-  ['stop', 'Stop'],
-  ['deny-call', 'Deny this call'],
-]);
+/** The ids of a guardrail's options. A request has those that its agent can carry out. */
+export const GUARDRAIL_OPTIONS: readonly string[] = ['go-on', 'deny', 'stop'];
+
+/** Returns the label of one of {@link GUARDRAIL_OPTIONS}, such as `Run anyway`. */
+export function nameGuardrailOption(id: string, reason: GuardrailReason | undefined): string {
+  if (id !== 'go-on') return id === 'stop' ? 'Stop' : 'Deny';
+  if (reason?.rule === 'shared-folder') return 'Run anyway';
+  return reason && 'usd' in reason ? `Continue, up to $${reason.next}` : 'Continue';
+}
 
 /**
  * Why a guardrail has paused an agent. After "Continue", it asks again at `next`. With
@@ -59,8 +62,8 @@ export function describeGuardrailReason(reason: GuardrailReason): string {
     return `The same ${reason.tool} call failed ${reason.times} times.`;
   }
   if (reason.rule === 'shared-folder') {
-    const { effect, files, sessionId } = reason;
-    return `A Git command could ${effect} ${formatCount(files, 'file')} that session ${sessionId} changed.`;
+    const { effect, files } = reason;
+    return `A Git command could ${effect} ${formatCount(files, 'file')} that another session changed.`;
   }
   const subject = reason.rule === 'turn-cost' ? 'This turn has' : 'Today, your agents have';
   return `${subject} cost ${formatCost(reason)}.`;

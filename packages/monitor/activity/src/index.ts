@@ -55,6 +55,7 @@ export {
   GUARDRAIL_SUBJECT,
   GUARDRAIL_OPTIONS,
   describeGuardrailReason,
+  nameGuardrailOption,
   readGuardrailReason,
 } from './guardrails.js';
 export { endedInError, isTrouble, OUTCOME_NAMES, toOutcome } from './outcome.js';

@@ -1,6 +1,8 @@
 // A turn that is asked to stop or pause says so in `progress.status` (AEP-0004 §5).
 import { type Phase, PHASE_NAMES, type SessionActivity, type Step, stringAt } from './activity.js';
 import { skipPause } from './call-time.js';
+import type { Call } from './rows.js';
+import { findToolAction } from './tools.js';
 import { findTurn } from './turns.js';
 
 /** Handles `progress.status`. Other phases than ours and `working` change nothing. */
@@ -10,13 +12,54 @@ export function setPhase(step: Step): void {
   const name = PHASE_NAMES.find((each) => each === given);
   const before = findPhase(activity);
   const endsPause = given === 'working' || name === 'cancelling';
-  if (before?.name === 'paused' && endsPause) skipPause(step, before.since);
+  if (before?.name === 'paused' && endsPause) {
+    skipPause(step, before.since);
+    releaseCalls(step, given === 'working' ? 'running' : 'denied');
+  }
   if (before === undefined && name !== undefined) activity.callsBeforePause = activity.calls;
   if (given === 'working') delete activity.phase;
   const turn = findTurn(step)?.number;
   if (name === undefined || turn === undefined) return;
   if (activity.phase?.name === name && activity.phase.turn === turn) return;
   activity.phase = { name, since: time, turn };
+  holdCalls(step);
+}
+
+/** In a pause, the calls that came after the request to pause wait. Earlier ones run on. */
+export function holdCalls(step: Step): void {
+  if (findPhase(step.activity)?.name !== 'paused') return;
+  const { openCalls, callsBeforePause = Infinity } = step.activity;
+  for (const call of openCalls) {
+    if (call.number > callsBeforePause && call.outcome === 'running')
+      setOutcome(step, call, 'held');
+  }
+}
+
+/** Holds the command that caused a pause, and so came just before it. */
+export function holdLastCommand(step: Step): void {
+  const call = step.activity.openCalls.findLast(
+    ({ tool, outcome }) => outcome === 'running' && findToolAction(tool) === 'command',
+  );
+  if (call !== undefined) setOutcome(step, call, 'held');
+}
+
+/** Ends the wait of all held calls. `note` is what a person wrote with a denial. */
+export function releaseCalls(
+  step: Step,
+  outcome: 'running' | 'denied',
+  note: string | null = null,
+): void {
+  for (const call of step.activity.openCalls) {
+    if (call.outcome !== 'held') continue;
+    if (outcome === 'denied') call.endedAt = step.time;
+    call.error = note;
+    setOutcome(step, call, outcome);
+  }
+}
+
+function setOutcome(step: Step, call: Call, outcome: Call['outcome']): void {
+  call.outcome = outcome;
+  step.changed({ kind: 'call', row: call });
 }
 
 /** Returns the phase of a session. It ends with its turn. */

@@ -6,6 +6,8 @@ import { elementsOf } from '@aepkit/utils';
 import { type Step, stringAt } from './activity.js';
 import { skipWait } from './call-time.js';
 import { denyCall } from './calls.js';
+import { GUARDRAIL_SUBJECT, readGuardrailReason } from './guardrails.js';
+import { holdLastCommand, releaseCalls } from './phase.js';
 import type { Request } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
 
@@ -48,6 +50,7 @@ export function startRequest(step: Step): void {
   };
   activity.openRequests.push(request);
   step.changed({ kind: 'request', row: request });
+  if (readGuardrailReason(data)?.rule === 'shared-folder') holdLastCommand(step);
   const [oldest] = activity.openRequests;
   if (activity.openRequests.length > MAX_OPEN_REQUESTS && oldest !== undefined) {
     settleRequest(step, oldest, 'dismissed');
@@ -126,15 +129,21 @@ export function endRequest(step: Step): void {
     request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
     if (stringAt(data, 'answer', 'option') === 'deny') {
-      denyCall(step, request.call, stringAt(data, 'answer', 'text'));
+      deny(step, request, stringAt(data, 'answer', 'text'));
     }
   } else if (event.type === 'attention.timeout') {
     settleRequest(step, request, 'expired');
+    if (request.tool === GUARDRAIL_SUBJECT) deny(step, request, null);
   } else {
     const resolution = stringAt(data, 'resolution');
     const outcome = resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed';
     settleRequest(step, request, outcome);
   }
+}
+
+function deny(step: Step, { tool, call }: Request, note: string | null): void {
+  if (tool === GUARDRAIL_SUBJECT) releaseCalls(step, 'denied', note);
+  else denyCall(step, call, note);
 }
 
 /**

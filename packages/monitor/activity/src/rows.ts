@@ -104,10 +104,11 @@ export interface Call extends TestResult {
   /** Duration without waits for a person: as the agent states it, or else measured. Or null. */
   ms: number | null;
   /**
-   * `denied`: a person or a rule of the agent kept it from running. `unfinished`: no end was
-   * reported, and the turn has ended.
+   * - `held`: it waits in a pause, and hasn't started.
+   * - `denied`: a person or a rule kept it from running.
+   * - `unfinished`: no end was reported, and the turn has ended.
    */
-  outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
+  outcome: 'running' | 'held' | 'completed' | 'failed' | 'denied' | 'unfinished';
   /** Why it failed, or the reason that was given for denying it. */
   error: string | null;
   /** The line of its output that has the error, if the call or its tests have failed. */

@@ -148,8 +148,8 @@ function setOutcome({ activity, time, changed }: Step, turn: Turn, outcome: Turn
   if (outcome === 'working') return;
 
   for (const call of activity.openCalls) {
-    if (call.turn !== turn.number || call.outcome !== 'running') continue;
-    call.outcome = 'unfinished';
+    if (call.turn !== turn.number || !['running', 'held'].includes(call.outcome)) continue;
+    call.outcome = call.outcome === 'held' ? 'denied' : 'unfinished';
     changed({ kind: 'call', row: call });
   }
 }

@@ -45,8 +45,9 @@ export function phraseWant(request: Pick<Request, 'kind' | 'tool'>, input?: stri
 
 const DECISIONS = new Map<string | null | undefined, string>([
   ['allow', 'Allowed'],
-  ['always-allow', 'Always allowed'],
+  ['always-allow', 'Allowed and rule saved'],
   ['deny', 'Denied'],
+  // Stored answers to guardrails can have this id.
   ['deny-call', 'Denied'],
   ['go-on', 'Continued'],
   ['stop', 'Stopped'],

@@ -132,7 +132,7 @@ export type {
 export { parseAllowRules } from './allow-rules.js';
 export { checkLimits, checkPercent, ownNumber } from './gauges.js';
 export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
-export { DENY_CALL, END_TURN, MAX_PAUSE_S, STEERING, STOP_REASON } from './steering.js';
+export { denyCall, END_TURN, MAX_PAUSE_S, STEERING, STOP_REASON } from './steering.js';
 export type {
   AgentServer,
   CallServer,
@@ -141,4 +141,4 @@ export type {
   ServerPrompt,
   ServerPrompts,
 } from './agent-server.js';
-export type { PausePoint, PauseVerdict, Steering } from './steering.js';
+export type { PausePoint, Steering } from './steering.js';

@@ -4,7 +4,6 @@ import { BoundedMap } from '@aepkit/utils';
 import type { CommonHook } from './common-hooks.js';
 import { type AgentMessage, hasText } from './messages.js';
 import { findNotice } from './prompts.js';
-import type { PauseVerdict } from './steering.js';
 import type { ResponseTokens } from './tokens.js';
 import { type TranscriptStep, transcriptStep } from './transcript.js';
 
@@ -366,10 +365,11 @@ export interface PluginHost {
   onMessage(listener: (message: PluginMessage) => unknown): () => void;
   /**
    * Call it before a tool call runs. It resolves immediately, unless the session is paused or
-   * stopped, or has reported a Git command that a guardrail may hold. After `stop`, the call must
-   * not run. It needs a listener of {@link onMessage}.
+   * stopped, or has reported a Git command that a guardrail may hold. If it resolves to a string,
+   * the call must not run, and the model should get that as the reason. Undefined lets it run.
+   * It needs a listener of {@link onMessage}.
    */
-  passPausePoint(session: string): Promise<PauseVerdict>;
+  passPausePoint(session: string): Promise<string | undefined>;
   /**
    * Resolves when the calls so far are written to the hook command, so that the agent can exit
    * without losing them. Waits at most a second.

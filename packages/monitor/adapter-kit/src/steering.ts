@@ -41,21 +41,20 @@ export interface PausePoint {
   readonly pauses?: boolean;
   /** Output that ends the turn. A call that is about to start must not run. */
   readonly stop?: JsonObject;
-  /** For an agent that has no output for `stop`: output that denies the call. */
-  readonly deny?: JsonObject;
+  /** Returns output that denies only the call. The model reads the reason, and works on. */
+  readonly deny?: (reason: string) => JsonObject;
 }
 
-/** Whether an agent makes the call that waits at a pause point. */
-export type PauseVerdict = 'go' | 'stop';
-
-/** Output of `PreToolUse` that denies a call, in the form that Claude Code has introduced. */
-export const DENY_CALL: JsonObject = {
-  hookSpecificOutput: {
-    hookEventName: 'PreToolUse',
-    permissionDecision: 'deny',
-    permissionDecisionReason: STOP_REASON,
-  },
-};
+/** Returns output of `PreToolUse` that denies a call, in the form that Claude Code introduced. */
+export function denyCall(reason: string): JsonObject {
+  return {
+    hookSpecificOutput: {
+      hookEventName: 'PreToolUse',
+      permissionDecision: 'deny',
+      permissionDecisionReason: reason,
+    },
+  };
+}
 
 /** Output that ends a turn, in the form that Claude Code has introduced. */
 export const END_TURN: JsonObject = { continue: false, stopReason: STOP_REASON };

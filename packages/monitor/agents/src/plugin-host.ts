@@ -4,10 +4,10 @@ import type { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 import {
-  type PauseVerdict,
   type PluginHost,
   type PluginMessage,
   SessionCalls,
+  STOP_REASON,
 } from '@aepkit/adapter-kit';
 import { startProgram } from '@aepkit/installation/programs';
 import { addListener, BoundedMap, own, ownString, systemTimers, within } from '@aepkit/utils';
@@ -50,8 +50,8 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const listening = new BoundedMap<true>(MAX_LISTENING);
   /** By session. Each time its pause point is armed, it gets a new object. */
   const armed = new BoundedMap<{ readonly ticket: string }>(MAX_LISTENING);
-  /** By ticket: the verdict for which tool calls wait. */
-  const verdicts = new Map<string, PromiseWithResolvers<PauseVerdict>>();
+  /** By ticket: the verdict for which tool calls wait. A string is why they must not run. */
+  const verdicts = new Map<string, PromiseWithResolvers<string | undefined>>();
   let input: Writable | undefined;
   let idle: NodeJS.Timeout | undefined;
   let written: Promise<unknown> = Promise.resolve();
@@ -61,7 +61,8 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     const message = own(value, 'message') as PluginMessage | undefined;
     const ticket = ownString(value, 'gate');
     if (ticket !== undefined) {
-      verdicts.get(ticket)?.resolve(own(value, 'verdict') === 'stop' ? 'stop' : 'go');
+      const reason = ownString(value, 'reason') ?? STOP_REASON;
+      verdicts.get(ticket)?.resolve(own(value, 'verdict') === 'stop' ? reason : undefined);
     } else if (message === undefined) {
       for (const listener of outputListeners) void listener(value as never);
     } else if (message.type === 'gate') {
@@ -73,7 +74,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
 
   /** Without a hook command, no verdict can come. */
   const releaseAll = (): void => {
-    for (const { resolve } of verdicts.values()) resolve('go');
+    for (const { resolve } of verdicts.values()) resolve(undefined);
   };
 
   /** Returns false if the line is dropped. */
@@ -102,21 +103,22 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     write({ listen: [...listening.keys()] });
   });
 
-  const waitForVerdict = (ticket: string): Promise<PauseVerdict> => {
+  const waitForVerdict = (ticket: string): Promise<string | undefined> => {
     const known = verdicts.get(ticket);
     if (known !== undefined) return known.promise;
-    if (!write({ gate: ticket })) return Promise.resolve('go');
-    const verdict = Promise.withResolvers<PauseVerdict>();
+    if (!write({ gate: ticket })) return Promise.resolve(undefined);
+    const verdict = Promise.withResolvers<string | undefined>();
     verdicts.set(ticket, verdict);
     return verdict.promise.finally(() => verdicts.delete(ticket));
   };
 
-  const passPausePoint = async (session: string): Promise<PauseVerdict> => {
+  const passPausePoint = async (session: string): Promise<string | undefined> => {
     const arming = armed.get(session);
-    if (arming === undefined) return 'go';
+    if (arming === undefined) return undefined;
     // A verdict that was requested earlier may not be about this call.
     const isShared = verdicts.has(arming.ticket);
-    if ((await waitForVerdict(arming.ticket)) === 'stop') return 'stop';
+    const refusal = await waitForVerdict(arming.ticket);
+    if (refusal !== undefined) return refusal;
     if (!isShared && armed.get(session) === arming) armed.delete(session);
     return passPausePoint(session);
   };
@@ -134,7 +136,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     session: (id) => new SessionCalls(id, ({ payload }) => void send(id, payload)),
     onOutput: (listener) => addListener(outputListeners, guard(listener)),
     onMessage: (listener) => addListener(messageListeners, guard(listener)),
-    passPausePoint: (session) => passPausePoint(session).catch(() => 'go'),
+    passPausePoint: (session) => passPausePoint(session).catch(() => undefined),
     flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),
   };
 }

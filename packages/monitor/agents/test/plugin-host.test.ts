@@ -16,7 +16,7 @@ const HOOK_COMMAND = `
     command = tool_input?.command ?? command;
     if (gate === undefined) continue;
     const stops = gate === 'pi//a%2Fb' && command.includes('reset');
-    process.stdout.write(JSON.stringify({ gate, verdict: stops ? 'stop' : 'go' }) + '\\n');
+    process.stdout.write(JSON.stringify({ gate, verdict: stops ? 'stop' : 'go', reason: 'No' }) + '\\n');
     if (stops) process.exit();
   }`;
 
@@ -31,8 +31,8 @@ it('a plugin asks before each risky Git command, and before no other call', asyn
     session.startCall(command, 'bash', { command });
     return host.passPausePoint('a/b');
   };
-  expect(await run('echo reset')).toBe('go');
+  expect(await run('echo reset')).toBeUndefined();
   // The second call must not take the verdict that the first has requested.
   const [, second] = await Promise.all([run('git add a'), run('ls\ngit reset --hard')]);
-  expect(second).toBe('stop');
+  expect(second).toBe('No');
 });

@@ -69,6 +69,6 @@ async function serveHost(line: string, handlers: LineHandlers, onStart: () => vo
     handlers.listen(request.listen);
     return;
   }
-  const { verdict } = await handlers.waitAtPausePoint(request.gate);
-  process.stdout.write(`${JSON.stringify({ gate: request.gate, verdict })}\n`);
+  const { verdict, reason } = await handlers.waitAtPausePoint(request.gate);
+  process.stdout.write(`${JSON.stringify({ gate: request.gate, verdict, reason })}\n`);
 }

@@ -1,9 +1,10 @@
 import {
-  DENY_CALL,
+  denyCall,
   END_TURN,
   type Keystroke,
   type Screen,
   type Steering,
+  STOP_REASON,
 } from '@aepkit/adapter-kit';
 
 import { readInput, toText } from './replies.js';
@@ -17,7 +18,7 @@ const SUBAGENT_HINT = /· (?:↓ to manage|\/tasks to see subagents)/;
 export const steering: Steering = {
   pausePoints: {
     // Without the denial, Claude Code runs the call first, and stops afterwards.
-    PreToolUse: { pauses: true, stop: { ...END_TURN, ...DENY_CALL } },
+    PreToolUse: { pauses: true, stop: { ...END_TURN, ...denyCall(STOP_REASON) }, deny: denyCall },
     // This hook comes before the next request to the model.
     PostToolBatch: { stop: END_TURN },
   },

@@ -1,11 +1,11 @@
-import { DENY_CALL, type Steering } from '@aepkit/adapter-kit';
+import { denyCall, type Steering } from '@aepkit/adapter-kit';
 
 import { server } from './server.js';
 
 /** How Codex can be stopped and paused. Read by the collector. */
 export const steering: Steering = {
   // No output of a hook ends a turn.
-  pausePoints: { PreToolUse: { pauses: true, deny: DENY_CALL } },
+  pausePoints: { PreToolUse: { pauses: true, deny: denyCall } },
   stopKeys: () => ['Escape'],
   server,
 };

@@ -86,8 +86,8 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
 
     // pi blocks the call if this handler fails, too. So an error must not get out.
     pi.on('tool_call', async (_event, context) => {
-      const mayRun = await waitBeforeCall(host, session?.id ?? '', context).catch(() => true);
-      return mayRun ? undefined : { block: true, reason: STOP_REASON };
+      const reason = await waitBeforeCall(host, session?.id ?? '', context).catch(() => undefined);
+      return reason === undefined ? undefined : { block: true, reason };
     });
 
     on('agent_start', () => cancelFailure?.());
@@ -121,13 +121,13 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
   });
 }
 
-/** Waits while a session is paused, and returns whether its call may run. */
+/** Waits while a session is paused, and returns why its call must not run, if so. */
 async function waitBeforeCall(
   host: PluginHost,
   session: string,
   { signal }: ExtensionContext,
-): Promise<boolean> {
+): Promise<string | undefined> {
   // pi waits for a handler even after Esc, so the wait has to end with the turn.
-  const verdict = await within(systemTimers, Infinity, host.passPausePoint(session), signal);
-  return verdict === 'go';
+  const refusal = await within(systemTimers, Infinity, host.passPausePoint(session), signal);
+  return signal?.aborted === true ? STOP_REASON : refusal;
 }

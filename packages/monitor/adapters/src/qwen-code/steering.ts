@@ -1,7 +1,7 @@
-import { DENY_CALL, type Steering } from '@aepkit/adapter-kit';
+import { denyCall, type Steering } from '@aepkit/adapter-kit';
 
 /** How Qwen Code can be paused. Read by the collector. */
 export const steering: Steering = {
   // With `continue: false`, it only skips the call, and its turn continues.
-  pausePoints: { PreToolUse: { pauses: true, deny: DENY_CALL } },
+  pausePoints: { PreToolUse: { pauses: true, deny: denyCall } },
 };

@@ -137,7 +137,7 @@ it('a stop ends the turn only of the session that pi shows', async () => {
 it('a call is blocked after a stop, and if Esc ends its pause', async () => {
   const { host, turn, startCall } = await play([message('user')]);
   expect(await startCall()).toBeUndefined();
-  host.passPausePoint = () => Promise.resolve('stop');
+  host.passPausePoint = () => Promise.resolve('Stopped from aepkit');
   expect(await startCall()).toMatchObject({ block: true });
 
   host.passPausePoint = () => new Promise(() => undefined);

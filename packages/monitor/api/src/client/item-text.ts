@@ -32,7 +32,7 @@ const EDIT_VERBS = [
 ] as const;
 const DECISIONS = new Map([
   ['allow', 'you allowed'],
-  ['always-allow', 'you always allowed'],
+  ['always-allow', 'you allowed, rule saved'],
   ['deny', 'you denied'],
 ]);
 const PLAN_DECISIONS = new Map([
@@ -125,6 +125,7 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
   }
   const lines: Readonly<Record<Call['outcome'], string>> = {
     running: request?.outcome === 'open' ? `${what} needs you` : `Running ${what}`,
+    held: `${what} is on hold`,
     completed: what,
     failed: `${what} failed${times}${error}`,
     denied: `${what} was denied${error}`,

@@ -1,4 +1,4 @@
-import { readGuardrailReason } from '@aepkit/activity';
+import { nameGuardrailOption, readGuardrailReason } from '@aepkit/activity';
 import { checkAnswer } from '@aepkit/client/control';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
@@ -54,11 +54,7 @@ const PLAN_KEYS = new Map<string, Shortcut>([
   [ALWAYS_ALLOW, ['a', 'approve and accept edits']],
   ['deny', ['n', 'reject']],
 ]);
-const GUARDRAIL_KEYS = new Map<string, Shortcut>([
-  ['go-on', ['c', 'continue']],
-  ['stop', ['x', 'stop']],
-  ['deny-call', ['n', 'deny this call']],
-]);
+const GUARDRAIL_KEYS = Object.entries({ 'go-on': 'c', deny: 'n', stop: 'x' });
 const NOTE_KEY = 'm';
 
 /** Asks a person for the answer to a request, until it is valid. There is no default. */
@@ -108,7 +104,11 @@ function findShortcuts({ event: { data }, preview }: Shown): ReadonlyMap<string,
   if (data?.kind === 'permission') {
     return preview?.blocks[0]?.type === 'plan' ? PLAN_KEYS : PERMISSION_KEYS;
   }
-  return data?.kind === 'other' && readGuardrailReason(data) ? GUARDRAIL_KEYS : new Map();
+  const reason = data?.kind === 'other' ? readGuardrailReason(data) : undefined;
+  const keys = reason === undefined ? [] : GUARDRAIL_KEYS;
+  return new Map(
+    keys.map(([id, key]) => [id, [key, nameGuardrailOption(id, reason).toLowerCase()]]),
+  );
 }
 
 /** Options without a shortcut are listed with numbers. */
@@ -135,9 +135,8 @@ function createOptionPrompt(shown: Shown, options: readonly Choice[], dialogue: 
     offered.find(([id, [key]]) => word === id || word.toLowerCase() === key)?.[0] ??
     findChoice(numbered, word);
   const permission = describeBlocks(preview?.blocks ?? []) ?? 'Allow this?';
-  const question = shortcuts === GUARDRAIL_KEYS ? 'Continue or stop?' : 'Your answer?';
   return {
-    question: event.data?.kind === 'permission' ? permission : question,
+    question: event.data?.kind === 'permission' ? permission : 'Your answer?',
     keys,
     read: (line) =>
       takesNote && line.trim() === NOTE_KEY

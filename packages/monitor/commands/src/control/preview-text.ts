@@ -67,8 +67,8 @@ function describeFile({ type, name }: Block): string | undefined {
   return verb === undefined ? undefined : `${verb} ${markLine(name)}`;
 }
 
-/** Returns the lines of a preview, or why it has none. */
-export function previewLines(preview: Preview): string[] {
+/** Returns the lines of a preview, or why it has none. `label` precedes an argument's name. */
+export function previewLines(preview: Preview, label = 'Argument'): string[] {
   const { blocks, obstacle } = preview;
   // The card's heading names a single file.
   const isNamed = describeOnlyFile(preview) !== undefined;
@@ -81,7 +81,7 @@ export function previewLines(preview: Preview): string[] {
       ];
     }
     const body = toLines(block).map(({ text }) => quote(markLine(text)));
-    return block.type === 'argument' ? [`Argument ${markLine(block.name)}`, ...body] : body;
+    return block.type === 'argument' ? [`${label} ${markLine(block.name)}`, ...body] : body;
   });
   return obstacle === undefined ? lines : [...lines, paint.red(describeObstacle(obstacle))];
 }

@@ -111,7 +111,9 @@ function inputLines(event: AepEvent, card: Card): string[] {
   if (guardrail === undefined) return prompt === '' ? [] : promptLines(prompt);
   const failure = guardrail.rule === 'failures' ? (card.lastFailure ?? []) : [];
   const lines = [describeGuardrailReason(guardrail), ...failure].map(quote);
-  return card.preview === undefined ? lines : [...lines, ...previewLines(card.preview)];
+  return card.preview === undefined
+    ? lines
+    : [...lines, ...previewLines(card.preview, 'Changed in')];
 }
 
 /** Returns all of a permission prompt. A preview replaces the part after the first line. */

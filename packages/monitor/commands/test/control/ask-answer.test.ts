@@ -57,7 +57,7 @@ describe('askAnswer', () => {
     const guardrail = { kind: 'other', brake: { rule: 'turn-cost', usd: 6, next: 10 }, options };
     expect(await answer(guardrail, 'x')).toMatchObject({
       asked: { option: 'stop' },
-      told: ['Continue or stop? [c] continue  [x] stop  [s] skip, then Enter: '],
+      told: ['Your answer? [c] continue, up to $10  [x] stop  [s] skip, then Enter: '],
     });
   });
 

@@ -45,6 +45,8 @@ export const LISTEN_MS = 3_600_000;
 /** Body of the response to a ticket. */
 export interface PauseResponse {
   readonly verdict: 'go' | 'stop';
+  /** With `stop`: what a plugin tells the model. */
+  readonly reason?: string | undefined;
   /** Output of the hook, for the agent. */
   readonly output?: object | undefined;
 }

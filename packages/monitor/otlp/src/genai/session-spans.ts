@@ -172,7 +172,7 @@ export class SessionSpans {
       };
     });
     // A call that an import adds after its turn is `unfinished` until its end follows.
-    if (call.outcome === 'running' || call.startEvent === step.event.id) return;
+    if (['running', 'held'].includes(call.outcome) || call.startEvent === step.event.id) return;
 
     // Had the Events come in order, the end of the turn would have ended this span.
     if (span.state === 'open' && step.time > (span.turnEndedAt ?? Infinity)) {

@@ -6,6 +6,7 @@ import {
   formatDuration,
   GUARDRAIL_OPTIONS,
   GUARDRAIL_SUBJECT,
+  nameGuardrailOption,
   nameProjects,
   type Outcome,
   phraseWant,
@@ -74,7 +75,18 @@ export function createMessage(reason: Message['reason'], title: string, text: st
   return { id: createId(), reason, title, summaryTitle: title, summary: text, text, buttons: [] };
 }
 
-/** Returns the message for a trigger, and the ids of the options that its buttons may choose. */
+/** An answer that gets a button. The label is ours, since an agent's could mislead. */
+export interface Option {
+  readonly id: string;
+  readonly label: string;
+}
+
+const ALLOW_OR_DENY: readonly Option[] = [
+  { id: 'allow', label: 'Allow' },
+  { id: 'deny', label: 'Deny' },
+];
+
+/** Returns the message for a trigger, and the options that its buttons may choose. */
 export async function composeMessage(
   {
     history,
@@ -130,7 +142,7 @@ export async function composeMessage(
       }),
     },
     // A part of a call can look harmless, so only a message with all of it gets an Allow button.
-    options: isWhole ? options : options.filter((option) => option === 'deny'),
+    options: isWhole ? options : options.filter(({ id }) => id === 'deny'),
   };
 }
 
@@ -172,7 +184,7 @@ interface Details {
   /** Follows the name of the agent in the summary. */
   readonly action: string;
   readonly content: string;
-  readonly options: readonly string[];
+  readonly options: readonly Option[];
   /** A sentence without content, for the line after the summary. */
   readonly warning?: string;
   /** Whether the call can do more than `content` shows. */
@@ -222,17 +234,20 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
     return {
       titleEnd: ' is paused',
       action: phraseWant({ kind, tool: GUARDRAIL_SUBJECT }),
-      warning: `${describeGuardrailReason(guardrail)} Continue or stop?`,
+      warning: describeGuardrailReason(guardrail),
       content: '',
       needsContent: false,
-      options: [...GUARDRAIL_OPTIONS.keys()].filter((option) => offered.includes(option)),
+      options: GUARDRAIL_OPTIONS.filter((id) => offered.includes(id)).map((id) => ({
+        id,
+        label: nameGuardrailOption(id, guardrail),
+      })),
     };
   }
   return {
     titleEnd: ' needs you',
     action: phraseWant({ kind, tool: tool === null ? null : shortenName(tool) }),
     content: stored === undefined ? '' : readContent(stored.event),
-    options: ['allow', 'deny'].filter((option) => offered.includes(option)),
+    options: ALLOW_OR_DENY.filter(({ id }) => offered.includes(id)),
     ...(isPermission && describeCall(stored?.event)),
   };
 }

@@ -2,7 +2,6 @@
 // way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 
-import { GUARDRAIL_OPTIONS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
 import type { Announcement, Decide, FindAlternative } from '@aepkit/plugin-core';
@@ -14,7 +13,7 @@ import { checkConfirmation, describeFailure, sendDecision } from './button-decis
 import { Buttons } from './buttons.js';
 import { type Channel, SendError } from './channel.js';
 import { createChannels } from './channels.js';
-import { composeMessage, createMessage, type Message } from './message.js';
+import { composeMessage, createMessage, type Message, type Option } from './message.js';
 import { offerAlternative } from './offer.js';
 import type { ButtonAction, SentLog } from './sent-log.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
@@ -272,11 +271,10 @@ export class Notifier {
   async #createDecisionButton(
     channel: Channel,
     trigger: Trigger,
-    option: string,
+    { id: option, label }: Option,
   ): Promise<Message['buttons']> {
     if (trigger.reason !== 'asks-you' || channel.hasButtons !== true) return [];
     const decision = { sessionId: trigger.sessionId, event: trigger.request.event, option };
-    const label = GUARDRAIL_OPTIONS.get(option) ?? (option === 'allow' ? 'Allow' : 'Deny');
     return this.buttons.create(label, { channel: channel.name, decision });
   }
 

@@ -136,7 +136,7 @@ function Outcome({
 
 const DECISIONS = new Map<string | null, string>([
   ['allow', 'allowed'],
-  ['always-allow', 'always allowed'],
+  ['always-allow', 'allowed'],
   ['deny', 'denied'],
 ]);
 const PLAN_DECISIONS = new Map<string | null, string>([
@@ -164,7 +164,8 @@ export function Decision({ request, approver, isPlan = false }: DecisionProps) {
   const answered = approver
     ? `${decision.charAt(0).toUpperCase()}${decision.slice(1)} ${approver}`
     : `You ${decision}`;
-  const words = request.outcome === 'answered' ? answered : UNANSWERED[request.outcome];
+  const rule = !isPlan && request.decision === 'always-allow' ? ', rule saved' : '';
+  const words = request.outcome === 'answered' ? answered + rule : UNANSWERED[request.outcome];
   return words === undefined ? null : <span class="tag">{words}</span>;
 }
 
@@ -339,6 +340,7 @@ export function CallWords({ call, count = 1, isDecided = false }: CallWordsProps
   const action = findToolAction(tool);
   const status = {
     running: <span class="running">Running</span>,
+    held: <span>On hold</span>,
     completed: undefined,
     failed: (
       <span class="with-icon bad">

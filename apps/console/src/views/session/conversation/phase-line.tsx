@@ -1,3 +1,4 @@
+import { GUARDRAIL_SUBJECT } from '@aepkit/activity';
 import type { Abilities, Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
@@ -22,7 +23,8 @@ export function WorkingLine({ session: { turn, since } }: { session: Session }) 
 export function PhaseLine({ session }: { session: Session }) {
   const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
   const { phase, state } = session;
-  if (phase === undefined) return null;
+  // A guardrail's card says why the agent is paused.
+  if (phase === undefined || session.asks?.tool === GUARDRAIL_SUBJECT) return null;
 
   const canResume = abilities?.pause && state === 'working' && phase.name !== 'cancelling';
   return (

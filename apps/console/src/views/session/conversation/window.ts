@@ -121,7 +121,9 @@ function findStepSize(edge: ConversationItem | undefined): number {
 
 function findFirstChanging(items: readonly ConversationItem[]): number {
   const nearEnd = Math.max(0, items.length - CHANGING_ITEMS);
-  const running = items.findIndex((item) => 'call' in item && item.call?.outcome === 'running');
+  const running = items.findIndex(
+    (item) => 'call' in item && /running|held/.test(item.call?.outcome ?? ''),
+  );
   // A call that ends can join the item before it.
   return running < 0 ? nearEnd : Math.min(nearEnd, Math.max(0, running - 1));
 }

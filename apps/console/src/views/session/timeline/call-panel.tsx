@@ -16,6 +16,7 @@ const CALLS = 'GET /api/sessions/{sessionId}/calls';
 const MAX_REPEATS = 12;
 const OUTCOMES = {
   running: 'Running',
+  held: 'On hold',
   completed: 'Took',
   failed: 'Failed after',
   denied: 'Denied',

@@ -384,7 +384,7 @@ it('a session without text says so', async () => {
   expect(await api.call(CONVERSATION, { sessionId })).toMatchObject({ textState: 'not-stored' });
 });
 
-it('the answer to a guardrail reads like the button that gave it', async () => {
+it('the answer to a guardrail is a word, not the id of its option', async () => {
   const { sessionId, add } = await startSession('guarded');
   const options = [{ id: 'go-on', label: 'Continue' }];
   const request = { id: '01ARZ3NDEKTSV4RRFFQ69G5FAV', subject: 'brake' };
@@ -395,5 +395,5 @@ it('the answer to a guardrail reads like the button that gave it', async () => {
     ['attention.resolved', { resolution: 'answered' }, link],
   );
   const { items } = await api.call(CONVERSATION, { sessionId });
-  expect(items.at(-1)).toMatchObject({ kind: 'question', questions: [{ answer: 'Continue' }] });
+  expect(items.at(-1)).toMatchObject({ kind: 'question', questions: [{ answer: 'Continued' }] });
 });

@@ -188,11 +188,12 @@ export class Guardrails implements SessionPart {
 export function toQuestion(reason: GuardrailReason, onContinue: () => void): PauseQuestion {
   return {
     subject: GUARDRAIL_SUBJECT,
-    prompt: `${describeGuardrailReason(reason)} Continue or stop?`,
-    reason: describeGuardrailReason(reason),
+    prompt: describeGuardrailReason(reason),
     data: { [GUARDRAIL_SUBJECT]: reason },
     waitMs: ANSWER_MS,
     onContinue,
+    // Otherwise the same failures would hold the very call that the note asks for.
+    onNote: reason.rule === 'failures' ? onContinue : undefined,
   };
 }
 

@@ -45,6 +45,12 @@ export class Channels {
     return this.#hasPlugin() || pausePoints.some(({ pauses }) => pauses === true);
   }
 
+  /** Returns whether a call that waits can be denied without ending the turn. */
+  canDeny(): boolean {
+    const { plugin = false, pausePoints = {} } = this.#deps.agent?.steering ?? {};
+    return plugin || Object.values(pausePoints).some(({ deny }) => deny !== undefined);
+  }
+
   /** Notes that no person attends the session. Only its hook can tell, at an armed pause point. */
   markAsUnattended(): void {
     this.#unattended = { process: this.#deps.session.running?.process };

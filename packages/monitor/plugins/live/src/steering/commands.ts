@@ -81,16 +81,17 @@ async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandV
   if (steerer.turn?.phase !== 'paused') {
     return rejectCommand(received, 'invalid', 'this request is no longer open');
   }
-  const options = ['go-on', 'stop', 'deny-call'].map((id) => ({ id, label: id }));
+  const ids = ['go-on', 'stop', ...(steerer.channels.canDeny() ? ['deny'] : [])];
+  const options = ids.map((id) => ({ id, label: id }));
   const checked = checkAnswer({ data: { kind: 'other', options } }, command.data?.answer);
-  const option = checked.type === 'invalid' ? undefined : checked.answer.option;
+  const { option, text } = checked.type === 'invalid' ? {} : checked.answer;
   if (option === undefined) {
     return rejectCommand(received, 'invalid', "choose one of the request's options");
   }
   if (option === 'go-on') return accept(received, () => steerer.resume(run, cause));
+  if (option === 'deny') return accept(received, () => steerer.deny(run, cause, text));
   // If the stop channel has gone away since the question, denying the call is all that is left.
-  const chosen = option === 'stop' ? channel : undefined;
-  return accept(received, () => steerer.stop(run, chosen, cause));
+  return accept(received, () => steerer.stop(run, channel, cause));
 }
 
 /** A late command must not hit the next turn. No hook can end a session, so that means its turn. */

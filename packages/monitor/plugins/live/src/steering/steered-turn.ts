@@ -1,6 +1,6 @@
 // The state of a turn that is asked to stop or pause, and the Events that report it.
-import { GUARDRAIL_OPTIONS, type PhaseName } from '@aepkit/activity';
-import { type HookAdapter, type PauseVerdict, STEERING } from '@aepkit/adapter-kit';
+import { nameGuardrailOption, type PhaseName, readGuardrailReason } from '@aepkit/activity';
+import { type HookAdapter, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import type { Preview } from '@aepkit/preview';
 import { defined } from '@aepkit/utils';
@@ -13,8 +13,6 @@ export interface PauseQuestion {
   readonly subject: string;
   /** It is stored at every capture level, so it must have no content. */
   readonly prompt: string;
-  /** A sentence that explains the pause in the agent's terminal. Default: `prompt`. */
-  readonly reason?: string;
   /** Further members of the payload, also without content. */
   readonly data: JsonObject;
   /** The content that explains it. This stays in memory, for those who may answer. */
@@ -23,7 +21,12 @@ export interface PauseQuestion {
   readonly waitMs: number;
   /** Called if a person lets the agent continue. */
   readonly onContinue: () => void;
+  /** Called if a person denies the call, and tells the agent what to do instead. */
+  readonly onNote?: (() => void) | undefined;
 }
+
+/** What becomes of a call that waits. After `deny`, the turn goes on without it. */
+export type PauseVerdict = 'go' | 'deny' | 'stop';
 
 /** The command that has changed a phase. */
 export interface Cause {
@@ -61,6 +64,8 @@ export interface SteeredTurn {
   request: string | undefined;
   /** The option that was chosen, or `timeout`. Undefined if the question has just gone away. */
   answer: string | undefined;
+  /** What the person wrote with `deny`. */
+  note?: string | undefined;
 }
 
 /** Creates a turn that is not steered yet. */
@@ -85,7 +90,13 @@ export function createTurn(name: SessionName, run: string, question?: PauseQuest
 /** Returns what the agent's terminal says while it's paused. */
 export function describePause({ name, question }: Readonly<SteeredTurn>): string {
   if (question === undefined) return `Paused from aepkit. Run: aep resume ${name.session}`;
-  return `Paused by aepkit: ${question.reason ?? question.prompt} Run: aep inbox`;
+  return `Paused by aepkit: ${question.prompt} Run: aep inbox`;
+}
+
+/** Returns what the model reads about a call that was denied. */
+export function describeDenial({ question, note }: Readonly<SteeredTurn>): string {
+  const parts = ['Denied from aepkit.', question?.prompt, note && `The user says: ${note}`];
+  return parts.filter(Boolean).join(' ');
 }
 
 /** Returns the Event with the phase of a turn, unless that has ended. */
@@ -100,19 +111,19 @@ export function reportPhase(adapter: HookAdapter, turn: SteeredTurn): WireEvent[
 export function openRequest(
   adapter: HookAdapter,
   turn: SteeredTurn,
-  canStop: boolean,
+  options: readonly string[],
 ): WireEvent[] {
   const { name, run, question, expiresAt } = turn;
   if (question === undefined || turn.request !== undefined || turn.phase !== 'paused') return [];
   if (adapter.openRun(name.session) !== run) return [];
 
   const { subject, prompt } = question;
-  const ids = ['go-on', canStop ? 'stop' : 'deny-call'] as const;
+  const reason = readGuardrailReason(question.data);
   const data = {
     ...question.data,
     kind: 'other',
     prompt,
-    options: ids.map((id) => ({ id, label: GUARDRAIL_OPTIONS.get(id) ?? id })),
+    options: options.map((id) => ({ id, label: nameGuardrailOption(id, reason) })),
     expires_at: new Date(expiresAt).toISOString(),
     respond_via: ['control'],
   };
@@ -124,7 +135,7 @@ export function openRequest(
 
 /** Returns the Events that close the request of a turn that is no longer paused. */
 export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent[] {
-  const { name, run, request, answer, cause } = turn;
+  const { name, run, request, answer, note, cause } = turn;
   const isOpen = adapter.requests(name.session).some(({ id }) => id === request);
   if (!isOpen || turn.phase === 'paused') return [];
 
@@ -132,7 +143,8 @@ export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent
     adapter.createEvent(name.session, { type, subject: request, run, cause: link, data });
   if (answer === 'timeout') return [create('attention.timeout', request)];
   if (answer === undefined) return [create('attention.resolved', request, { resolution: 'auto' })];
-  const data = defined({ answer: { option: answer }, by: cause?.by, via: 'control' });
+  const given = defined({ option: answer, text: note });
+  const data = defined({ answer: given, by: cause?.by, via: 'control' });
   const answered = create('attention.answered', cause?.id, data);
   return [answered, create('attention.resolved', answered.event.id, { resolution: 'answered' })];
 }

@@ -8,7 +8,7 @@ import { addAbortListener } from 'node:events';
 
 import { OWNER } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS, GUARDRAIL_SUBJECT, toOverview } from '@aepkit/activity';
-import type { HookAdapter, PausePoint, PauseVerdict } from '@aepkit/adapter-kit';
+import { type HookAdapter, type PausePoint, STOP_REASON } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
@@ -25,9 +25,11 @@ import {
   type Cause,
   closeRequest,
   createTurn,
+  describeDenial,
   describePause,
   openRequest,
   type PauseQuestion,
+  type PauseVerdict,
   reportPhase,
   type SteeredTurn,
   type Waiter,
@@ -103,15 +105,23 @@ export class Steerer implements SessionPart, PausePoints {
     for (const question of turn.later) this.ask(run, question);
   }
 
-  /** Ends a turn. Without a channel, it denies the calls that wait, and the agent continues. */
+  /** Ends a pause by denying the calls that wait. The agent reads the note, and continues. */
+  deny(run: string, cause?: Cause, note?: string): void {
+    const turn = this.#steer(run);
+    if (turn.phase === 'cancelling') return;
+    turn.cause = cause;
+    turn.answer ??= 'deny';
+    turn.note = note;
+    if (note !== undefined) turn.question?.onNote?.();
+    void this.#finish(turn, 'deny');
+  }
+
+  /** Ends a turn. Without a channel, it can only deny the calls that wait. */
   stop(run: string, channel: StopChannel | undefined, cause?: Cause): void {
+    if (channel === undefined) return this.deny(run, cause);
     const turn = this.#steer(run);
     turn.cause = cause;
-    turn.answer ??= channel === undefined ? 'deny-call' : 'stop';
-    if (channel === undefined) {
-      void this.#finish(turn, 'stop');
-      return;
-    }
+    turn.answer ??= 'stop';
     turn.phase = 'cancelling';
     turn.cancelTimer();
     void this.#report(turn);
@@ -155,9 +165,14 @@ export class Steerer implements SessionPart, PausePoints {
     if (verdict === 'go' && turn.later.length > 0 && !arrival.signal.aborted) {
       return this.arrive({ ...arrival, waitMs: endsAt - Date.now() });
     }
-    if (verdict === 'go') return { verdict };
-    if (pausePoint.stop !== undefined) this.#assumeEnd(turn);
-    return { verdict, output: pausePoint.stop ?? pausePoint.deny };
+    return verdict === 'go' ? { verdict } : this.#refuse(turn, pausePoint, verdict);
+  }
+
+  #refuse(turn: SteeredTurn, { stop, deny }: PausePoint, verdict: PauseVerdict): PauseResponse {
+    const reason = verdict === 'deny' ? describeDenial(turn) : STOP_REASON;
+    const endsTurn = stop !== undefined && (verdict === 'stop' || deny === undefined);
+    if (endsTurn) this.#assumeEnd(turn);
+    return { verdict: 'stop', reason, output: endsTurn ? stop : deny?.(reason) };
   }
 
   /**
@@ -318,13 +333,18 @@ export class Steerer implements SessionPart, PausePoints {
   #report(turn: SteeredTurn): Promise<void> {
     return this.#store(async (adapter: HookAdapter) => {
       const asks = turn.phase === 'paused' && turn.question !== undefined;
-      const canStop = asks && (await this.channels.findStop()) !== undefined;
+      const options = asks ? await this.#listOptions() : [];
       return [
         ...closeRequest(adapter, turn),
         ...reportPhase(adapter, turn),
-        ...(asks ? openRequest(adapter, turn, canStop) : []),
+        ...(asks ? openRequest(adapter, turn, options) : []),
       ];
     });
+  }
+
+  async #listOptions(): Promise<string[]> {
+    const canStop = (await this.channels.findStop()) !== undefined;
+    return ['go-on', ...(this.channels.canDeny() ? ['deny'] : []), ...(canStop ? ['stop'] : [])];
   }
 
   async #store(create: CreateEvents): Promise<void> {

@@ -151,8 +151,8 @@ describe('failures', () => {
     await session.check();
     expect(pauses.ask).toHaveBeenCalledExactlyOnceWith(session.name, 'run-2', {
       subject: 'brake',
-      prompt: 'The same Bash call failed 2 times. Continue or stop?',
-      reason: 'The same Bash call failed 2 times.',
+      prompt: 'The same Bash call failed 2 times.',
+      onNote: expect.any(Function),
       data: { brake: { rule: 'failures', tool: 'Bash', times: 2, next: 4 } },
       waitMs: 600_000,
       onContinue: expect.any(Function),

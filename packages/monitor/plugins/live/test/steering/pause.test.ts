@@ -174,7 +174,7 @@ it('a collector that stops lets paused agents continue, and pauses no more', asy
 
 it("the agent's terminal is told why it waits, but only while it does", async () => {
   const { session, plugins } = await startStage('opencode');
-  await session.ask({ reason: 'It costs $5.' });
+  await session.ask({ prompt: 'It costs $5.' });
   expect(session.describe()).toBeUndefined();
   await session.arrive();
   const text = 'Paused by aepkit: It costs $5. Run: aep inbox';

@@ -1,6 +1,7 @@
 // A pause that asks whether to continue.
 import { OWNER } from '@aepkit/access';
 import { buildActivity } from '@aepkit/activity';
+import { denyCall } from '@aepkit/adapter-kit';
 import { expect, it } from 'vitest';
 
 import { createStage, startStage, STOP_MARGIN_MS } from './stage.js';
@@ -38,6 +39,7 @@ it('the question is asked once, and only when the agent waits', async () => {
         prompt: 'Go on?',
         options: [
           { id: 'go-on', label: 'Continue' },
+          { id: 'deny', label: 'Deny' },
           { id: 'stop', label: 'Stop' },
         ],
         expires_at: new Date(Date.now() + WAIT_MS).toISOString(),
@@ -71,21 +73,59 @@ it('"Stop" ends the turn, and a "Continue" that crosses it is rejected', async (
   expect(afterRequest()).toMatchObject([{ data: { answer: { option: 'stop' } } }, {}]);
 });
 
-it.for(['qwen-code', 'opencode'])('"Deny this call" lets the turn of %s go on', async (agent) => {
-  const { session, call, onContinue, plugins, afterRequest } = await startAsking(agent);
-  await session.answer({ option: 'deny-call' });
-  expect([call.response?.verdict, session.phases().at(-1)]).toEqual(['stop', 'working']);
-  expect(afterRequest()).toMatchObject([{ data: { answer: { option: 'deny-call' } } }, {}]);
-  expect(onContinue).not.toHaveBeenCalled();
-  expect(plugins.sent).not.toContainEqual(expect.objectContaining({ type: 'stop' }));
-});
+it.for(['claude-code', 'codex', 'qwen-code', 'opencode'])(
+  '"Deny" passes its note on, and lets the turn of %s go on',
+  async (agent) => {
+    const { session, call, onContinue, plugins, afterRequest } = await startAsking(agent);
+    await session.answer({ option: 'deny', text: 'Use a worktree' });
+    const reason = 'Denied from aepkit. Go on? The user says: Use a worktree';
+    const output = agent === 'opencode' ? undefined : denyCall(reason);
+    expect(call.response).toEqual({ verdict: 'stop', reason, output });
+    expect(session.phases().at(-1)).toBe('working');
+    expect(afterRequest()).toMatchObject([{ data: { answer: { option: 'deny' } } }, {}]);
+    expect(onContinue).not.toHaveBeenCalled();
+    expect(plugins.sent).not.toContainEqual(expect.objectContaining({ type: 'stop' }));
+  },
+);
 
 it('an agent that cannot be stopped offers to deny the call instead', async () => {
   const { session } = await startAsking('qwen-code');
   expect(session.request()?.data).toMatchObject({
-    options: [{ id: 'go-on' }, { id: 'deny-call' }],
+    options: [{ id: 'go-on' }, { id: 'deny' }],
   });
 });
+
+it.for([
+  ['go-on', 'running'],
+  ['deny', 'denied'],
+  ['stop', 'denied'],
+  ['timeout', 'denied'],
+])(
+  'the command that a guardrail holds is on hold, and after %s it is %s',
+  async ([option, after]) => {
+    const { session, clock } = await startStage();
+    const start = (command: string) =>
+      session.hook('PreToolUse', {
+        tool_name: 'Bash',
+        tool_use_id: command,
+        tool_input: { command },
+      });
+    const outcomes = () =>
+      buildActivity(
+        session.events()[0]!.source,
+        session.name.session,
+        session.events(),
+      ).openCalls.map((call) => call.outcome);
+    start('make');
+    start('git');
+    await session.ask({ data: { brake: { rule: 'shared-folder', effect: 'discard' } } });
+    await session.arrive();
+    start('ls');
+    expect(outcomes()).toEqual(['running', 'held', 'held']);
+    await (option === 'timeout' ? clock.advance(WAIT_MS) : session.answer({ option }));
+    expect(outcomes()).toEqual(['running', after, after]);
+  },
+);
 
 it('an answer to another question is left to the approvals', async () => {
   const { session, open, call } = await startAsking();
