@@ -70,7 +70,7 @@ export async function loadBrowserKey(): Promise<void> {
     if (code !== null && !isCodeWaiting) await tradeCode(code);
   } catch (error) {
     codeError.value = hasCode(error, 'invalid-code')
-      ? `This link has expired or was already used. Run ${aep.value} open to get a new one.`
+      ? `This link has expired or was already used. Run ${aep.value} access pair to get a new one.`
       : sentence((error as Error).message);
   }
 
@@ -87,7 +87,7 @@ async function tradeCode(code: string): Promise<void> {
   history.replaceState(null, '', withQuery(location.pathname + location.search, { new: null }));
   if (!isSecureContext) {
     throw new Error(
-      'a browser can store a key only for an address with https. Start aepkit with TLS',
+      'pairing needs HTTPS, because browsers can’t store a key over plain HTTP. Serve aepkit over HTTPS, or forward its port to localhost.',
     );
   }
 

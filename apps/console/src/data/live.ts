@@ -12,7 +12,7 @@ import { computed, effect, signal, untracked } from '@preact/signals';
 
 import { MINUTE_MS, visible } from '../ui/format.js';
 import { noticeSenders } from './senders.js';
-import { api, asErrorResponse, getSource } from './source.js';
+import { api, asErrorResponse, getSource, isPaired } from './source.js';
 
 /** Whether the page is up to date. */
 export interface Connection {
@@ -57,7 +57,10 @@ export const deletions = signal(0);
  */
 export const listError = signal<ApiError | undefined>(undefined);
 /** The collector shows nothing to a browser without a key. */
-export const needsPairing = computed(() => listError.value?.status === 401);
+export const needsPairing = computed(() => {
+  const status = listError.value?.status;
+  return status === 401 || (status === 403 && !isPaired());
+});
 /** The collector serves another version of this page. */
 export const isOutdated = signal(false);
 

@@ -4,6 +4,7 @@ import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
+import { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
 import { link } from '../browser/support/page.js';
 
@@ -56,6 +57,16 @@ it('the page says that an address was used before, and shows names and numbers o
   await link(page.getByRole('listitem'), /first|Session/).waitFor();
   expect(await page.getByText('Say hello').count()).toBe(0);
 });
+
+it.for([{ 'local-read': 'off' }, { 'public-url': ['https://laptop.example'] }] as const)(
+  'with %j, a browser without a key is asked to pair, and told why its link failed',
+  async (settings, { home, page }) => {
+    await using collector = await TestCollector.start(home, settings);
+    await page.goto(`${collector.url}/#code=used`);
+    await page.getByRole('heading', { name: 'Pair this browser' }).waitFor();
+    expect(await page.getByRole('alert').textContent()).toContain('already used');
+  },
+);
 
 it('a program that takes the port of the page gets nothing that it can use later, and its service worker is removed', async ({
   collector,

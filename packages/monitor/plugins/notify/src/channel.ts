@@ -1,7 +1,7 @@
 // The interface, the errors and the HTTP request that all channels share.
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
-import { isWebPage } from '@aepkit/utils/http';
+import { isWebPage, responseText } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
 
@@ -31,6 +31,7 @@ export class SendError extends CodedError<'unavailable' | 'rejected' | 'gone' | 
 
 /** Longest time for one attempt to send, in milliseconds. */
 export const TIMEOUT_MS = 10_000;
+const MAX_ERROR_BYTES = 4096;
 
 /** A request of {@link post}. */
 export interface PostOptions {
@@ -43,7 +44,7 @@ export interface PostOptions {
 /**
  * Sends a request to a service. It does not follow redirects. Rejects with {@link SendError}.
  *
- * @param remedy ends the message if the server rejects the request
+ * @param remedy ends the message if the server rejects the request without a reason
  */
 export async function post(
   url: string,
@@ -70,6 +71,7 @@ export async function post(
     );
   });
   const isPage = response.ok && (await isWebPage(response));
+  const reason = response.ok ? undefined : await readReason(response);
   await response.body?.cancel().catch(() => undefined);
   if (isPage) {
     const message = `${host} answered with a web page, such as the login page of a proxy. ${remedy}`;
@@ -80,6 +82,13 @@ export async function post(
   }
   if (!response.ok) {
     const code = [404, 410].includes(response.status) ? 'gone' : 'rejected';
-    throw new SendError(code, `${host} answered ${response.status}. ${remedy}`);
+    const detail = reason === undefined ? `. ${remedy}` : `: ${reason}`;
+    throw new SendError(code, `${host} answered ${response.status}${detail}`);
   }
+}
+
+/** Returns a code such as Apple's `BadJwtToken`. Free text could repeat a secret of the request. */
+async function readReason(response: Response): Promise<string | undefined> {
+  const text = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
+  return /"reason"\s*:\s*"([A-Za-z]{1,40})"/.exec(text ?? '')?.[1];
 }

@@ -3,6 +3,8 @@ import type { PushSubscription, VapidKeys } from 'web-push';
 
 /** How long the push service keeps a message for a phone that is offline, in seconds. */
 const LIFETIME_S = 3600;
+/** An IP address, a name without a dot, or one that only a local network resolves. */
+const LOCAL_HOST = /^[\d.]+$|^[^.]+$|\.(?:localhost|local|lan|internal|home\.arpa)$/;
 
 /** The receiver of a push. */
 export interface PushTarget {
@@ -41,8 +43,14 @@ async function createRequest({ subscription, vapid, origin }: PushTarget, messag
   // With the same tag, the phone shows only the latest notification of a session.
   const payload = JSON.stringify({ title, text, url, tag: session?.slice(0, 200) ?? id });
   return generateRequestDetails(subscription, payload, {
-    vapidDetails: { ...vapid, subject: origin.replace(/^http:/, 'https:') },
+    vapidDetails: { ...vapid, subject: toSubject(origin) },
     TTL: LIFETIME_S,
     urgency: reason === 'asks-you' ? 'high' : 'normal',
   });
+}
+
+/** Returns the sender's address (RFC 8292 §2.1). Apple is reported to refuse a local one. */
+function toSubject(origin: string): string {
+  const { hostname, host } = new URL(origin);
+  return LOCAL_HOST.test(hostname) ? 'mailto:aepkit@example.com' : `https://${host}`;
 }
