@@ -366,6 +366,7 @@ it('each route answers as the description says', async () => {
     await get(`setup/agents/{agent}/${name}`, undefined, { agent: 'gemini-cli' });
     await change(`POST /api/setup/agents/{agent}/${name}`, undefined, { agent: 'gemini-cli' });
   }
+  await get('setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
   await change('POST /api/setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
   await change('DELETE /api/setup/agents/{agent}/hide', undefined, { agent: 'claude-code' });
   const addOn = { agent: 'claude-code', addOn: 'status-line' };

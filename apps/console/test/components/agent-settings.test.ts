@@ -107,6 +107,18 @@ describe('hooks', () => {
     },
   );
 
+  it.for([true, false])(
+    'connecting also hides aepkit’s files, if that stays ticked: %s',
+    async (hides, { collector }) => {
+      collector.respond(`GET ${AGENT}/connect`, previewOf);
+      await showAgent(collector, { connected: false, isHidden: false });
+      await click('Connect Claude Code');
+      if (!hides) await click(screen.getByRole('checkbox'));
+      await click('Connect');
+      expect(collector.writes.slice(1)).toEqual(hides ? [[`POST ${AGENT}/hide`, { agent }]] : []);
+    },
+  );
+
   it('a change that the collector refuses stays open, and says why', async ({ collector }) => {
     collector.respond(`GET ${AGENT}/connect`, previewOf);
     collector.refuse(`POST ${AGENT}/connect`, 'the file is not valid JSON');

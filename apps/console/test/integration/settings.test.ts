@@ -25,7 +25,9 @@ it('the first run writes nothing before its one click, and then connects the age
 }) => {
   const readConfig = () => readFile(home.file('config.toml'), 'utf8');
   await mkdir(home.file('.claude'));
+  await mkdir(home.file('.cursor'));
   await open();
+  expect(await role(page, 'checkbox', /Cursor.*Untested/).isChecked()).toBe(false);
   // These would install a service and send notifications on the machine that runs the test.
   for (const name of [/^Keep aepkit running/, /^Notify me/]) {
     await role(page, 'checkbox', name).uncheck();
@@ -40,7 +42,7 @@ it('the first run writes nothing before its one click, and then connects the age
   await button(page, 'Connect 1 agent').click();
   await heading(page, 'All clear').waitFor();
   expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toMatch(
-    /launch claude-code[^]*statusLine/,
+    /launch claude-code[^]*"deny"[^]*statusLine/,
   );
   expect(await readConfig()).toBe('capture = "redacted"\nreplies = true\n');
   await collector.hook('first', 'UserPromptSubmit', { prompt: 'Look around' });

@@ -101,7 +101,7 @@ interface AgentProps {
 }
 
 function AgentCard(props: AgentProps) {
-  const { setup, known, onChange } = props;
+  const { setup, known } = props;
   const { agent, title, connected, problems, notes } = setup;
   const [change, setChange] = useState<Change>();
   const disabledReason = findOfflineReason();
@@ -148,20 +148,36 @@ function AgentCard(props: AgentProps) {
           {sentence(text)}
         </p>
       ))}
-      {change && (
-        <ChangeDialog
-          title={`${change.action} ${title}`}
-          action={change.action}
-          preview={() => api.call(`GET /api/setup/agents/{agent}/${change.route}`, { agent })}
-          apply={() =>
-            api.call(`POST /api/setup/agents/{agent}/${change.route}`, { agent }).then(onChange)
-          }
-          onClose={() => setChange(undefined)}
-        >
-          {change.text}
-        </ChangeDialog>
-      )}
+      {change && <HooksDialog {...props} change={change} onClose={() => setChange(undefined)} />}
     </Card>
+  );
+}
+
+function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }) {
+  const { setup, change, onChange, onClose } = props;
+  const { agent, title, isHidden } = setup;
+  const canHide = change === CHANGES.connect && isHidden === false;
+  const [hides, setHides] = useState(canHide);
+  const apply = async (): Promise<void> => {
+    await api.call(`POST /api/setup/agents/{agent}/${change.route}`, { agent });
+    if (hides) await api.call('POST /api/setup/agents/{agent}/hide', { agent });
+    await onChange();
+  };
+  const extra = canHide && (
+    <label class="inline">
+      <input type="checkbox" checked={hides} onChange={() => setHides(!hides)} />
+      Also add rules that keep {title} out of aepkit’s data folder
+    </label>
+  );
+  return (
+    <ChangeDialog
+      title={`${change.action} ${title}`}
+      action={change.action}
+      preview={() => api.call(`GET /api/setup/agents/{agent}/${change.route}`, { agent })}
+      {...{ apply, extra, onClose }}
+    >
+      {change.text}
+    </ChangeDialog>
   );
 }
 

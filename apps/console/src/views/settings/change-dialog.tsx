@@ -52,6 +52,8 @@ interface ChangeDialogProps {
   readonly preview: () => Promise<FileChange>;
   readonly apply: () => Promise<unknown>;
   readonly onClose: (isApplied: boolean) => void;
+  /** A further choice, above the change. */
+  readonly extra?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
@@ -61,6 +63,7 @@ export function ChangeDialog({
   preview,
   apply,
   onClose,
+  extra,
   children,
 }: ChangeDialogProps) {
   const change = useResource(title, preview);
@@ -81,6 +84,7 @@ export function ChangeDialog({
   return (
     <Dialog title={title} actions={confirm} onClose={() => onClose(false)}>
       <p>{children}</p>
+      {extra}
       <Await what="the change" loaded={change}>
         {(data) => <FileChangeView {...data} />}
       </Await>

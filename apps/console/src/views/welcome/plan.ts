@@ -32,12 +32,15 @@ export interface PlannedFile {
 
 export interface Plan {
   readonly agents: readonly AgentSetup[];
+  /** The ids of the agents that aepkit has never been run with. */
+  readonly untried: readonly string[];
   /** The names of all supported agents. */
   readonly supported: readonly string[];
   readonly extras: readonly Step[];
 }
 
 const ADD_ON = '/api/setup/agents/{agent}/add-ons/{addOn}';
+const HIDE = '/api/setup/agents/{agent}/hide';
 
 export function toAgentStep({ agent, title, file }: AgentSetup): Step {
   const preview = () => api.call('GET /api/setup/agents/{agent}/connect', { agent });
@@ -51,8 +54,9 @@ export function toAgentStep({ agent, title, file }: AgentSetup): Step {
 
 /** Rejects with ApiError. A step that this collector can't do is left out. */
 export async function loadPlan(): Promise<Plan> {
-  const [{ agents }, transcripts, service, command] = await Promise.all([
+  const [{ agents }, known, transcripts, service, command] = await Promise.all([
     api.call('GET /api/setup'),
+    api.call('GET /api/agents'),
     api.call('GET /api/transcripts').catch(() => undefined),
     api.call('GET /api/setup/service').catch(() => undefined),
     api.call('GET /api/setup/command').catch(() => undefined),
@@ -95,6 +99,10 @@ export async function loadPlan(): Promise<Plan> {
       settings: { capture: 'redacted' },
       otherwise: { capture: 'default' },
     },
+    findExposed(found).length > 0 && {
+      ...HIDE_FILES,
+      text: `Adds rules that keep ${new Intl.ListFormat('en').format(findExposed(found).map(({ title }) => title))} out of aepkit’s data folder.`,
+    },
     past > 0 && {
       id: 'import',
       label: 'Import history',
@@ -129,6 +137,7 @@ export async function loadPlan(): Promise<Plan> {
   ];
   return {
     agents: found,
+    untried: known.agents.filter(({ untried }) => untried).map(({ agent }) => agent),
     supported: agents.map(({ title }) => title),
     extras: extras.filter((step) => step !== false).filter(isPossible),
   };
@@ -164,6 +173,23 @@ const TRACK_LIMITS: Step = {
     })),
   async run(agents) {
     for (const { input } of findStatusLines(agents)) await api.call(`PUT ${ADD_ON}`, input);
+  },
+};
+
+function findExposed(agents: readonly AgentSetup[]): AgentSetup[] {
+  return agents.filter(({ isHidden }) => isHidden === false);
+}
+
+const HIDE_FILES: Step = {
+  id: 'hide',
+  label: 'Hide aepkit’s files',
+  files: (agents) =>
+    findExposed(agents).map(({ agent, file }) => ({
+      file,
+      preview: () => api.call(`GET ${HIDE}`, { agent }),
+    })),
+  async run(agents) {
+    for (const { agent } of findExposed(agents)) await api.call(`POST ${HIDE}`, { agent });
   },
 };
 

@@ -100,7 +100,7 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
 }
 
 function Form({ plan }: { plan: Plan }) {
-  const [unticked, setUnticked] = useState<readonly string[]>([]);
+  const [unticked, setUnticked] = useState(plan.untried);
   const [results, setResults] = useState<Results>({});
   const { run, isBusy, alert } = useAction();
   const agents = plan.agents.filter(({ agent }) => !unticked.includes(agent));
@@ -166,6 +166,7 @@ function Form({ plan }: { plan: Plan }) {
             <label key={agent} class="option">
               <Agent agent={agent} isDecorative />
               <b>{title}</b>
+              {plan.untried.includes(agent) && <span class="small dim">Untested</span>}
               {tick(agent)}
             </label>
           ))}

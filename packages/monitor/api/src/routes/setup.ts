@@ -197,6 +197,12 @@ export const SETUP_ROUTES = routeTable(
     response: CHANGED_AGENT,
   }),
 
+  defineRoute('GET /api/setup/agents/{agent}/hide', {
+    ...PREVIEW,
+    summary: 'shows how `POST` changes the file',
+    parameters: AGENT,
+  }),
+
   defineRoute('POST /api/setup/agents/{agent}/hide', {
     summary: 'adds rules that keep an agent from reading the data and the settings of aepkit',
     scope: 'owner',

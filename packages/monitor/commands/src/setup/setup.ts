@@ -1,3 +1,4 @@
+import { loadAgent } from '@aepkit/agents';
 import {
   areFoldersHidden,
   describeProblem,
@@ -136,7 +137,13 @@ async function offerHooks(
   question: string,
   data: string,
 ): Promise<void> {
-  const answer = await choose(context, question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
+  const isTested = (await loadAgent(agent)).coverage.recordedVersion !== undefined;
+  const answer = await choose(
+    context,
+    isTested ? question : `${question}. aepkit hasn't been tested with this agent`,
+    { ...YES_OR_NO, s: 'Show the change first' },
+    isTested ? 'y' : 'n',
+  );
   if (answer === 'n') return;
   // `holdS` is how long a permission prompt waits for an answer in aepkit. Keep the value of the
   // installed hooks.

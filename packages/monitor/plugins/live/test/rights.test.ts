@@ -46,6 +46,7 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'GET /api/setup/agents/{agent}/disconnect': ['owner'],
   'POST /api/setup/agents/{agent}/disconnect': ['owner'],
   'DELETE /api/setup/agents/{agent}/hide': ['owner'],
+  'GET /api/setup/agents/{agent}/hide': ['owner'],
   'POST /api/setup/agents/{agent}/hide': ['owner'],
   'GET /api/setup/agents/{agent}/add-ons/{addOn}': ['owner'],
   'PUT /api/setup/agents/{agent}/add-ons/{addOn}': ['owner'],

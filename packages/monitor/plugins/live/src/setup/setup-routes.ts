@@ -51,6 +51,11 @@ export function setupRoutes(deps: SetupDeps): void {
       return { agent: await readAgentSetup(input.agent, data), backup };
     });
   }
+  api(ROUTES['GET /api/setup/agents/{agent}/hide'], async ({ agent }) => {
+    checkAgent(agent);
+    const preview = await hideFolders(agent, { folders: privateFolders(data), dryRun: true });
+    return { file: preview.file, diff: textDiff(preview) };
+  });
   for (const [method, change] of [
     ['POST', hideFolders],
     ['DELETE', unhideFolders],
