@@ -142,7 +142,7 @@ try {
   await take('now', '/', 'Add fixed-amount coupons');
   await take('request', '/', 'Add fixed-amount coupons', async () => {
     const card = page.getByRole('article', { name: 'Add fixed-amount coupons' });
-    await card.getByRole('button', { name: 'Review' }).or(card.getByRole('link')).last().click();
+    await card.getByRole('button', { name: 'Answer' }).or(card.getByRole('link')).last().click();
   });
   await take('session', cart, 'Allow');
   await take('menu', cart, 'Allow', () => click('button', 'More actions'));

@@ -46,3 +46,15 @@ it('code has colours, except on a card', async () => {
 it('toPlainLine removes the marks of Markdown, and keeps names with underscores', () => {
   expect(toPlainLine('## Done\n- **Two** files use `a_b_c`')).toBe('Done\nTwo files use a_b_c');
 });
+
+it('toPlainLine shows neither the pipes of a table nor the path of a link', () => {
+  expect(toPlainLine('|File|Lines|\n|---|---|\n|[a.ts](/shop/a.ts)|2|')).toBe('File·Lines\na.ts·2');
+});
+
+it('a link to a local file shows only its name, except on a card', () => {
+  const text = '[cart.ts](/shop/cart.ts:12)';
+  expect(render(text)).toBe('<p><span title="/shop/cart.ts:12">cart.ts</span></p>');
+  expect(renderToString(h(OnCard, { value: true }, h(Markdown, { text })))).toContain(
+    'cart.ts (/shop/cart.ts:12)',
+  );
+});

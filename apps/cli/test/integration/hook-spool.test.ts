@@ -68,10 +68,7 @@ describe('hook calls without a collector', () => {
       }
       expect(content).not.toMatch(/\/home\/|transcript|permission_suggestions/);
       const status = await aep.run(['collector', 'status']);
-      expect([status.code, status.stdout]).toEqual([
-        0,
-        `local-${port}  5 waiting  20480 bytes  0 dropped\n`,
-      ]);
+      expect([status.code, status.stdout]).toEqual([0, `local-${port}: 5 hook calls waiting\n`]);
 
       let collector = await collectorAt(aep, port, home.file('data'));
       await hooks(5, 6);

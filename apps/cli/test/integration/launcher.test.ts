@@ -199,7 +199,9 @@ describe('without a collector', { timeout: 180_000 }, () => {
       launcher.replace('/usr/bin/perl', '/nowhere/perl').replace('=$aep_path', '=/nowhere'),
     );
     expect(await me.hook(call('s'))).toMatchObject(SILENT);
-    expect((await me.aep.run(['collector', 'status'])).stdout).toMatch(/^collector {2}1 waiting/);
+    expect((await me.aep.run(['collector', 'status'])).stdout).toMatch(
+      /^collector: 1 hook call waiting/,
+    );
   });
 
   it("a hook runs nothing that the agent's variables find in its project", async () => {

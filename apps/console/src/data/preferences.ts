@@ -46,6 +46,7 @@ export function applyPreferences(): void {
     // Everything that the page has loaded is about the previous person.
     if (preferences.value.person !== person) setTimeout(() => location.reload());
     document.documentElement.dataset.theme = preferences.value.theme;
+    document.documentElement.dataset.singleKeys = String(preferences.value.keys);
   });
 }
 

@@ -2,11 +2,17 @@
 // source is left out: the agent reads all of it.
 import './markdown.css';
 
-import { type MarkedToken, parseMarkdown, type Token, type Tokens } from '@aepkit/preview/markdown';
+import {
+  isFileLink,
+  type MarkedToken,
+  parseMarkdown,
+  type Token,
+  type Tokens,
+} from '@aepkit/preview/markdown';
 import type { ComponentChildren } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useContext, useMemo } from 'preact/hooks';
 
-import { Address, MarkedText } from '../ui/marked-text.js';
+import { Address, MarkedText, OnCard } from '../ui/marked-text.js';
 import { CodeBlock } from './code-block.js';
 
 /** Text of an agent in Markdown, for a parent with the class `markdown`. */
@@ -72,7 +78,7 @@ function drawInline(token: MarkedToken): ComponentChildren {
       return token.checked ? '☑ ' : '☐ ';
     // A reference stays as it is. Otherwise a long address could repeat thousands of times.
     case 'link':
-      return token.raw.includes(token.href) ? drawLink(token) : plain(token.raw);
+      return token.raw.includes(token.href) ? <Link {...token} /> : plain(token.raw);
     // Images and the rest stay as they were written.
     default:
       return plain(token.raw);
@@ -80,7 +86,11 @@ function drawInline(token: MarkedToken): ComponentChildren {
 }
 
 function drawList({ ordered, start, items }: Tokens.List): ComponentChildren {
-  const children = items.map(({ tokens }, index) => <li key={index}>{draw(tokens)}</li>);
+  const children = items.map(({ tokens, task }, index) => (
+    <li key={index} class={task ? 'task' : undefined}>
+      {draw(tokens)}
+    </li>
+  ));
   return ordered ? <ol start={start === '' ? 1 : start}>{children}</ol> : <ul>{children}</ul>;
 }
 
@@ -114,7 +124,11 @@ function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
   );
 }
 
-function drawLink({ href, text, title, tokens }: Tokens.Link): ComponentChildren {
+function Link({ href, text, title, tokens }: Tokens.Link) {
+  // Whoever approves a plan has to see the path, too.
+  if (!useContext(OnCard) && !title && isFileLink({ href, text })) {
+    return <span title={href}>{draw(tokens)}</span>;
+  }
   const address = <Address href={href} />;
   if (text === href && !title) return address;
   return (

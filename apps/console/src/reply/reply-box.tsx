@@ -159,7 +159,7 @@ function describeWhen({ channel }: ReplyState, session: Session): string | undef
     const saving = formatCost({ ...cache, usd: cache.extraUsd });
     return `Reply by ${formatClock(cache.endsAt)} to save ${saving}`;
   }
-  return channel?.when === 'soon' ? 'Sent in a few seconds' : undefined;
+  return undefined;
 }
 
 function describeWarning({ channel, obstacle, latest }: ReplyState, agent: string): string {

@@ -12,6 +12,7 @@ import type { Payload } from '../data/source.js';
 import { useAction } from '../ui/action.js';
 import { classes } from '../ui/format.js';
 import { OnCard } from '../ui/marked-text.js';
+import { Boundary } from '../ui/states.js';
 import { Card } from './actions.js';
 import { AgentRequest } from './agent-request.js';
 import { useClickGuard } from './click-guard.js';
@@ -35,7 +36,11 @@ interface RequestBodyProps {
 
 export function RequestBody(props: RequestBodyProps) {
   // A request that replaces another must inherit neither its preview nor its state.
-  return <Body key={props.slot.question.event} {...props} />;
+  return (
+    <Boundary key={props.slot.question.event} what="this request">
+      <Body {...props} />
+    </Boundary>
+  );
 }
 
 function Body({ slot, header, hasContext = false, onVerb, children }: RequestBodyProps) {
@@ -86,7 +91,7 @@ function Sender({ sessionId }: { sessionId: number }) {
   const sender = sessions.value.get(sessionId)?.sender;
   if (sender === undefined) return null;
   if (!isTrusted(sender)) {
-    return <p class="bad">Sent without a key, so anyone could have written this.</p>;
+    return <p class="bad">Sent anonymously, so anyone could have written this.</p>;
   }
   const words = team.value?.describeSender(sender);
   return words === undefined ? null : <p class="dim">This session is {words}.</p>;

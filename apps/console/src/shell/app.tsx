@@ -9,6 +9,7 @@ import { needsPairing } from '../data/live.js';
 import { Launcher } from '../launch/entry.js';
 import { announcement } from '../ui/announce.js';
 import { lazy } from '../ui/lazy.js';
+import { Boundary } from '../ui/states.js';
 import { Now } from '../views/now/now.js';
 import { Banners } from './banners.js';
 import { overlay, showOverlay } from './overlays.js';
@@ -54,11 +55,9 @@ export function App() {
       <main ref={main} tabIndex={-1}>
         <Banners />
         <Launcher />
-        {sessionId === undefined ? (
-          <View />
-        ) : (
-          <SessionPage key={sessionId} sessionId={Number(sessionId)} />
-        )}
+        <Boundary key={pathname} what="this view">
+          {sessionId === undefined ? <View /> : <SessionPage sessionId={Number(sessionId)} />}
+        </Boundary>
       </main>
       {Overlay && <Overlay onClose={() => showOverlay(undefined)} />}
       <p class="sr-only" role="log" aria-label="Announcements">

@@ -12,7 +12,7 @@ const KEYS: Readonly<Record<string, readonly (readonly [does: string, ...keys: s
     ...SECTIONS.map(({ name, key }) => [`Go to ${name}`, key] as const),
     ['Oldest request', 'A'],
     ['New session', 'N'],
-    ['Press the primary button', `${MOD} ↵`],
+    ['Confirm the focused card or dialog', `${MOD} ↵`],
     ['Next or previous row', 'J', 'K'],
     ['Open, or go back', '↵', 'Esc'],
     ['Select a row in Sessions', 'X'],

@@ -246,9 +246,7 @@ function command(
   return { id: name, name, action, content };
 }
 
-const GO_TO = SECTIONS.map(({ icon, name, path, key }) =>
-  command(icon, name, `.${path}`, <Key>{key}</Key>),
-);
+const GO_TO = SECTIONS.map(({ icon, name, path }) => command(icon, name, `.${path}`));
 const SETTINGS_PAGES = SETTINGS_TABS.map(({ id, name }) =>
   command(icons.settings, `Settings: ${name}`, `settings?tab=${id}`),
 );
@@ -258,12 +256,12 @@ const SETTINGS = SETTINGS_TABS.flatMap(({ name: tab, rows }) =>
     name: `${label} ${synonyms}`,
   })),
 );
-const NEW_SESSION = command(icons.plus, 'New session', newSession, <Key>N</Key>);
+const NEW_SESSION = command(icons.plus, 'New session', newSession);
 const ACTIONS = [
   ...(['light', 'dark', 'system'] as const).map((theme) =>
     command(icons.theme, `Use the ${theme} theme`, () => changePreferences({ theme })),
   ),
-  command(icons.keyboard, 'Keyboard shortcuts', () => showOverlay('keys'), <Key>?</Key>),
+  command(icons.keyboard, 'Keyboard shortcuts', () => showOverlay('keys')),
 ];
 
 /** Puts the words in bold. */
@@ -301,7 +299,7 @@ function findActions(session: Session, openTerminal: (() => void) | undefined): 
   const { sessionId, state, changedFiles } = session;
   const toTab = (tab: string): string => sessionHref(sessionId, { tab });
   return [
-    state === 'asks-you' && command(icons.inbox, 'Review request', toTab('conversation')),
+    state === 'asks-you' && command(icons.inbox, 'Answer request', toTab('conversation')),
     changedFiles > 0 &&
       command(icons.fileDiff, 'View changes', toTab('changes'), <LineCounts {...session} />),
     openTerminal !== undefined && {

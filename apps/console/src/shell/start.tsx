@@ -10,6 +10,7 @@ import { setSource, type Source } from '../data/source.js';
 import { followChanges } from '../data/stream.js';
 import { reviewOldest } from '../requests/queue-state.js';
 import { listenForKeys } from '../ui/keys.js';
+import { Boundary } from '../ui/states.js';
 import { App } from './app.js';
 import { announceRequests } from './notify.js';
 import { showOverlay } from './overlays.js';
@@ -36,7 +37,12 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
   announceRequests();
   // index.html holds an empty frame, so that there is something to paint before this script runs.
   document.body.replaceChildren();
-  render(<App />, document.body);
+  render(
+    <Boundary what="the page">
+      <App />
+    </Boundary>,
+    document.body,
+  );
 
   await ready;
   followChanges();

@@ -97,7 +97,12 @@ export function Segmented<T>({ label, choices, value, onChoose }: SegmentedProps
   );
 }
 
-/** A hint for a shortcut. It isn't part of its button's name. */
+/** A hint for a shortcut, unless that's turned off. It isn't part of its button's name. */
 export function Key({ children }: { children: ComponentChildren }) {
-  return <kbd aria-hidden="true">{children}</kbd>;
+  const isSingle = typeof children === 'string' && /^[!-~]$/.test(children);
+  return (
+    <kbd aria-hidden="true" data-single={isSingle || undefined}>
+      {children}
+    </kbd>
+  );
 }

@@ -17,6 +17,16 @@ export function ProjectLabel({ path }: { path: string | null }) {
   );
 }
 
+/** An agent's mark and name. Pass `isDecorative` if its name already stands beside it. */
 export function Agent({ agent, isDecorative = false }: { agent: string; isDecorative?: boolean }) {
-  return <AgentMark agent={agent} name={agentName(agent)} isDecorative={isDecorative} />;
+  const name = agentName(agent);
+  const mark = <AgentMark agent={agent} name={name} />;
+  return isDecorative ? (
+    mark
+  ) : (
+    <span class="agent-label">
+      {mark}
+      <span class="cut">{name}</span>
+    </span>
+  );
 }

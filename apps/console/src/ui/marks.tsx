@@ -60,18 +60,11 @@ export function StateMark({ state, isDecorative }: { state: State; isDecorative?
   );
 }
 
-interface AgentMarkProps {
-  readonly agent: string;
-  readonly name: string;
-  readonly isDecorative?: boolean;
-}
-
 /** An agent that agent-marks.json doesn't have gets its initial. */
-export function AgentMark({ agent, name, isDecorative }: AgentMarkProps) {
+export function AgentMark({ agent, name }: { agent: string; name: string }) {
   const path = new Map(Object.entries(AGENT_MARKS)).get(agent);
   return (
-    <svg class="agent" viewBox="0 0 14 14" role="img" aria-hidden={isDecorative}>
-      {!isDecorative && <title>{name}</title>}
+    <svg class="agent" viewBox="0 0 14 14" aria-hidden="true">
       {path === undefined ? (
         <text x="7" y="12">
           {/\p{L}|\d/u.exec(name)?.[0].toUpperCase()}

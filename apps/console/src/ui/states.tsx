@@ -1,5 +1,6 @@
 // What a view shows in place of its content, and the bars above it.
 import type { ComponentChildren } from 'preact';
+import { useErrorBoundary } from 'preact/hooks';
 
 import type { Loaded } from '../data/load.js';
 import { errorText } from '../data/source.js';
@@ -51,6 +52,16 @@ export function Failure({ what, error, reload }: FailureProps) {
         {errorText(error)}
       </Empty>
     </div>
+  );
+}
+
+/** Keeps an error in rendering its children from freezing the rest of the page. */
+export function Boundary({ what, children }: { what: string; children: ComponentChildren }) {
+  const [error, reset] = useErrorBoundary((thrown) => reportError(thrown)) as [unknown, () => void];
+  return error === undefined ? (
+    <>{children}</>
+  ) : (
+    <Failure what={what} error={error} reload={reset} />
   );
 }
 

@@ -1,4 +1,5 @@
 // Shows text of agents, which is untrusted and can be very long.
+import { toPlainText } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -17,9 +18,8 @@ const LONG_WORD = /(\S{400})/;
 const ERROR_LINE = /^([ \t]*(?:\w*error|fatal|panic)\b.*)/im;
 /** No row is wide enough for more characters. */
 const LINE_CHARS = 300;
-/** Fences, the rule of a table, and the marks of headings, quotes and lists. */
-const BLOCK_MARKS = /^ *(?:```.*|\|[-|: ]*$|#{1,6} |[>*-] )/gm;
-const INLINE_MARKS = /`([^`\n]+)`|\*\*([^*\n]+)\*\*/g;
+/** Marks and the paths of links take up room that the line doesn't need. */
+const SOURCE_CHARS = 1000;
 
 interface Drawers {
   readonly match: (part: string) => VNode;
@@ -116,6 +116,5 @@ function errorLine(line: string): VNode {
  * parser, which the first view could not afford.
  */
 export function toPlainLine(markdown: string): string {
-  const withoutBlocks = markdown.slice(0, LINE_CHARS).replace(BLOCK_MARKS, '');
-  return visible(withoutBlocks.replace(INLINE_MARKS, '$1$2'));
+  return visible(toPlainText(markdown.slice(0, SOURCE_CHARS)).slice(0, LINE_CHARS));
 }

@@ -84,8 +84,8 @@ describe('a permission request', () => {
     ['Deny', 'deny'],
   ] as const)('%s decides the request of its own card', async ([label, option], { collector }) => {
     await ask({ event: 'one' }, { event: 'two' });
-    expect(enabledButtons()).toEqual(['Allow', ...DENY_ONLY, 'Review']);
-    await click('Review');
+    expect(enabledButtons()).toEqual(['Allow', ...DENY_ONLY, 'Answer']);
+    await click('Answer');
     await settle(GUARD_MS);
     await click(screen.getAllByRole('button', { name: label })[1]!);
     expect(collector.writes).toEqual([
@@ -203,10 +203,10 @@ describe('a permission request', () => {
 
   it('a card warns about a call that leaves the sandbox, and about a sender without a key', async () => {
     await ask({});
-    expect(pageText()).not.toMatch(/sandbox|without a key/);
+    expect(pageText()).not.toMatch(/sandbox|anonymously/);
     sessions.value = new Map([[asker, buildSession({ sender: ANONYMOUS })]]);
     await ask({ question: { prompt: 'make', [LEAVES_SANDBOX]: true } });
-    expect(pageText()).toMatch(/without a key.*sandbox/);
+    expect(pageText()).toMatch(/anonymously.*sandbox/);
   });
 });
 
@@ -355,6 +355,19 @@ describe('a form', () => {
   });
 });
 
+it('a card that fails to render says so, offers no Allow, and leaves its row', async ({
+  collector,
+}) => {
+  const reportError = vi.fn();
+  vi.stubGlobal('reportError', reportError);
+  collector.respond(PREVIEW, buildPreview('', { blocks: [null as never] }));
+  await ask(offeringRule());
+  expect(alertText()).toContain('Couldn’t load this request');
+  expect(enabledButtons()).toEqual(['Try again']);
+  expect(pageText()).toContain('Wants to run');
+  expect(reportError).toHaveBeenCalled();
+});
+
 describe('a pause by aepkit', () => {
   const pausedBy = (reason: object, ...ids: string[]): Partial<Question> => ({
     kind: 'other',
@@ -433,7 +446,7 @@ describe('the queue', () => {
     sent.value = [buildQuestion({ event: 'one', outcome: 'sent', settledAt: NOW })];
     questions.value = questions.value.slice(1);
     await settle(1000);
-    expect(enabledButtons()).toEqual(['Review']);
+    expect(enabledButtons()).toEqual(['Answer']);
     await settle(1500);
     expect([cards(), enabledButtons()]).toEqual([
       ['One', 'Two'],
@@ -454,7 +467,7 @@ describe('the queue', () => {
     } as const;
     questions.value = [questions.value[1]!, buildQuestion(copy)];
     await settle();
-    expect([cards(), enabledButtons()]).toEqual([['One', 'Two'], ['Review']]);
+    expect([cards(), enabledButtons()]).toEqual([['One', 'Two'], ['Answer']]);
   });
 
   it('a request cannot hide one that still waits by claiming to replace it', async () => {

@@ -181,6 +181,6 @@ it('Now marks the session that wrote last in a conflict, until the other one end
   await first.hook('SessionEnd');
   await conflict.waitFor({ state: 'detached' });
   await row.hover();
-  await link(row, /^Review changes/).click();
+  await link(row, /^View changes/).click();
   await line(page, 'const net').waitFor();
 });

@@ -120,16 +120,23 @@ it('a double click answers one request, its card keeps its size, and the keyboar
   const first = collector.ask('one', 'make one');
   await button(page, 'Allow').waitFor();
   const second = collector.ask('two', 'make two');
-  const place = await button(page, 'Review').boundingBox();
+  const place = await button(page, 'Answer').boundingBox();
   await page.clock.install();
   await button(page, 'Allow').dblclick();
   await page.getByRole('status').getByText('Allowed').waitFor();
-  expect(await button(page, 'Review').boundingBox()).toEqual(place);
+  expect(await button(page, 'Answer').boundingBox()).toEqual(place);
   expect([await first, sent.length]).toEqual([expect.stringContaining('allow'), 1]);
 
   const next = page.getByRole('article').filter({ hasText: 'make two' });
   await button(next, 'Allow').waitFor();
+  // The shortcut shows only once it works, and showing it moves no button.
+  const readCard = async () => [
+    await next.locator('kbd').isVisible(),
+    (await button(next, 'Allow').boundingBox())?.width,
+  ];
+  const [isShown, width] = await readCard();
   await press(page, 'a', next);
+  expect([isShown, await readCard()]).toEqual([false, [true, width]]);
   await page.keyboard.press('Enter');
   await button(next, 'Allow').click({ trial: true });
   expect(sent).toHaveLength(1);

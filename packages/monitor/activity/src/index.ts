@@ -74,6 +74,7 @@ export { countLines, formatHunks, sumLines } from './patches.js';
 export { findMessageText } from './messages.js';
 export { nameModel } from './model-name.js';
 export { resolvePath, shortenPaths } from './paths.js';
+export { toPlainText } from './plain-text.js';
 export { findInput, findResult } from './payloads.js';
 export { guessProject, isProjectNamed, nameProjects } from './project.js';
 export { type Quota, rankByQuota, suggestAgent } from './quota.js';

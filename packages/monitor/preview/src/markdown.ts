@@ -42,6 +42,17 @@ export function parseMarkdown(text: string): readonly Token[] | undefined {
   }
 }
 
+/** Returns whether a link names a local file, as Codex's do. Readers only need its label. */
+export function isFileLink({
+  href,
+  text,
+}: {
+  readonly href: string;
+  readonly text: string;
+}): boolean {
+  return text.trim() !== '' && /^(?:file:|~?\/(?!\/)|[a-z]:[\\/])/i.test(href);
+}
+
 function hasAllWords(tokens: readonly Token[], source: string): boolean {
   const parsed = countWords(tokens.map(collectText).join(' '));
   return [...countWords(source)].every(([word, count]) => (parsed.get(word) ?? 0) >= count);

@@ -80,7 +80,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
       >
         {!isOpen && result === undefined && (
           <Button class="not-phone" onClick={review}>
-            Review
+            Answer
           </Button>
         )}
       </Row>

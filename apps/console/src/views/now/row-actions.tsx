@@ -47,10 +47,10 @@ export function RowActions({ session }: { session: Session }) {
       <div class={classes('row-actions not-phone', action === 'Resume' && 'always')}>
         {needsReview(session) && (
           <LinkButton
-            label={`Review changes: ${visible(name)}`}
+            label={`View changes: ${visible(name)}`}
             href={sessionHref(sessionId, { tab: 'changes' })}
           >
-            Review
+            View changes
           </LinkButton>
         )}
         {action && (

@@ -13,7 +13,7 @@ import { go, readQuery, sessionHref } from '../../shell/route.js';
 import { LinkButton } from '../../ui/button.js';
 import { useKeys } from '../../ui/keys.js';
 import { lazy } from '../../ui/lazy.js';
-import { Await, Empty } from '../../ui/states.js';
+import { Await, Empty, Boundary } from '../../ui/states.js';
 import { LineCounts } from '../../ui/work.js';
 import { Conversation } from './conversation/conversation.js';
 import { Back, Header } from './header.js';
@@ -125,7 +125,9 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
         current={tab}
       />
       <HandoffBanner session={session} />
-      <View session={session} turns={turns} files={files} />
+      <Boundary key={tab} what="this tab">
+        <View session={session} turns={turns} files={files} />
+      </Boundary>
     </>
   );
 }

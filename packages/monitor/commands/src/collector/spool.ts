@@ -13,6 +13,7 @@ import { spoolFolder } from '@aepkit/config/folders';
 import { deliverSpool, findHookTarget, findSpools, readSpoolStats } from '@aepkit/hook-client';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { findCollector } from '@aepkit/storage/running-collector';
+import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
@@ -70,16 +71,14 @@ async function spoolStatus(
       context.say(`aep: ${error.message}`);
     });
     if (stats === undefined) continue;
-    const line = `${escapeText(target)}  ${stats.lines} waiting  ${stats.bytes} bytes  ${stats.dropped} dropped`;
-    await context.print(json === true ? JSON.stringify({ target, ...stats }) : line);
+    if (json === true) await context.print(JSON.stringify({ target, ...stats }));
+    else if (stats.lines + stats.dropped > 0) {
+      const dropped = stats.dropped > 0 ? `, ${stats.dropped} dropped` : '';
+      const calls = formatCount(stats.lines, 'hook call');
+      await context.print(`${escapeText(target)}: ${calls} waiting${dropped}`);
+    }
   }
-  if (spools.length === 0) {
-    context.say(
-      spoolFolder() === undefined
-        ? 'the spool is turned off: AEP_SPOOL=off'
-        : 'no hook calls are waiting',
-    );
-  }
+  if (spoolFolder() === undefined) context.say('the spool is turned off: AEP_SPOOL=off');
 }
 
 /** Delivers the calls that wait for one collector. */

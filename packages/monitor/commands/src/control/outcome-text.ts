@@ -1,5 +1,7 @@
 import type { CommandOutcome } from '@aepkit/client/control';
 import { escapeText, exactJson } from '@aepkit/commands';
+import type { AepEvent } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
 
 /** Why the collector or relay does not pass a command on, by its code (AEP-0004 §4.2). */
 const NOT_SENT = new Map([
@@ -37,6 +39,20 @@ export function outcomeText(outcome: CommandOutcome): string {
     return escapeText(`not sent: ${cause} (your token is AEP_TOKEN or --token-file)`);
   }
   return escapeText(`not sent: ${NOT_SENT.get(outcome.code) ?? detail ?? outcome.code}`);
+}
+
+/** By the phase that an Event reports, or else by its type. */
+const RESULTS = new Map([
+  ['paused', 'Paused.'],
+  ['working', 'Resumed.'],
+  ['run.cancelled', 'Stopped.'],
+  ['session.ended', 'The session has ended.'],
+]);
+
+/** Words the Event that `--wait` waited for. `isResult`: the command caused it. */
+export function resultText({ type, data }: AepEvent, isResult: boolean): string {
+  const fallback = isResult ? 'Confirmed.' : 'No longer waiting.';
+  return RESULTS.get(ownString(data, 'phase') ?? type) ?? fallback;
 }
 
 /** Returns the outcome of a command as JSON. */

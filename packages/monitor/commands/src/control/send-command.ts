@@ -3,7 +3,6 @@ import type { CommandRequest } from '@aepkit/client/control';
 import {
   clientCommand,
   CliError,
-  escapeText,
   EXIT,
   findEndpoint,
   type FlagsOf,
@@ -12,13 +11,12 @@ import {
   TOKEN_FLAG,
 } from '@aepkit/commands';
 import { type CreateCommand, type Deliver, openLink } from '@aepkit/commands/control';
-import { eventLine } from '@aepkit/commands/events';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { systemTimers, within } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
-import { outcomeJson, outcomeText } from './outcome-text.js';
+import { outcomeJson, outcomeText, resultText } from './outcome-text.js';
 
 /** Creates a command with the flags of all commands that control an agent. */
 export function controlCommand(name: string) {
@@ -102,7 +100,7 @@ export async function sendCommand(
   const { id, outcome } = await link.send(session, create, deliver);
   const repeat = ['--id', id, repeatFlags ?? []].flat().join(' ');
   if (flags.json === true) await context.print(outcomeJson(id, session, outcome));
-  else if (outcome.type === 'accepted') await context.print(`sent  ${escapeText(id)}`);
+  else if (outcome.type === 'accepted') await context.print('Sent.');
   else context.say(`aep: ${outcomeText(outcome)}`);
   if (outcome.type === 'timeout') {
     throw new CliError(`to retry the same command, add ${repeat}`, EXIT.timeout);
@@ -121,6 +119,6 @@ export async function sendCommand(
     );
   }
   const { wire, isResult } = result;
-  await context.print(flags.json === true ? wire.json : eventLine(wire.event));
+  await context.print(flags.json === true ? wire.json : resultText(wire.event, isResult));
   return isResult;
 }

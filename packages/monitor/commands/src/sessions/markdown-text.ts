@@ -1,7 +1,13 @@
-// An agent's Markdown as lines for a terminal. Links show their address, and whatever has no
+// An agent's Markdown as lines for a terminal. Web links show their address, and whatever has no
 // rendering stays as it was written.
 import { column, paint, stringWidth } from '@aepkit/commands';
-import { type MarkedToken, parseMarkdown, type Token, type Tokens } from '@aepkit/preview/markdown';
+import {
+  isFileLink,
+  type MarkedToken,
+  parseMarkdown,
+  type Token,
+  type Tokens,
+} from '@aepkit/preview/markdown';
 
 /** Deep lists and narrow terminals still get this many columns for their text. */
 const MIN_COLUMNS = 20;
@@ -91,6 +97,7 @@ function renderSpan(token: MarkedToken): string {
     case 'codespan':
       return emphasize(token.text, paint.cyan, '`', '`');
     case 'link':
+      if (isFileLink(token)) return renderInline(token.tokens);
       return token.raw.startsWith('[') && token.raw.includes(token.href)
         ? `${renderInline(token.tokens)} ${paint.dim(`(${token.href})`)}`
         : token.raw;

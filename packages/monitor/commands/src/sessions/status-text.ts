@@ -10,6 +10,7 @@ import {
   nameTool,
   shortenPaths,
   type ToolAction,
+  toPlainText,
 } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import type { Limits, Session } from '@aepkit/api';
@@ -127,7 +128,10 @@ function describe(session: Session, now: number, limits: Limits): string {
   if (session.state === 'working') return describeProgress(session, now);
   if (isPlainSession(session, AGENTS)) return `${session.agent} sent ${session.lastType}`;
   if (session.outcome === null) return 'Waiting for the first prompt';
-  return [formatStatus(session), ...describeResult(session, now, limits)].join(' · ');
+  const message = toPlainText(session.turn?.answer ?? '');
+  return [formatStatus(session), ...describeResult(session, now, limits), message]
+    .filter((part) => part !== '')
+    .join(' · ');
 }
 
 function describeRequest({ asks, folder }: Session): string {

@@ -201,13 +201,14 @@ const ENDS = new Map<Outcome | null, readonly [titleEnd: string, verb: string]>(
 ]);
 
 function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Details {
-  const { startedAt, outcome, error, answer } = trigger.turn;
+  const { startedAt, waitedMs, outcome, error, answer } = trigger.turn;
   const [titleEnd, verb] = ENDS.get(toOutcome(outcome)) ?? [': your turn', 'finished'];
   // These are only numbers, so they need no `notify-text`.
   const work = describeWork(trigger.activity).join(', ');
+  const ms = Math.max(0, trigger.since - startedAt - waitedMs);
   return {
     titleEnd,
-    action: `${verb} after ${formatDuration(trigger.since - startedAt)}${work && `: ${work}`}`,
+    action: `${verb} after ${formatDuration(ms)}${work && `: ${work}`}`,
     content: (outcome === 'finished' ? answer : error) ?? '',
     options: [],
   };

@@ -1,14 +1,14 @@
 import type { Message } from '@aepkit/plugin-notify';
 import { startPushService } from '@aepkit/testkit/phone';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import webPush from 'web-push';
+import { generateVAPIDKeys } from 'web-push';
 
 import { sendPush } from '../src/send.js';
 
 /** Returns the claims that the push service got. */
 async function send(origin: string): Promise<unknown> {
   using service = await startPushService();
-  const target = { subscription: service.subscription, vapid: webPush.generateVAPIDKeys(), origin };
+  const target = { subscription: service.subscription, vapid: generateVAPIDKeys(), origin };
   await sendPush(target, { title: 'Hi' } as Message, new AbortController().signal);
   const claims = service.pushes[0]?.headers.authorization?.split('.')[1] ?? '';
   return JSON.parse(Buffer.from(claims, 'base64url').toString());

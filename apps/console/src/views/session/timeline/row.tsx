@@ -89,7 +89,9 @@ function CallRow({ row: { call, sameAs, request }, folder, span }: RowProps<'cal
         />
         {subagent !== null && <span class="tag not-phone">Subagent</span>}
         {sameAs !== undefined && (
-          <span class="small not-phone">same as {formatSeconds(sameAs)}</span>
+          <span class="small not-phone" title={`First run at ${formatSeconds(sameAs)}`}>
+            Rerun
+          </span>
         )}
         <Decision request={request} approver={request && describeApprover(request)} />
       </span>

@@ -137,7 +137,7 @@ describe('commands to an agent', () => {
       '--id',
       String(result?.command),
     ]);
-    expect([again.code, again.stdout]).toEqual([0, `sent  ${String(result?.command)}\n`]);
+    expect([again.code, again.stdout]).toEqual([0, 'Sent.\n']);
     await acksCame(2);
     expect(acks[1]).toBe(acks[0]);
     await reader.cancel();
@@ -246,14 +246,10 @@ describe('commands to an agent', () => {
   it('pause, resume and stop wait for the Event that names them as its cause [C-055]', async () => {
     const demo = await startDemo();
     await demo.request(0);
-    expect((await aep.run(['pause', demo.session, '--wait', '20'])).stdout).toContain(
-      'phase=paused',
-    );
-    expect((await aep.run(['resume', demo.session, '--wait', '20'])).stdout).toContain(
-      'phase=working',
-    );
+    expect((await aep.run(['pause', demo.session, '--wait', '20'])).stdout).toContain('Paused.');
+    expect((await aep.run(['resume', demo.session, '--wait', '20'])).stdout).toContain('Resumed.');
     const exit = await aep.run(['stop', demo.session, '--reason', 'enough', '--wait', '20']);
-    expect([exit.code, exit.stdout]).toEqual([0, expect.stringMatching(/session\.ended/)]);
+    expect([exit.code, exit.stdout]).toEqual([0, 'Sent.\nThe session has ended.\n']);
     await demo.closed;
     const valid = await aep.run(['validate', '-'], {
       input: (await aep.run(['history', 'export', '--session', demo.session])).stdout,

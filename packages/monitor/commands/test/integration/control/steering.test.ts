@@ -26,7 +26,7 @@ describe.each([
     const other = await connectAgent(undefined, { session: `${name}-other-whole` });
     const { code, stdout } = await aep.run([name, `${name}-mine`]);
     expect(agent.commands).toMatchObject([{ type, session: agent.session }]);
-    expect([code, stdout, other.commands]).toEqual([0, `sent  ${agent.commands[0]?.id}\n`, []]);
+    expect([code, stdout, other.commands]).toEqual([0, 'Sent.\n', []]);
   });
 
   it(`aep ${name} doesn't guess between two sessions with the same prefix`, async () => {

@@ -10,6 +10,7 @@ import {
   type FileState,
   findCommandLine,
   findGitActions,
+  findTitle,
   type GitAction,
   listOpenFiles,
   stateAfterEdit,
@@ -196,13 +197,19 @@ export class SharedFolderGuard implements SessionPart {
     return summaries.find((summary) => summary.agent === agent);
   }
 
+  async #readTitle(): Promise<string> {
+    const summary = await this.#readSummary();
+    if (summary?.activity === undefined) return 'another session';
+    return findTitle(summary.activity, summary.sessionId, summary.marks.name);
+  }
+
   /** Returns the command, and the files of each session whose capture level allows that. */
   async #describe(input: JsonValue, taken: readonly OpenFile[]) {
     const lists = Array.from(
       Map.groupBy(taken, ({ owner }) => owner),
       async ([owner, files]) => ({
         type: 'argument' as const,
-        name: `Session ${(await owner.#readSummary())?.sessionId}`,
+        name: await owner.#readTitle(),
         text: owner.#session.running?.allowsPreviews === true ? formatNames(listNames(files)) : '',
       }),
     );

@@ -233,7 +233,11 @@ it('names the other session and its files without storing them, and continues wh
     preview: {
       blocks: [
         { type: 'command', name: '', text: 'git add -A' },
-        { type: 'argument', name: `Session ${sessionId}`, text: 'src/cart.ts\nsrc/money.ts' },
+        {
+          type: 'argument',
+          name: expect.not.stringMatching(/session/i),
+          text: 'src/cart.ts\nsrc/money.ts',
+        },
       ],
     },
   });
