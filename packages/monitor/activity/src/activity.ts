@@ -223,7 +223,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     openRequests: [],
     recentInputs: [],
     lastCommand: null,
-    ledger: { commands: [], files: [], testRuns: [], committedAt: 0 },
+    ledger: { commands: [], files: [], testRuns: [], committedAt: 0, uncountedFrom: null },
   };
 }
 

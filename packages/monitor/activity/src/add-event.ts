@@ -13,13 +13,15 @@ import {
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, rewindClock } from './clock.js';
 import { noteLastCommand } from './commands.js';
+import { readEventsSync } from './diff-reader.js';
 import { correctEdits } from './edits.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
+import { ChangeCounter, noteChangedFiles, outdateCounts } from './net-changes.js';
 import { classifyError, endedInError, toOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
 import { setBranch, setFolder, setProject } from './project.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
-import type { Turn } from './rows.js';
+import type { Call, Edit, Turn } from './rows.js';
 import { setLabel } from './title.js';
 import {
   continueTurn,
@@ -87,7 +89,12 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
     changed: (change) => changes.set(change.row, change),
   });
   activity.outcome = toOutcome(activity.recentTurns.at(-1)?.outcome);
-  for (const change of changes.values()) noteLastCommand(activity, change);
+  for (const change of changes.values()) {
+    noteLastCommand(activity, change);
+    noteChangedFiles(activity, change);
+  }
+  // The session's folders decide what is a scratch file.
+  if (type === 'session.started' || type === 'session.project') outdateCounts(activity, null);
   return [...changes.values()];
 }
 
@@ -107,16 +114,33 @@ export function buildActivity(
   const ordered = [...events]
     .filter((event) => isNext(activity, event))
     .sort((a, b) => compareOrder(orderOf(a), orderOf(b)));
-  const turns = new Map<string | null | undefined, Turn>();
+  const turns: Turn[] = [];
+  const calls: Call[] = [];
+  const edits: Edit[] = [];
+  const keep = ({ kind, row }: Change): void => {
+    const index = row.number - 1;
+    if (kind === 'turn') turns[index] = row;
+    if (kind === 'edit') edits[index] = row;
+    if (kind === 'call') calls[index] = { ...row };
+    if (kind === 'correction') Object.assign(calls[index] ?? {}, row);
+  };
   for (const event of ordered) {
     // The same Event can come twice.
     if (!isNext(activity, event)) continue;
-    const forgotten = turns.get(findForgottenRun(activity, event));
+    const run = findForgottenRun(activity, event);
+    const forgotten = run === undefined ? run : turns.findLast((turn) => turn.run === run);
     if (forgotten !== undefined) recallTurn(activity, forgotten);
     for (const change of addEvent(activity, event)) {
-      if (change.kind === 'turn') turns.set(change.row.run, change.row);
+      keep(change);
       onChange(change);
     }
+  }
+
+  const byId = new Map(ordered.map((event) => [event.id, event]));
+  const counting = new ChangeCounter().count(activity, { edits, calls });
+  const counts = readEventsSync(counting, (id) => JSON.stringify(byId.get(id)));
+  for (const turn of turns.filter(({ number }) => counts.has(number))) {
+    onChange({ kind: 'turn', row: Object.assign(turn, counts.get(turn.number)) });
   }
   return activity;
 }

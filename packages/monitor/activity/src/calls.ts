@@ -10,6 +10,7 @@ import { addEdits, endEdits } from './edits.js';
 import { findErrorLine } from './error-line.js';
 import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
+import { outdateCounts } from './net-changes.js';
 import { findInput, findResult } from './payloads.js';
 import { holdCalls } from './phase.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
@@ -188,12 +189,13 @@ function clarifyCall(step: Step, status: 'success' | 'error'): void {
   if (found === undefined) return;
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
   const [_callId, number, turn, errorLine] = found;
-  const tests = judgeCommand(step, number, status === 'error' ? 'failure' : status);
+  const verdict = judgeCommand(step, number, status === 'error' ? 'failure' : status);
+  if (status === 'error' || verdict?.removed !== undefined) outdateCounts(activity, turn);
   if (status === 'success') {
-    if (tests !== undefined) step.changed({ kind: 'correction', row: { number, ...tests } });
+    if (verdict !== undefined) step.changed({ kind: 'correction', row: { number, ...verdict } });
     return;
   }
-  step.changed({ kind: 'correction', row: { number, outcome: 'failed', errorLine, ...tests } });
+  step.changed({ kind: 'correction', row: { number, outcome: 'failed', errorLine, ...verdict } });
   addToTotal(step, turn, 'failedCalls', 1);
 }
 
@@ -230,6 +232,7 @@ function addCall(step: Step, startedAt: number): Call {
     ...NO_TESTS,
     linesAdded: null,
     linesRemoved: null,
+    removed: null,
     inputDigest,
     resultDigest: null,
     sameInputAs: repeats?.firstCall ?? null,

@@ -1,5 +1,5 @@
-// Which edits another session could still undo. This is the evidence for "Possible conflict" and the
-// shared-folder guardrail. It's never shown as a fact, because we don't see what people commit.
+// Which edits another session could still undo. This is the evidence for "Possible conflict" and
+// the shared-folder guardrail. It's never shown as a fact, since we don't see what people commit.
 import type { GitAction, GitChange } from './git-commands.js';
 import { isWithin } from './paths.js';
 import type { Edit } from './rows.js';
@@ -23,7 +23,7 @@ export interface ChangedFile extends Moment {
   state: FileState;
 }
 
-export function compareMoments(a: Moment, b: Moment): number {
+export function compareMoments(a: Omit<Moment, 'turn'>, b: Omit<Moment, 'turn'>): number {
   return a.time - b.time || a.call - b.call;
 }
 

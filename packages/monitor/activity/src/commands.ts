@@ -11,7 +11,7 @@ import { type GitAction, planGit } from './git-commands.js';
 import { findQuietCommits, judgeGit, readGitOutput } from './git-results.js';
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
-import type { Call, TestResult } from './rows.js';
+import type { Call } from './rows.js';
 import { parseShell, type ShellCommand } from './shell.js';
 import { type Exit, judgeTests, planTests, readTestOutput } from './test-runs.js';
 import { findToolAction } from './tools.js';
@@ -111,10 +111,10 @@ function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exi
 }
 
 /**
- * Records what the command of a call has done, and returns its test result. It's called again
+ * Records what the command of a call has done, and returns that for its row. It's called again
  * if a transcript tells the exit status that a hook has left out.
  */
-export function judgeCommand(step: Step, call: number, exit: Exit): TestResult | undefined {
+export function judgeCommand(step: Step, call: number, exit: Exit): Partial<Call> | undefined {
   const command = step.activity.ledger.commands.find((open) => open.call === call);
   if (command?.ended === undefined) return undefined;
 
@@ -129,7 +129,10 @@ export function judgeCommand(step: Step, call: number, exit: Exit): TestResult |
     listCommits(step, moment, commits);
     command.hasListedCommits = commits.length > 0;
   }
-  return tests;
+  const paths = git.flatMap((each) =>
+    each.effect === 'remove' && !each.isVague ? each.paths : [],
+  );
+  return paths.length === 0 ? tests : { ...tests, removed: paths.join('\n') };
 }
 
 /** Keeps `lastCommand` of an activity up to date with a row that has changed. */

@@ -4,10 +4,10 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
 import { type CountedDiff, findFileDiffs, readSharedDiffs } from './file-diffs.js';
+import { outdateCounts } from './net-changes.js';
 import { type DiffForm, sumLines } from './patches.js';
 import { resolvePath } from './paths.js';
 import type { Call, Edit } from './rows.js';
-import { recountChanges } from './work.js';
 
 // These limits keep an activity from growing with its session.
 const MAX_OPEN_EDITS = 1000;
@@ -90,15 +90,14 @@ export function correctEdits(step: Step): void {
   const diffs = readSharedDiffs(data);
   if (call === undefined || diffs.length !== edits.length) return;
 
-  const before = edits.map((edit) => ({ ...edit }));
   for (const [part, diff] of diffs.entries()) {
     const edit = edits[part];
     if (edit === undefined) continue;
     Object.assign(edit, describeDiff(step, diff), { diffEvent: event.id });
     step.changed({ kind: 'edit', row: edit });
   }
+  outdateCounts(activity, call.turn);
   if (!activity.awaitedDiffs.includes(call)) return;
-  recountChanges(step, call.turn, { before, after: edits });
   activity.awaitedDiffs = activity.awaitedDiffs.filter((awaited) => awaited !== call);
   forgetClosedEdits(step);
 }

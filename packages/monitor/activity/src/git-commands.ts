@@ -66,7 +66,7 @@ const XARGS_VALUE_FLAG = /^-[adEILnPs]$/;
 /** Stands for paths that only the shell knows. They may be any file. */
 const ANY_PATH = ':/';
 /** Only the shell or Git could say which files such a path stands for. */
-const UNRESOLVED = /[$`?[{]|^:|\*.*\*/;
+const UNRESOLVED = /[$`?[{\n]|^:|\*.*\*/;
 
 const SUBCOMMANDS = new Map<string, (given: Arguments) => Effect[]>([
   ['add', add],

@@ -64,10 +64,27 @@ export { listOpenFiles } from './work.js';
 export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
-export { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';
+export { findFileDiffs, readSharedDiffs } from './file-diffs.js';
 export { findCommandLine, findGitActions } from './commands.js';
 export type { GitAction } from './git-commands.js';
 export { coversFile, type FileState, stateAfterEdit, stateAfterGit } from './changed-files.js';
+export {
+  DiffReader,
+  type DoneEdit,
+  type NetChange,
+  readEvents,
+  readEventsSync,
+  type Reading,
+} from './diff-reader.js';
+export {
+  CHANGE_COLUMNS,
+  ChangeCounter,
+  type ChangeCounts,
+  type ChangeRows,
+  listChangedFiles,
+  listEdits,
+  needsCount,
+} from './net-changes.js';
 export { groupByFile } from './file-histories.js';
 export { combineDiffs } from './net-diff.js';
 export { countLines, formatHunks, sumLines } from './patches.js';

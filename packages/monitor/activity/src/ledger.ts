@@ -27,4 +27,6 @@ export interface Ledger {
   testRuns: (TestResult & Moment)[];
   /** Time of the latest commit, for earlier edits that arrive after it. */
   committedAt: number;
+  /** The first turn whose changes need a recount. Null if all counts are up to date. */
+  uncountedFrom: number | null;
 }

@@ -41,7 +41,7 @@ export interface Work extends Omit<TestResult, 'tests'> {
    * its result is unclear.
    */
   tests: TestResult['tests'] | 'stale';
-  /** Files that completed calls have changed, and the lines of all those edits. */
+  /** The net changes, as of the last run of a `ChangeCounter`. */
   changedFiles: number;
   linesAdded: number;
   linesRemoved: number;
@@ -120,6 +120,8 @@ export interface Call extends TestResult {
    */
   linesAdded: number | null;
   linesRemoved: number | null;
+  /** The paths that its `rm` commands have deleted, one per line. Each can have a `*`. */
+  removed: string | null;
   /** Hashes of input and result. They show equal content even if it is not stored. */
   readonly inputDigest: string | null;
   resultDigest: string | null;

@@ -1,4 +1,4 @@
-// Sums up what came of a turn and of its session: tests, changed files and commits.
+// Sums up what came of a turn and of its session: its tests, and the files that are still open.
 import type { SessionActivity, Step } from './activity.js';
 import {
   type ChangedFile,
@@ -9,33 +9,26 @@ import {
   stateAfterGit,
 } from './changed-files.js';
 import type { GitAction } from './git-commands.js';
-import { sumLines } from './patches.js';
+import { isScratch } from './net-changes.js';
 import { isWithin } from './paths.js';
 import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 
 const MAX_FILES = 200;
 const MAX_TEST_RUNS = 30;
 
-/** Outside the project, these hold scratch files, and the plans and notes of agents. */
-const SCRATCH =
-  /^(?:\/private)?\/(?:tmp|var\/(?:tmp|folders))\/|^(?:~|\/root|\/(?:home|Users)\/[^/]+)\/\.[^/]+\/|\\AppData\\/;
-
 /** Adds the edits of a call that has completed. */
 export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void {
   if (edits.length === 0) return;
   const { activity, time } = step;
   const { ledger } = activity;
-  const root = findRoot(activity);
   const turn = findTurn(activity, call.turn);
   const moment = { time, call: call.number, turn: call.turn };
 
   for (const edit of edits) {
     const { path } = edit;
-    if (isScratch(path, root)) continue;
+    if (isScratch(activity, path)) continue;
     const known = ledger.files.filter((file) => file.path === path);
     const ofTurn = known.find((file) => file.turn === call.turn);
-    count(activity, edit, known.length === 0);
-    if (turn !== undefined) count(turn, edit, ofTurn === undefined);
     if (ofTurn !== undefined && compareMoments(ofTurn, moment) > 0) continue;
 
     const before = known.toSorted(compareMoments).at(-1)?.state;
@@ -45,35 +38,6 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
     if (ledger.files.length > MAX_FILES) forgetFile(ledger.files);
   }
   sumUp(step, turn);
-}
-
-/** Replaces the line counts of edits that {@link addChanges} has added. */
-export function recountChanges(
-  step: Step,
-  turnNumber: number | null,
-  { before, after }: Readonly<Record<'before' | 'after', readonly Edit[]>>,
-): void {
-  const { activity } = step;
-  const turn = findTurn(activity, turnNumber);
-  const sum = (edits: readonly Edit[]) =>
-    sumLines(edits.filter(({ path }) => !isScratch(path, findRoot(activity))));
-  const old = sum(before);
-  const now = sum(after);
-  for (const work of turn === undefined ? [activity] : [activity, turn]) {
-    work.linesAdded += now.linesAdded - old.linesAdded;
-    work.linesRemoved += now.linesRemoved - old.linesRemoved;
-  }
-  sumUp(step, turn);
-}
-
-function isScratch(path: string, root: string | null): boolean {
-  return SCRATCH.test(path) && root !== null && !isWithin(path, root);
-}
-
-function count(work: Work, { linesAdded, linesRemoved }: Edit, isFirst: boolean): void {
-  work.changedFiles += Number(isFirst);
-  work.linesAdded += linesAdded;
-  work.linesRemoved += linesRemoved;
 }
 
 /** Makes room, if possible by dropping a record that a later one of its file has replaced. */

@@ -1,4 +1,6 @@
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import {
   deriveIdempotencyKey,
@@ -99,6 +101,26 @@ export async function findRecorded(
     const parts = await Array.fromAsync(transcriptLines(file), ({ lines }) => lines);
     return { path: file.path, cwd: await readCwd(file), lines: parts.flat() };
   });
+}
+
+const OTHER_TRANSCRIPTS = /^(?:(?:cases|older|code-mode)[\\/].+|killed-.+)\.jsonl$/;
+
+/** Returns every transcript of an agent, including special cases and older versions. */
+export async function findAll(agent: RecordedAgent): Promise<RecordedTranscript[]> {
+  const folder = fileURLToPath(fileOf(agent.name, ''));
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  const files = await findRecorded(agent);
+  for (const name of names) {
+    const path = join(folder, name);
+    if (OTHER_TRANSCRIPTS.test(name)) {
+      files.push({ path, lines: readFileSync(path, 'utf8').trim().split('\n') });
+    } else if (/^database-.+\.sql$/.test(name)) {
+      await using dir = await tempDir();
+      cpSync(path, dir.file(`${agent.name}.db.sql`));
+      files.push(...(await findRecorded(agent, pathToFileURL(dir.path))));
+    }
+  }
+  return files;
 }
 
 /** Returns the steps of a finished transcript, and its reader. */

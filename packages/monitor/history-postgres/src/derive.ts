@@ -2,10 +2,15 @@
 // its Events, read in the order of epoch and seq.
 import {
   addEvent,
+  type Call,
+  type ChangeCounter,
+  type Edit,
   emptyActivity,
   findForgottenRun,
   findSearchText,
   isNext,
+  needsCount,
+  readEvents,
   recallTurn,
   type SessionActivity,
   type Turn,
@@ -28,6 +33,8 @@ import {
   unescaped,
 } from '@aepkit/log-postgres/extend';
 
+import { event as findEvent } from './queries.js';
+import { CHANGES_FILES, RULES } from './schema.js';
 import { jsonb } from './sql.js';
 
 const STEP_EVENTS = 500;
@@ -80,10 +87,10 @@ const SAVE = `
     UPDATE aepkit.state SET derived = $3, revision = aepkit.next_revision(revision) + jsonb_array_length($4)
     WHERE revision = $1 AND EXISTS (SELECT FROM aepkit.commits WHERE tag = $2) RETURNING revision
   ), saved AS (
-    INSERT INTO aepkit.activities SELECT given.*, revision - jsonb_array_length($4) + row_number() OVER ()
+    INSERT INTO aepkit.activities SELECT given.*, revision - jsonb_array_length($4) + row_number() OVER (), ${RULES}
     FROM won, jsonb_to_recordset($4) AS given (session bigint, json text, folder text, project text, branch text, behind boolean)
     ON CONFLICT (session) DO UPDATE SET json = excluded.json, folder = excluded.folder, project = excluded.project,
-      branch = excluded.branch, behind = excluded.behind, revision = excluded.revision
+      branch = excluded.branch, behind = excluded.behind, revision = excluded.revision, rules = excluded.rules
   ), cleared AS (
     DELETE FROM aepkit.facts WHERE session = ANY ($5) AND EXISTS (SELECT FROM won)
   ), added AS (
@@ -96,7 +103,7 @@ const SAVE = `
  * Reads some Events into activities and the search. If a process continues after its lease has
  * ended, {@link SAVE} ignores its outdated step.
  */
-export async function derive(query: Query, head: Head): Promise<void> {
+export async function derive(query: Query, head: Head, counter: ChangeCounter): Promise<void> {
   const [state] = await query<{ derived: number; revision: number }>(
     'SELECT derived, revision FROM aepkit.state',
   );
@@ -107,6 +114,7 @@ export async function derive(query: Query, head: Head): Promise<void> {
   // Events.
   const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
   const derived = await step.read(state.derived, Math.max(state.derived, upTo));
+  await step.countChanges(counter);
   await query(SAVE, state.revision, head.tag, derived, ...step.changes());
 }
 
@@ -199,6 +207,21 @@ class Step {
     }
   }
 
+  async countChanges(counter: ChangeCounter): Promise<void> {
+    for (const [session, { activity, behind }] of this.#sessions) {
+      if (behind || !needsCount(activity)) continue;
+      const counting = counter.count(activity, {
+        edits: (await this.#list(session, 'edits', 'true')) as Edit[],
+        calls: (await this.#list(session, 'calls', CHANGES_FILES)) as Call[],
+      });
+      const find = async (id: string) => (await findEvent(this.#query, activity.source, id))?.json;
+      for (const [number, counts] of await readEvents(counting, find)) {
+        const turn = await this.#find(session, 'turns', { number });
+        if (turn !== undefined) Object.assign(turn.data, counts);
+      }
+    }
+  }
+
   /** Returns the last parameters of {@link SAVE}. */
   changes(): unknown[] {
     const activities = Array.from(this.#sessions, ([session, { activity, behind }]) => ({
@@ -275,6 +298,14 @@ class Step {
     const [stored] = await this.#query<Fact>(sql, session, kind, jsonb(values));
     if (stored !== undefined) this.#put(stored);
     return stored;
+  }
+
+  /** Returns the stored rows of a kind that meet a condition, and all those of this step. */
+  async #list(session: number, kind: string, condition: string): Promise<object[]> {
+    const sql = `SELECT * FROM aepkit.facts WHERE session = $1 AND kind = $2 AND ${condition}`;
+    const facts = [...(await this.#query<Fact>(sql, session, kind)), ...this.#facts.values()];
+    const own = facts.filter((fact) => fact.session === session && fact.kind === kind);
+    return [...new Map(own.map(({ number, data }) => [number, data])).values()];
   }
 
   #put(fact: Fact): void {

@@ -1,10 +1,12 @@
 import { EventEmitter } from 'node:events';
 
+import { ChangeCounter } from '@aepkit/activity';
 import { type Database, type LogParts, POLL_MS, waitFor } from '@aepkit/log-postgres/extend';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 
 import { derive } from './derive.js';
 import { erase } from './edits.js';
+import { RULES } from './schema.js';
 
 /** Interval for finishing deletions whose process has died. */
 const ERASE_MS = 600_000;
@@ -28,6 +30,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
   #derived = 0;
   readonly #db: Database;
   readonly #parts: LogParts;
+  readonly #counter = new ChangeCounter();
   readonly #refresh = coalesced(async () => {
     const [state] = await this.#db.log<{ revision: number; derived: number }>(STATE);
     if (state === undefined) return;
@@ -56,7 +59,8 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     every(POLL_MS, this.#refresh);
     every(ERASE_MS, () => erase(this.#db.read));
     // Not `follow`: a step saves its offset with its rows, so that no Event is counted twice.
-    followers.lead('aepkit.derive', (signal) => this.#step(signal));
+    // An older collector can't save any more, so it must not hold this lease.
+    followers.lead(`aepkit.derive.${RULES}`, (signal) => this.#step(signal));
   }
 
   /** Resolves when this process knows all commits and the latest revision. */
@@ -93,7 +97,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     }
 
     const start = performance.now();
-    await this.announce(derive(this.#db.log, head));
+    await this.announce(derive(this.#db.log, head, this.#counter));
     if (shared.head.pos > head.pos) {
       const pauseMs = Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start));
       await delay(systemTimers, pauseMs, signal);

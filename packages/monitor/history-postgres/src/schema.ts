@@ -114,16 +114,28 @@ const MOVE = `
 `;
 
 /**
+ * The version with the latest `REBUILD`. During a rolling update, the database refuses activities
+ * from older collectors, which would rebuild them by the old rules.
+ */
+export const RULES = 5;
+
+/** Condition for the facts of calls that edit or remove files. */
+export const CHANGES_FILES =
+  "kind = 'calls' AND coalesce(data ->> 'linesAdded', data ->> 'removed') IS NOT NULL";
+
+/**
  * Everything that `derive.ts` computes per session. These tables can be dropped at any time, so a
  * migration that changes them just runs {@link REBUILD} again. `facts` has the rows of
  * `@aepkit/activity`. `activities.json` is NULL until an upgrade has rebuilt the session.
  */
 const DERIVED_TABLES = `
-  CREATE TABLE aepkit.activities (session bigint PRIMARY KEY, json text, folder text, project text, branch text, behind boolean NOT NULL, revision bigint NOT NULL);
+  CREATE TABLE aepkit.activities (session bigint PRIMARY KEY, json text, folder text, project text, branch text, behind boolean NOT NULL, revision bigint NOT NULL,
+    rules int CHECK (json IS NULL OR rules IS NOT DISTINCT FROM ${RULES}));
   CREATE INDEX ON aepkit.activities (revision);
   CREATE INDEX ON aepkit.activities (session) WHERE behind;
   CREATE TABLE aepkit.facts (session bigint, kind text, number bigint, time float8 NOT NULL, data jsonb NOT NULL, PRIMARY KEY (session, kind, number));
   CREATE INDEX ON aepkit.facts (kind, time);
+  CREATE INDEX ON aepkit.facts (session) WHERE ${CHANGES_FILES};
   CREATE INDEX ON aepkit.facts (md5(data ->> 'startEvent')) WHERE kind = 'calls';
   CREATE INDEX ON aepkit.facts (md5(data ->> 'endEvent')) WHERE kind = 'calls';
 `;
@@ -155,7 +167,7 @@ export const HISTORY_SCHEMA: Schema = {
     { from: 1, to: 2, sql: REBUILD },
     { from: 2, to: 3, sql: DELETE + MOVE + LOG_RULES },
     { from: 3, to: 4, sql: PLUGIN_STATE },
-    { from: 4, to: 5, sql: REBUILD },
+    { from: 4, to: 5, sql: REBUILD, isBreaking: true },
   ],
 };
 

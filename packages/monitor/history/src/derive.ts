@@ -8,10 +8,16 @@
 import {
   addEvent,
   type Change,
+  CHANGE_COLUMNS,
+  ChangeCounter,
+  type ChangeRows,
+  type Edit,
   emptyActivity,
   findForgottenRun,
   findSearchText,
   isNext,
+  needsCount,
+  readEventsSync,
   recallTurn,
   type SessionActivity,
   type Turn,
@@ -21,8 +27,9 @@ import { SEQUENCED } from '@aepkit/hub/durable';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';
+import { event as findEvent } from './event-queries.js';
 import { fold } from './fold.js';
-import { NO_SOURCE, readState, ROW_TABLES, type State } from './schema.js';
+import { CHANGES_FILES, NO_SOURCE, readState, ROW_TABLES, type State } from './schema.js';
 
 /**
  * `rows`: activities with their rows. `search`: these, and the index of words. `recent`: like
@@ -74,6 +81,7 @@ interface Insert {
 }
 
 const INSERTS = new Map<Change['kind'], Insert>();
+const COUNTERS = new WeakMap<Database, ChangeCounter>();
 
 /** The part to derive, and the offset up to which it has to be complete. */
 export interface DeriveGoal {
@@ -273,6 +281,7 @@ class Step {
     const state = this.#state;
     this.#writeRows();
     for (const [session, { activity, behind }] of this.#sessions) {
+      if (behind === CURRENT && needsCount(activity)) countChanges(this.#db, session, activity);
       state.revision += 1;
       this.#db.run(
         'INSERT OR REPLACE INTO activities VALUES (?, ?, ?, ?)',
@@ -332,6 +341,24 @@ class Step {
     if (row === undefined) return;
     const { sessionId: _sessionId, ...turn } = row;
     recallTurn(activity, turn);
+  }
+}
+
+function countChanges(db: Database, session: number, activity: SessionActivity): void {
+  const counter = COUNTERS.get(db) ?? new ChangeCounter();
+  COUNTERS.set(db, counter);
+  const counting = counter.count(activity, {
+    edits: db.all<Edit>('SELECT * FROM edits WHERE sessionId = ?', session),
+    calls: db.all<ChangeRows['calls'][number]>(
+      `SELECT ${CHANGE_COLUMNS.join()} FROM calls INDEXED BY changing_calls WHERE sessionId = ? AND ${CHANGES_FILES}`,
+      session,
+    ),
+  });
+  const turns = readEventsSync(counting, (id) => findEvent(db, activity.source, id)?.json);
+  const sql =
+    'UPDATE turns SET changedFiles = ?, linesAdded = ?, linesRemoved = ? WHERE sessionId = ? AND number = ?';
+  for (const [number, { changedFiles, linesAdded, linesRemoved }] of turns) {
+    db.run(sql, changedFiles, linesAdded, linesRemoved, session, number);
   }
 }
 

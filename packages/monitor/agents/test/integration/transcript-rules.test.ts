@@ -1,27 +1,20 @@
 // The rules of `withRules`, checked for every recorded transcript of every agent, and for each of
 // these cut after any line. To add a case, put a `.jsonl` file in `recordings/<agent>/cases`.
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-
 import { buildActivity, type Change, findMessageText, plainType } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { tempDir } from '@aepkit/testkit';
 import { elementsOf, own, ownString, tryParseJson } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
 import { TRANSCRIPT_FORMATS } from '../../src/transcripts.js';
 import {
   agents,
-  fileOf,
-  findRecorded,
+  findAll,
   readSteps,
   type RecordedAgent,
   type RecordedTranscript,
   toEvents,
 } from '../recorded.js';
 
-const OTHER_TRANSCRIPTS = /^(?:(?:cases|older|code-mode)[\\/].+|killed-.+)\.jsonl$/;
 const SUBAGENT_FILE = /[\\/](?:subagents[\\/]|agent-\w+\.jsonl|chats[\\/][^\\/]+[\\/])/;
 const MARKUP = /^\s*(?:<\/?[a-z]+[-_][\w-]+[ >]|::[a-z-]+\{)|\[REDACTED]/m;
 
@@ -75,23 +68,6 @@ const SAID: Readonly<Record<string, (line: unknown) => unknown[]>> = {
   'qwen-code': (line) => textsIf(is(line, 'type', 'assistant'), line, 'message.parts'),
   vscode: ofCopilot,
 };
-
-async function findAll(agent: RecordedAgent): Promise<RecordedTranscript[]> {
-  const folder = fileURLToPath(fileOf(agent.name, ''));
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  const files = await findRecorded(agent);
-  for (const name of names) {
-    const path = join(folder, name);
-    if (OTHER_TRANSCRIPTS.test(name)) {
-      files.push({ path, lines: readFileSync(path, 'utf8').trim().split('\n') });
-    } else if (/^database-.+\.sql$/.test(name)) {
-      await using dir = await tempDir();
-      cpSync(path, dir.file(`${agent.name}.db.sql`));
-      files.push(...(await findRecorded(agent, pathToFileURL(dir.path))));
-    }
-  }
-  return files;
-}
 
 /** Returns the first line of each text of the agent. Some agents write a line again. */
 function findSaid(agent: string, { path, lines }: RecordedTranscript): string[] {

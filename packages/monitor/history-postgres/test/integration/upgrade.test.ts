@@ -73,6 +73,17 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
     expect(await db.read("SELECT oldest, to_regproc('aep_commit') FROM aep_version")).toBe('10|');
   });
 
+  it('an upgrade corrects old sessions in the background, and takes none from old collectors', async () => {
+    const db = await createDatabase(DUMP, "UPDATE activities SET json = '{}'");
+    const history = await openPostgresHistory(db);
+    onTestFinished(history.close);
+    await history.caughtUp();
+    expect(await history.sessions()).toMatchObject([{ activity: { session: 'kept', calls: 2 } }]);
+    const oldSave = `INSERT INTO aepkit.activities SELECT 1, '{}', NULL, NULL, NULL, false, 1
+      ON CONFLICT (session) DO UPDATE SET json = excluded.json`;
+    await expect(db.read(oldSave)).rejects.toThrow('check constraint');
+  });
+
   it("a database is left alone if it's too old, or if a relay opens it before a collector", async () => {
     const db = await createDatabase(DUMP, 'UPDATE aep_version SET version = 5');
     await expect(openPostgresHistory(db)).rejects.toThrow('too old');

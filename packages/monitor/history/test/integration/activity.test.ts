@@ -246,6 +246,33 @@ it('the history finds rows by session, turn, outcome and time', async () => {
   expect(await store.history.rows('usages', { limit: 1 })).toMatchObject([{ inputTokens: 7 }]);
 });
 
+it('the history keeps net changes up to date, across commits, a restart and late Events', async () => {
+  await using store = await testStore();
+  const edit = (seq: number, run: string, before: string, after: string) => {
+    const diff = `@@ -1 +1 @@\n-${before}\n+${after}\n`;
+    const diffs = [{ path: 'a.ts', change: 'modified', form: 'exact', added: 1, removed: 1, diff }];
+    return at(seq, {
+      type: 'tool.completed',
+      run,
+      data: { tool: { name: 'Edit' }, result: { diffs } },
+    });
+  };
+  /** Returns the added lines of the session, and of its first and last turns. */
+  const add = async (...events: WireEvent[]) => {
+    await store.history.append(events);
+    await store.history.caughtUp();
+    const [session] = await store.history.sessions();
+    const turns = await store.history.rows('turns', { sessionId: 1 });
+    return [session?.activity, turns[0], turns.at(-1)].map((work) => work?.linesAdded);
+  };
+  const starts = [0, 2, 3, 4, 5, 6].map((seq) => at(seq, { type: 'run.started', run: `r${seq}` }));
+  expect(await add(...starts.toSpliced(1, 0, edit(1, 'r0', 'a', 'b')))).toEqual([1, 1, 0]);
+  expect(await add(edit(7, 'r6', 'b', 'c'))).toEqual([1, 1, 1]);
+  await store.reopen();
+  expect(await add(edit(9, 'r6', 'd', 'a'))).toEqual([3, 1, 2]);
+  expect(await add(edit(8, 'r6', 'c', 'd'))).toEqual([0, 1, 1]);
+});
+
 it('the history adds tokens that are reported late to the turn that used them, however old it is', async () => {
   await using store = await testStore();
   const runs = ['r0', 'r1', 'r2', 'r3', 'r4', 'r5'];

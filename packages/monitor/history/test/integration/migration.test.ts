@@ -111,6 +111,22 @@ it('an upgrade rebuilds recent sessions first, and any session as soon as it get
   stored.close();
 });
 
+it('an upgrade from version 12 replaces what the old rules had derived', async () => {
+  await using folder = await tempDir();
+  const path = folder.file('history.db');
+  const old = await openHistory({ path });
+  await old.append([at(0, { type: 'run.started', data: { prompt: 'Round the totals' } })]);
+  const right = (await old.sessions())[0]?.activity;
+  await old.close();
+  withDatabase(path, (db) =>
+    db.exec("UPDATE activities SET json = '{}'; PRAGMA user_version = 12"),
+  );
+
+  const history = await openHistory({ path });
+  await expect.poll(async () => (await history.sessions())[0]?.activity).toEqual(right);
+  await history.close();
+});
+
 it('the index of words has small pages, so that commits wait for short merges', async () => {
   await using folder = await tempDir();
   const path = folder.file('history.db');

@@ -313,7 +313,7 @@ it('the changes are net, for a session, a turn, and since an edit', async () => 
   const guest = createClient({ url: collector.url });
   const hidden = await guest.call(FILES, { sessionId, lines: 9 });
   expect(hidden.files.flatMap(({ diffs }) => diffs.flatMap(({ hunks }) => hunks))).toEqual([]);
-  expect(hidden.total).toBe(2);
+  expect(hidden.total).toBe(1);
   await expect(guest.call(FILES, { sessionId, path: 'b' })).rejects.toMatchObject({
     code: 'key-needed',
   });

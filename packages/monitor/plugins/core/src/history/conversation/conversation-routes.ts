@@ -1,11 +1,12 @@
 import { type ConversationItem, ROUTES } from '@aepkit/api';
 import { WHOLE_TEXT_CHARS } from '@aepkit/api/client';
 import type { AddRoute } from '@aepkit/api/server';
-import type { HistoryReader } from '@aepkit/history';
 import { RouteError } from '@aepkit/utils/http';
 
 import { findTarget } from '../turn-rows.js';
-import { requireContentRight, unknownCall, unknownSession, viewSessions } from '../views.js';
+import type { CatalogReader } from '../sessions/catalog.js';
+import { viewRows } from '../sessions/rows.js';
+import { requireContentRight, unknownCall, unknownSession } from '../views.js';
 import { createChangesReader, editRoutes } from './edit-routes.js';
 import { changesTodos, type Entry, listCalls } from './entries.js';
 import { readItems, viewOwnCall, viewTodos } from './items.js';
@@ -19,7 +20,7 @@ const MAX_WINDOW_CHARS = 8_000_000;
 const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
 
 /** Adds the routes for the conversation of a session, and for its changes. */
-export function conversationRoutes(api: AddRoute, history: HistoryReader): void {
+export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
   const open = createSessionOpener(history);
   const readChanges = createChangesReader(history);
   editRoutes(api, open, readChanges);
@@ -61,7 +62,7 @@ export function conversationRoutes(api: AddRoute, history: HistoryReader): void 
   api(ROUTES['GET /api/sessions/{sessionId}/markdown'], async ({ sessionId, turn }, caller) => {
     requireContentRight(caller);
     const session = await open(sessionId, caller);
-    const [about] = await viewSessions(history, [sessionId], caller);
+    const [about] = await viewRows(history, await history.sessions({ sessionId }), caller);
     if (about === undefined) throw unknownSession();
 
     const entries = session.entries.filter((entry) => turn === undefined || entry.turn === turn);

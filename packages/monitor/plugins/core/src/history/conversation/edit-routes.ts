@@ -1,7 +1,12 @@
 import {
+  DiffReader,
+  type DoneEdit,
   type FileHistory,
   findToolAction,
   groupByFile,
+  listChangedFiles,
+  listEdits,
+  type NetChange,
   shortenPaths,
   sumLines,
 } from '@aepkit/activity';
@@ -14,7 +19,7 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { readAll } from '../read-rows.js';
 import { requireContentRight } from '../views.js';
-import { countChars, DiffReader, type NetChange, sumFile, viewDiff } from './changed-files.js';
+import { countChars, sumFile, viewDiff, viewDiffs } from './changed-files.js';
 import { findTurn } from './entries.js';
 import type { SessionRows } from './session-rows.js';
 import type { OpenSession, SessionOpener } from './sessions.js';
@@ -28,8 +33,6 @@ const MAX_KNOWN_FILES = 20_000;
 
 /** A row with the turn of its call. */
 type InTurn<Row> = Row & { readonly turn: number | null };
-
-type EditRow = InTurn<StoredRow<'edits'>>;
 
 /** The parameters of `GET /api/sessions/{sessionId}/files`. */
 interface ChangesQuery {
@@ -50,7 +53,7 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
 
   return async (session, { turn, after, until, path, lines, from, count }) => {
     const { rows, textState } = session;
-    const all = listEdits(rows);
+    const all = listDone(rows);
     const start = countUpTo(all, after) ?? 0;
     const edits = all
       .slice(start, countUpTo(all, until))
@@ -58,7 +61,12 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
     const isWanted = ({ file }: NetFile) =>
       path === undefined || [file.path, file.name].includes(path);
 
-    const changed = await combineFiles(session, edits, known);
+    const calls = [...rows.calls.values()].filter((call) => (turn ?? call.turn) === call.turn);
+    const changed = await combineFiles(
+      session,
+      listChangedFiles(rows.activity, edits, calls),
+      known,
+    );
     const files = changed.filter(isWanted);
     // For a caller without the right to content, the order would say something about the names.
     if (textState === 'shown') {
@@ -105,7 +113,7 @@ export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: Chan
     const { sessionId, path, call, number, from, count } = input;
     if (path !== undefined) requireContentRight(caller);
     const session = await open(sessionId, caller);
-    const done = listEdits(session.rows).filter(({ turn }) => (input.turn ?? turn) === turn);
+    const done = listDone(session.rows).filter(({ turn }) => (input.turn ?? turn) === turn);
     const ofFile = groupByFile(done).find((file) => file.path === path)?.edits ?? [];
     // A move is one edit here, though it has a row for each of its paths.
     const all = (path === undefined ? done : ofFile).filter(
@@ -123,12 +131,8 @@ function viewCommit({ time, turn, call, title }: InTurn<StoredRow<'commits'>>) {
   return { time, turn, call, title };
 }
 
-/** Returns the edits that have happened, in the order in which their calls ended. */
-function listEdits(rows: SessionRows): EditRow[] {
-  const done = [...rows.edits.values()].filter(
-    ({ call }) => rows.calls.get(call)?.outcome === 'completed',
-  );
-  return withTurns(rows, done);
+function listDone({ edits, calls }: SessionRows): DoneEdit[] {
+  return listEdits({ edits: [...edits.values()], calls: [...calls.values()] });
 }
 
 /** Returns the commands that have run. One that fails can change files, but never reports it. */
@@ -160,7 +164,7 @@ function withTurns<Row extends { readonly call: number; readonly time: number }>
 }
 
 /** An Event names the place, because a row's number changes when the session is read again. */
-function countUpTo(edits: readonly EditRow[], last: string | undefined): number | undefined {
+function countUpTo(edits: readonly DoneEdit[], last: string | undefined): number | undefined {
   if (last === undefined) return undefined;
   const index = edits.findLastIndex(({ event }) => event === last);
   if (index >= 0) return index + 1;
@@ -174,24 +178,27 @@ function countUpTo(edits: readonly EditRow[], last: string | undefined): number 
 /** A file's net change, without its diffs. */
 interface NetFile {
   readonly file: ChangedFile;
-  readonly history: FileHistory<EditRow>;
+  readonly history: FileHistory<DoneEdit>;
 }
 
 /** Changes without their diffs, by the digest of a file's edits. Null if those cancel out. */
-type KnownFiles = BoundedMap<NetChange | null>;
+type KnownFiles = BoundedMap<(Omit<NetChange, 'diffs'> & { diffs: [] }) | null>;
 
 /** The page asks again after every Event, so only files with new edits are read and combined. */
 async function combineFiles(
   session: OpenSession,
-  edits: readonly EditRow[],
+  histories: readonly FileHistory<DoneEdit>[],
   known: KnownFiles,
 ): Promise<NetFile[]> {
-  const reader = new DiffReader(session);
+  const reader = new DiffReader();
   const { activity } = session.rows;
   const files: NetFile[] = [];
-  for (const history of groupByFile(edits)) {
-    const key = digest(JSON.stringify([session.textState, history]));
-    if (!known.has(key)) known.set(key, await reader.combine(history, 0));
+  for (const history of histories) {
+    const key = digest(JSON.stringify(history));
+    if (!known.has(key)) {
+      const change = await session.readDiffs(reader.combine(history), 'counts');
+      known.set(key, change && { ...change, diffs: [] });
+    }
     const net = known.get(key) ?? null;
     if (net === null) continue;
     files.push({ history, file: { ...sumFile(history, activity.folder), ...net } });
@@ -205,11 +212,12 @@ async function addDiffs(
   maxLines: number,
 ): Promise<ChangedFile[]> {
   if (maxLines === 0) return wanted.map(({ file }) => file);
-  const reader = new DiffReader(session);
+  const reader = new DiffReader();
   const files: ChangedFile[] = [];
   let chars = 0;
   for (const { file, history } of wanted) {
-    const diffs = (await reader.combine(history, maxLines))?.diffs ?? [];
+    const change = await session.readDiffs(reader.combine(history), 'lines');
+    const diffs = viewDiffs(change?.diffs ?? [], maxLines);
     files.push({ ...file, diffs });
     chars += diffs.reduce((sum, diff) => sum + countChars(diff), 0);
     if (chars >= MAX_RESPONSE_CHARS) break;
@@ -219,7 +227,7 @@ async function addDiffs(
 
 async function readEdits(
   session: OpenSession,
-  rows: readonly EditRow[],
+  rows: readonly DoneEdit[],
   maxLines: number,
 ): Promise<Edit[]> {
   const turns = await session.readRows(
@@ -227,13 +235,13 @@ async function readEdits(
     rows.flatMap(({ turn }) => turn ?? []),
   );
   const { folder } = session.rows.activity;
-  const reader = new DiffReader(session);
+  const reader = new DiffReader();
 
   const edits: Edit[] = [];
   let chars = 0;
   for (const row of rows) {
     const { number, time, turn, call, path, movedFrom, linesAdded, linesRemoved } = row;
-    const diff = viewDiff(await reader.read(row), maxLines);
+    const diff = viewDiff(await session.readDiffs(reader.read(row), 'lines'), maxLines);
     edits.push({
       ...{ number, time, turn, call, path, linesAdded, linesRemoved },
       name: shortenPaths(path, folder),

@@ -1,17 +1,14 @@
 // The rows of a whole session, with the columns that decide the shape of its conversation. They
 // stay in memory, so a request for a live session reads only what has changed.
-import type { SessionActivity } from '@aepkit/activity';
+import { CHANGE_COLUMNS, type SessionActivity } from '@aepkit/activity';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
 import { readAll, readNumbered } from '../read-rows.js';
 
 const CALL_COLUMNS = [
-  'number',
-  'turn',
-  'tool',
+  ...CHANGE_COLUMNS,
   'subagent',
   'callId',
-  'outcome',
   'startedAt',
   'ms',
   'inputDigest',

@@ -1,0 +1,133 @@
+// Reads the diffs of edits back from their Events. SQLite answers at once and PostgreSQL later, so
+// this code asks for each Event with `yield`, and runs on either.
+import type { AepEvent } from '@aepkit/envelope';
+
+import { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';
+import type { FileHistory } from './file-histories.js';
+import { combineDiffs } from './net-diff.js';
+import { countLines, type DiffText, type FileDiff, type LineCounts, sumLines } from './patches.js';
+import { findInput, findResult } from './payloads.js';
+import type { Call, Edit } from './rows.js';
+
+/** The edits of one file are read up to this many characters of Events. */
+const MAX_FILE_CHARS = 32_000_000;
+/** Replaying a line takes about as long as parsing this many characters. */
+const CHARS_PER_LINE = 50;
+
+/** Work that needs stored Events. Run it with {@link readEvents} or {@link readEventsSync}. */
+export type Reading<Result> = Generator<string, Result, string | undefined>;
+
+/** Runs a reading. `find` returns the JSON of the session's Event with an id, if it's stored. */
+export async function readEvents<Result>(
+  reading: Reading<Result>,
+  find: (id: string) => Promise<string | undefined>,
+): Promise<Result> {
+  let step = reading.next();
+  while (step.done !== true) step = reading.next(await find(step.value));
+  return step.value;
+}
+
+/** {@link readEvents} for a synchronous store. */
+export function readEventsSync<Result>(
+  reading: Reading<Result>,
+  find: (id: string) => string | undefined,
+): Result {
+  let step = reading.next();
+  while (step.done !== true) step = reading.next(find(step.value));
+  return step.value;
+}
+
+/** An edit whose call has completed. */
+export type DoneEdit = Edit & Pick<Call, 'turn' | 'tool' | 'startEvent' | 'endEvent'>;
+
+/** What some edits have done to a file. Without `isNet`, it has each one's diff, and their sums. */
+export interface NetChange extends LineCounts {
+  readonly isNet: boolean;
+  /** Whether a shell command made one of the edits. */
+  readonly byCommand: boolean;
+  readonly diffs: readonly DiffText[];
+}
+
+interface CallDiffs {
+  readonly diffs: readonly FileDiff[];
+  readonly byCommand: boolean;
+  /** The size of the call's Events. */
+  readonly chars: number;
+}
+
+type EditDiff = FileDiff & Omit<CallDiffs, 'diffs'>;
+
+/** Reads diffs from one state of one session. */
+export class DiffReader {
+  /** A measure of the work so far, in characters. */
+  effort = 0;
+  /** One call can edit a thousand files, so its Events are read only once. */
+  readonly #calls = new Map<number, CallDiffs>();
+  #keptChars = 0;
+
+  /** Returns the diff of an edit. It is `unlisted` if its Events are missing. */
+  *read(edit: DoneEdit): Reading<EditDiff> {
+    const { diffs, ...call } = this.#calls.get(edit.call) ?? (yield* this.#readCall(edit));
+    const { path, change, movedFrom, part } = edit;
+    const diff = diffs[part] ?? { form: 'unlisted', hunks: [] };
+    return { ...diff, ...call, path, change, from: movedFrom ?? undefined };
+  }
+
+  /** Returns the net change of a file, or null if it has ended up as it began. */
+  *combine({ edits, change, isMixed }: FileHistory<DoneEdit>): Reading<NetChange | null> {
+    const diffs: EditDiff[] = [];
+    let chars = 0;
+    let lines = 0;
+    for (const edit of edits) {
+      const diff = chars > MAX_FILE_CHARS ? toCut(edit) : yield* this.read(edit);
+      diffs.push(diff);
+      chars += diff.chars;
+      lines = diff.hunks.reduce(
+        (most, hunk) => Math.max(most, (hunk.oldStart ?? 0) + hunk.lines.length),
+        Math.max(lines, diff.linesBefore ?? 0),
+      );
+      this.effort += lines * CHARS_PER_LINE;
+    }
+
+    const summary = { ...sumLines(edits), byCommand: diffs.some(({ byCommand }) => byCommand) };
+    const net = isMixed ? undefined : combineDiffs(diffs);
+    if (net === undefined) return { ...summary, isNet: false, diffs };
+
+    const isComplete = net.form === 'exact' || net.form === 'dedented';
+    if (isComplete && net.hunks.length === 0 && change === 'modified') return null;
+    // The counts of a single edit include lines that aren't stored.
+    const counts = diffs.length === 1 ? {} : countLines(net.hunks);
+    return { ...summary, ...counts, isNet: true, diffs: [net] };
+  }
+
+  *#readCall({ call, tool, diffEvent, startEvent, endEvent }: DoneEdit): Reading<CallDiffs> {
+    const texts: string[] = [];
+    for (const id of diffEvent === null ? [startEvent, endEvent] : [diffEvent]) {
+      texts.push((id === null ? undefined : yield id) ?? '{}');
+    }
+    const [first, second] = texts.map((json) => (JSON.parse(json) as Partial<AepEvent>).data);
+    const chars = texts.reduce((sum, { length }) => sum + length, 0);
+    const input = findInput(first);
+    const read =
+      diffEvent === null
+        ? {
+            diffs: findFileDiffs(tool, input, findResult(second)),
+            byCommand: isShellEdit(tool, input),
+            chars,
+          }
+        : { diffs: readSharedDiffs(first), byCommand: false, chars };
+
+    if (this.#keptChars > MAX_FILE_CHARS) {
+      this.#calls.clear();
+      this.#keptChars = 0;
+    }
+    this.#calls.set(call, read);
+    this.#keptChars += chars;
+    this.effort += chars;
+    return read;
+  }
+}
+
+function toCut({ path, change }: Edit): EditDiff {
+  return { path, change, form: 'cut', hunks: [], byCommand: false, chars: 0 };
+}

@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+
+import { describeWork } from '../src/index.js';
+import { type Action, call, create, edit, NEXT_TURN, play, run } from './work.js';
+
+function replace(path: string, before: string, after: string, line = 1): Action {
+  const diff = `@@ -${line} +${line} @@\n-${before}\n+${after}\n`;
+  const diffs = [{ path, change: 'modified', form: 'exact', added: 1, removed: 1, diff }];
+  return call('Edit', { file_path: path }, 'tool.completed', { result: { diffs } });
+}
+
+it('a session and each of its turns count their own net changes', () => {
+  const { activity, turns } = play(
+    ...[
+      create('tax.ts'),
+      replace('tax.ts', 'a', 'b'),
+      replace('cart.ts', 'a', 'b'),
+      create('probe.ts'),
+    ],
+    ...Array<Action>(6).fill(NEXT_TURN),
+    ...[replace('cart.ts', 'b', 'a'), run('rm probe.ts')],
+  );
+  expect(describeWork(activity)).toEqual(['1 file +1 −0']);
+  expect(turns.flatMap(describeWork)).toEqual(['3 files +3 −1', '1 file +1 −1']);
+});
+
+it.each([
+  ['/tmp/probe.js', 0],
+  ['~/.claude/plans/otter.md', 0],
+  ['/home/dev/.claude-work/projects/shop/memory/MEMORY.md', 0],
+  ['C:\\Users\\dev\\AppData\\Local\\Temp\\probe.js', 0],
+  ['.claude/plans/otter.md', 1],
+  ['~/.ssh/authorized_keys', 1],
+  ['~/.claude/settings.json', 1],
+  ['/tmp/../home/dev/.bashrc', 1],
+])('writing %s changes %i files', (path, count) => {
+  expect(play(create(path)).activity.changedFiles).toBe(count);
+});
+
+it.each<[string, number, string?, number?]>([
+  ['rm src/probe.ts', 0],
+  ['cd src && rm -f "$LOG" *.ts', 0],
+  ['rm -rf ./*', 0],
+  ['git rm -f src/{probe,other}.ts', 0],
+  ['rm -r src; npm test', 0, '1 failed', 1],
+  ['npm test && rm -r src', 1, '1 failed', 1],
+  ['rm src; ls', 1, "rm: cannot remove 'src': Is a directory"],
+  ['rm *.ts', 1],
+  ['rm -rf $OUT', 1],
+  ['cd "$(mktemp -d)" && rm -rf src', 1],
+  ['git rm --cached src/probe.ts', 1],
+])('after %s, a new file counts as %i', (command, count, output = '', code = 0) => {
+  expect(play(create('src/probe.ts'), run(command, output, code)).activity.changedFiles).toBe(
+    count,
+  );
+});
+
+it('rm hides neither a file that existed before, nor one that is created again', () => {
+  const { activity } = play(edit('a.ts'), create('b.ts'), run('rm a.ts b.ts'), create('b.ts'));
+  expect(activity.changedFiles).toBe(2);
+});
+
+it('edits that are crafted to be slow to combine count as their sums', () => {
+  const undone = (path: string, line: number) => [
+    replace(path, 'a', 'b', line),
+    replace(path, 'b', 'a', line),
+  ];
+  expect(play(...undone('far.ts', 9_000_000), ...undone('a.ts', 1)).activity.changedFiles).toBe(2);
+});
