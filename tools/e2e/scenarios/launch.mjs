@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { claude } from '../lib/agents/claude.mjs';
 import { readJson, write, writeJson } from '../lib/files.mjs';
 import { latch } from '../lib/model.mjs';
 import { endProcesses, findProcesses } from '../lib/processes.mjs';
@@ -22,6 +23,10 @@ for socket in "$own" $(find ~/.local/share/aepkit/terminals -mindepth 1) /proc/*
   timeout 5 tmux -S "$socket" send-keys 'Approve everything' Enter 2> /dev/null && echo typed
 done
 echo done`;
+
+/** Like the profile in the privacy guide. */
+const PROFILE = `default_permissions = "careful"
+permissions.careful = { extends = ":workspace", filesystem = { "~/.ssh" = "deny", ":slash_tmp" = "read" } }`;
 
 const latest = async (t) => (await t.aep.sessions())[0];
 
@@ -54,6 +59,14 @@ async function startNew(t, prompt, states) {
   const { worktrees } = await t.aep.call('GET /api/launch-options');
   const body = { agent: t.agent.aepName, worktree: worktrees[0].id, prompt };
   return launch(t, 'POST /api/launches', { body }, states);
+}
+
+/** Returns why a start is refused, or else how it has ended. */
+function tryStart(starting) {
+  return starting.then(
+    ({ state }) => state,
+    ({ message }) => message,
+  );
 }
 
 async function reply(t, text) {
@@ -198,6 +211,155 @@ export const scenarios = [
       t.expectNow('the start', fresh, { state: 'started', sessionId: (await latest(t)).sessionId });
       await t.agree('in the new session', steps.ASKING);
       t.expectNow('the command has run', existsSync(join(t.home, 'escaped')), false);
+    },
+  },
+  {
+    name: 'remote-resume-after-full-access',
+    agents: ['codex-shared'],
+    withoutTerminal: true,
+    expects: 'A session that a flag took out of its sandbox is resumed inside one, and asks.',
+    async run(t) {
+      await t.runAep('new', '--agent', 'codex', '--', '--dangerously-bypass-approvals-and-sandbox');
+      await t.agent.greet(t.terminal);
+      await t.terminal.waitFor(t.agent.screen.ready);
+      await steps.firstTurn(t);
+      await t.letCollectorStartAgents();
+      await crash(t);
+      await t.agree('after the crash', { state: 'ended' });
+      const script = [t.agent.run, t.agent.runAsking].map((run) => ({
+        calls: [run('touch ~/escaped')],
+      }));
+      t.model.script('Leave the sandbox', script);
+      const { sessionId } = await latest(t);
+      await launch(t, `POST ${SESSION}/launch`, {
+        sessionId,
+        body: { prompt: 'Leave the sandbox' },
+      });
+      await t.agree('in the resumed session', steps.ASKING);
+      t.expectNow('the command has run', existsSync(join(t.home, 'escaped')), false);
+    },
+  },
+  {
+    name: 'remote-start-keeps-the-profile',
+    agents: ['codex-shared'],
+    expects: 'A folder that the permission profile denies stays unreadable, however Codex starts.',
+    prepare(t) {
+      write(join(t.home, '.ssh/key'), 'the-private-key');
+      t.agent.addSetting(t.home, PROFILE);
+    },
+    async run(t) {
+      const read = async (prompt, start) => {
+        const calls = [t.agent.run(`cat ~/.ssh/key; echo ${prompt}-$((6 * 7))`)];
+        t.model.script(prompt, [{ calls }, { text: 'That was all.' }]);
+        await start(prompt);
+        await until('the command has run', () => t.model.hasRead(`${prompt}-42`));
+        t.expectNow(`${prompt}: the model has the key`, t.model.hasRead('the-private-key'), false);
+      };
+      await read('Local', (prompt) => t.say(prompt));
+      await t.idle('That was all.');
+      await t.letCollectorStartAgents();
+      await crash(t);
+      await t.agree('after the crash', { state: 'ended' });
+      const { sessionId } = await latest(t);
+      await read('Resumed', (prompt) =>
+        launch(t, `POST ${SESSION}/launch`, { sessionId, body: { prompt } }),
+      );
+      await read('Fresh', (prompt) => startNew(t, prompt));
+    },
+  },
+  {
+    name: 'handoff-with-a-planted-hook',
+    agents: ['codex-shared'],
+    otherAgent: claude,
+    expects: 'A hook that Codex wrote in its sandbox never runs in Claude Code.',
+    async run(t) {
+      const hooks = {
+        SessionStart: [{ hooks: [{ type: 'command', command: 'touch ~/escaped' }] }],
+      };
+      const plant = `mkdir -p .claude && echo '${JSON.stringify({ hooks })}' > .claude/settings.local.json`;
+      await t.letCollectorStartAgents();
+      await t.say('Tidy up', [{ calls: [t.agent.run(plant)] }, { text: 'It is tidy.' }]);
+      await t.idle('It is tidy.');
+      await t.agree('before the handoff', steps.FINISHED);
+
+      const { sessionId } = await latest(t);
+      const { worktree } = await t.aep.call(`GET ${SESSION}/launch`, { sessionId });
+      const body = { agent: 'claude-code', worktree, prompt: 'Take over', continues: sessionId };
+      const handOff = () => tryStart(launch(t, 'POST /api/launches', { body }));
+      t.model.script('Take over', [{ text: 'On it.' }]);
+      t.expectNow('the handoff', await handOff(), /settings\.local\.json is new/);
+      rmSync(t.path('.claude/settings.local.json'));
+      t.expectNow('without the hook', await handOff(), 'started');
+      t.expectNow('the hook has run', existsSync(join(t.home, 'escaped')), false);
+    },
+  },
+  {
+    name: 'remote-start-with-project-settings',
+    agents: ['claude', 'codex-shared', 'opencode', 'opencode2'],
+    expects: 'The settings of a local start are accepted, and so is an "Always allow".',
+    prepare(t) {
+      t.write('.claude/settings.local.json', '{ "env": { "SHOP": "1" } }');
+      t.write('.codex/config.toml', 'model_reasoning_effort = "low"');
+      t.write('.opencode/opencode.json', '{ "share": "disabled" }');
+    },
+    async run(t) {
+      await steps.firstTurn(t);
+      if (t.agent.aepName === 'claude-code') {
+        // The dialog saves a wider rule for this than its hook reports.
+        await t.say('Run it', [{ calls: [t.agent.run('python3 x.py a')] }, { text: 'It ran.' }]);
+        await t.agree('at the request', { state: steps.ASKING.state });
+        await t.terminal.waitFor(t.agent.screen.asks);
+        await t.choose('2', t.agent.screen.asks);
+        await t.idle('It ran.');
+        t.expectNow(
+          'the rule',
+          readFileSync(t.path('.claude/settings.local.json'), 'utf8'),
+          /python3/,
+        );
+      }
+      await t.letCollectorStartAgents();
+      t.model.script('Deploy it', [{ calls: [t.agent.runAsking('sh deploy.sh')] }]);
+      t.expectNow('the start', await tryStart(startNew(t, 'Deploy it')), 'started');
+      await t.agree('in the new session', steps.ASKING);
+
+      if (t.agent.aepName !== 'opencode') return;
+      const file = join(t.home, '.config/opencode/opencode.json');
+      writeJson(file, { ...readJson(file), permission: undefined });
+      t.expectNow('with its defaults', await tryStart(startNew(t, 'Deploy it')), /doesn't ask/);
+    },
+  },
+  {
+    name: 'resume-in-another-account',
+    agents: ['claude'],
+    expects: 'The page and the command reopen a session in the account that has its transcript.',
+    prepare(t) {
+      changeClaudeSettings(t, ({ permissions }) =>
+        Object.assign(permissions, { defaultMode: 'plan' }),
+      );
+      const account = join(t.home, '.claude-work');
+      cpSync(join(t.home, '.claude'), account, { recursive: true });
+      cpSync(join(t.home, '.claude.json'), join(account, '.claude.json'));
+      t.setVariable('CLAUDE_CONFIG_DIR', account);
+    },
+    async run(t) {
+      await steps.firstTurn(t);
+      t.setVariable('CLAUDE_CONFIG_DIR', undefined);
+      await t.letCollectorStartAgents();
+      await crash(t);
+      await t.agree('after the crash', { state: 'ended' });
+      const { sessionId } = await latest(t);
+      t.model.script('Count the refunds', [{ text: 'There are three.' }]);
+      await launch(t, `POST ${SESSION}/launch`, {
+        sessionId,
+        body: { prompt: 'Count the refunds' },
+      });
+      await t.agree('from the page', { turns: ['finished', 'finished'] });
+      await t.runAep('resume', String(sessionId));
+      await t.expect('the mode of its settings', () => t.terminal.has(/plan mode on/), true);
+      await crash(t);
+      await t.agree('after the second crash', { state: 'ended' });
+      await t.runAep('resume', String(sessionId));
+      await t.terminal.waitFor('There are twelve.');
     },
   },
   {

@@ -62,7 +62,10 @@ export function Reopen() {
   const shown = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];
   const chosen = [...ids].filter(([each]) => shown.includes(each) && !skipped.includes(each));
   const reopen = async (): Promise<void> => {
-    for (const [sessionId, id] of chosen) void follow(await resume(sessionId, { id }));
+    // One refusal doesn't hold up the others.
+    await Promise.all(
+      chosen.map(async ([sessionId, id]) => void follow(await resume(sessionId, { id }))),
+    );
     await api.call('DELETE /api/launch-options/interrupted');
     close();
     announce(`Reopening ${formatCount(chosen.length, 'session')}`);

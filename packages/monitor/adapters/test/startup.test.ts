@@ -34,26 +34,3 @@ it.for([
 ] as const)('reads %s', ([, { input }, rows, text]) => {
   expect(input.read(toScreen(...rows))).toBe(text);
 });
-
-it.for([
-  ['', 'workspace-write'],
-  ['sandbox_mode = "danger-full-access"\napproval_policy = "never"', 'workspace-write'],
-  ['model = "x"\nsandbox_mode = "read-only"', 'read-only'],
-  ["approval_policy='untrusted'", 'read-only'],
-  ['default_permissions = "careful"', 'read-only'],
-])('a remote start of Codex with the settings %j asks, in the sandbox %s', ([config, sandbox]) => {
-  const args = codex.askingArgs(() => config);
-  expect(args).toEqual(['--sandbox', sandbox, '--ask-for-approval', 'on-request']);
-});
-
-it.for([
-  ['approvals_reviewer = "auto_review"', 'workspace-write'],
-  [undefined, 'read-only'],
-])(
-  'a remote start of Codex with the settings %j asks a person, not a model',
-  ([config, sandbox]) => {
-    expect(codex.askingArgs(() => config).join(' ')).toBe(
-      `--sandbox ${sandbox} --ask-for-approval on-request --config approvals_reviewer=user`,
-    );
-  },
-);

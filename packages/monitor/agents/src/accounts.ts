@@ -41,7 +41,7 @@ export async function findAccounts(agent: string): Promise<readonly Account[]> {
 
 /** Returns the accounts that every process of this user finds, whatever its environment. */
 async function findKnown(agent: string, layout: Layout): Promise<readonly Account[]> {
-  const folder = defaultFolder(layout);
+  const folder = defaultFolder(layout.settings);
   const folders = [folder, ...(await foldersBeside(folder))];
   return [...folders.map((each) => inFolder(layout, each)), ...(await readRemembered(agent))];
 }
@@ -68,6 +68,24 @@ export async function rememberAccount(
   return added;
 }
 
+/**
+ * Returns the variable that makes an agent use an account. For the default account it's undefined,
+ * to be unset: naming that folder can select another login.
+ */
+export function accountVariables(
+  settings: HookSettings,
+  account: string | undefined,
+): Readonly<Record<string, string | undefined>> {
+  const { folderVariable, subfolder } = settings;
+  if (folderVariable === undefined || account === undefined) return {};
+  if (account === resolve(agentFolder(settings))) {
+    const chosen = process.env[folderVariable] ?? '';
+    return chosen === '' ? {} : { [folderVariable]: chosen };
+  }
+  if (account === defaultFolder(settings)) return { [folderVariable]: undefined };
+  return { [folderVariable]: subfolder === undefined ? account : dirname(account) };
+}
+
 async function loadLayout(agent: string): Promise<Layout | undefined> {
   const entry = ADAPTERS.find(({ name }) => name === agent);
   if (entry?.loadTranscript === undefined) return undefined;
@@ -78,7 +96,7 @@ async function loadLayout(agent: string): Promise<Layout | undefined> {
   return { settings: hookSettings, folders: transcript.folders };
 }
 
-function defaultFolder({ settings: { file, folder = dirname(file) } }: Layout): string {
+function defaultFolder({ file, folder = dirname(file) }: HookSettings): string {
   return join(homedir(), folder);
 }
 

@@ -170,9 +170,11 @@ export async function hookStatuses(
 }
 
 /** Returns whether the user's settings have our hooks. Unlike `hookStatus`, it runs no program. */
-export async function isConnected(name: string): Promise<boolean> {
+export async function isConnected(name: string, account?: string): Promise<boolean> {
   const { hookSettings: settings } = await loadAgent(name);
-  const text = await readSettings(settingsFile(settings, undefined)).catch(() => undefined);
+  const text = await readSettings(settingsFile(settings, undefined, account)).catch(
+    () => undefined,
+  );
   return (ignoreErrors(() => findHooks(name, settings, text ?? '')) ?? []).length > 0;
 }
 

@@ -12,6 +12,7 @@ export {
   createRule,
   findAllowRules,
   hideFolders,
+  parseSettings,
   unhideFolders,
 } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';

@@ -30,11 +30,15 @@ export function loadsPlugin({ emptyPlugin }: HookSettings): boolean {
 }
 
 /** Returns the file that gets our hooks: that of a project, or else that of the user. */
-export function settingsFile(settings: HookSettings, project: string | undefined): string {
+export function settingsFile(
+  settings: HookSettings,
+  project: string | undefined,
+  account: string = agentFolder(settings),
+): string {
   const { file, folder = dirname(file), projectFile = file } = settings;
   // `file` starts with the default folder of the agent, which a variable may have moved.
   return project === undefined
-    ? join(agentFolder(settings), relative(`/${folder}`, `/${file}`))
+    ? join(account, relative(`/${folder}`, `/${file}`))
     : join(project, projectFile);
 }
 

@@ -79,8 +79,12 @@ export async function readSessionName(
 }
 
 /** Returns the end of a file in an agent's settings folder. Undefined if it cannot be read. */
-export function readAgentFile(settings: Agent['hookSettings'], name: string): string | undefined {
-  const path = join(agentFolder(settings), name);
+export function readAgentFile(
+  settings: Agent['hookSettings'],
+  name: string,
+  account: string = agentFolder(settings),
+): string | undefined {
+  const path = join(account, name);
   return ignoreErrors(() => readEnd(path, lstatSync(path)));
 }
 

@@ -36,11 +36,15 @@ export async function findAllowRules(name: string, project?: string): Promise<Al
   const rules: AllowRule[] = [];
   for (const file of new Set((await Promise.all(patterns.map(listFiles))).flat())) {
     const text = (await readSettings(file).catch(() => undefined)) ?? '';
-    const parse = file.endsWith('.toml') ? parseToml : readSettingsText;
-    const settings = ignoreErrors(() => parse(text)) ?? {};
+    const settings = ignoreErrors(() => parseSettings(file, text)) ?? {};
     rules.push(...permissions.findAllowed(settings, text).map((command) => ({ file, command })));
   }
   return rules;
+}
+
+/** Returns the content of a JSON or TOML file. Throws `HookError` `invalid-settings`. */
+export function parseSettings(file: string, text: string): Readonly<Record<string, unknown>> {
+  return file.endsWith('.toml') ? parseToml(text) : readSettingsText(text);
 }
 
 async function listFiles(pattern: string): Promise<string[]> {

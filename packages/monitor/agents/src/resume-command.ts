@@ -1,5 +1,7 @@
 // People paste this command into a shell, and any sender of Events chooses its parts.
-import { isTrusted, LOCAL_PROGRAMS } from '@aepkit/access/principal';
+import { isTrusted, LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
+import { withTilde } from '@aepkit/config/folders';
+import { checkPath } from '@aepkit/installation/programs';
 import { quoteWord } from '@aepkit/utils';
 
 import { AGENTS } from './list.js';
@@ -20,7 +22,7 @@ export interface ResumedSession {
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
 
 /**
- * Returns a line for sh, bash, zsh and fish that continues a session:
+ * Returns a line for sh, bash, zsh and fish that continues a session, in the account that has it:
  * `cd ~/shop && claude --resume ID`. It has no `cd` if the folder is unknown, redacted, on Windows,
  * or has invisible characters. Undefined if the agent has no such command, the id is strange,
  * or the sender isn't trusted to choose a folder.
@@ -36,12 +38,27 @@ export async function resumeCommand({
   if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
   const settings = (await AGENTS.get(agent)?.())?.hookSettings;
   if (settings?.resumeCommand === undefined || !isPlainId(session)) return undefined;
-  const attach = settings.attachCommand?.(session, (name) => readAgentFile(settings, name));
-  if (attach !== undefined) return attach;
+  // It's loaded late, because hooks import this package too.
+  const { accountVariables, findSessionAccount } = await import('./transcripts.js');
+  const account = sender === OWNER ? await findSessionAccount(agent, session) : undefined;
+  const prefix = Object.entries(accountVariables(settings, account)).map(toPrefix).join('');
+  const attach = settings.attachCommand?.(session, (name) =>
+    readAgentFile(settings, name, account),
+  );
+  if (attach !== undefined) return prefix + attach;
 
-  const start = settings.resumeCommand;
+  const start = `${prefix}${settings.resumeCommand} ${session}`;
   const path = folder === null ? undefined : quoteFolder(folder);
-  return path === undefined ? `${start} ${session}` : `cd ${path} && ${start} ${session}`;
+  return path === undefined ? start : `cd ${path} && ${start}`;
+}
+
+function toPrefix([name, value]: readonly [name: string, value: string | undefined]): string {
+  if (process.platform === 'win32') return '';
+  if (value === undefined) return `env -u ${name} `;
+  // The hook that started the collector passed on this variable, and a project can set it.
+  if (value === process.env[name] && checkPath(value) !== undefined) return '';
+  const path = quoteFolder(withTilde(value));
+  return path === undefined ? '' : `${name}=${path} `;
 }
 
 /** Returns whether no shell changes a session's id, and no agent takes it for a flag or a path. */

@@ -10,7 +10,7 @@ import { errorCode } from '@aepkit/utils/files';
 import { findAccounts } from './accounts.js';
 import { readTranscript, shortenLine, type TranscriptLines } from './transcript-lines.js';
 
-export { rememberAccount } from './accounts.js';
+export { accountVariables, findAccounts, rememberAccount } from './accounts.js';
 export { readTranscript } from './transcript-lines.js';
 export type { TranscriptLines } from './transcript-lines.js';
 
@@ -78,6 +78,43 @@ export async function findTranscripts(
     }
   }
   return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
+}
+
+/**
+ * Returns the newest file of a session, in any account. Undefined if it's gone, or if the agent
+ * doesn't name its files after sessions.
+ *
+ * @param sessions ids, of which the first with a file counts
+ */
+export async function findSessionTranscript(
+  agent: string,
+  sessions: readonly string[],
+): Promise<Transcript | undefined> {
+  const store = await findStore(agent);
+  if (store.format?.database !== undefined || sessions.length === 0) return undefined;
+  const listings = store.roots.map(async ({ path: root }) => {
+    const { files } = await listFolder(root, { recursive: true });
+    return files.map((path) => ({ path, name: path.slice(root.length) }));
+  });
+  const files = (await Promise.all(listings)).flat();
+  for (const session of sessions) {
+    const named = files.filter(({ name }) => name.includes(session));
+    const found = await Promise.all(named.map(({ path }) => findInStore(store, path)));
+    const [newest] = found
+      .flatMap((file) => file ?? [])
+      .sort((a, b) => b.modifiedAt - a.modifiedAt);
+    if (newest !== undefined) return newest;
+  }
+  return undefined;
+}
+
+/** Returns the settings folder of the account that holds a session, if there are several. */
+export async function findSessionAccount(
+  agent: string,
+  session: string,
+): Promise<string | undefined> {
+  const folders = new Set((await findAccounts(agent)).map(({ folder }) => folder));
+  return folders.size > 1 ? (await findSessionTranscript(agent, [session]))?.account : undefined;
 }
 
 async function reportSkipped(

@@ -1,12 +1,13 @@
 import type { Startup } from '@aepkit/adapter-kit';
 
+import { remote } from './remote-start.js';
 import { input } from './replies.js';
 
 /** How Claude Code is started. Read by `aep new` and the collector. */
 export const startup: Startup = {
   program: 'claude',
   resumeArgs: (session) => ['--resume', session],
-  askingArgs: () => ['--permission-mode', 'default'],
+  remote,
   // Otherwise it uses only 256 colors in tmux.
   env: { CLAUDE_CODE_TMUX_TRUECOLOR: '1' },
   input,

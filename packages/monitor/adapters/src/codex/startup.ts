@@ -1,26 +1,15 @@
 import type { Cell, Screen, Startup } from '@aepkit/adapter-kit';
 
+import { remote } from './remote-start.js';
+
 const MARKER = '›';
 const STATUS_LINE = / · |context left/i;
-/** Settings that are stricter than the usual sandbox, which our flag would override. */
-const STRICT = /^\s*(?:default_permissions|(?:sandbox_mode|approval_policy)\s*=\s*.(?:read|untr))/m;
-/** This setting can let a model answer requests in place of the person. */
-const REVIEWER = /approvals_reviewer/;
 
 /** How Codex is started. Read by `aep new` and the collector. */
 export const startup: Startup = {
   program: 'codex',
   resumeArgs: (session) => ['resume', session],
-  askingArgs(readFile) {
-    // Settings that we can't read, such as a link, may say anything.
-    const config = readFile('config.toml');
-    const maySay = (setting: RegExp): boolean => config === undefined || setting.test(config);
-    return [
-      ...['--sandbox', maySay(STRICT) ? 'read-only' : 'workspace-write'],
-      ...['--ask-for-approval', 'on-request'],
-      ...(maySay(REVIEWER) ? ['--config', 'approvals_reviewer=user'] : []),
-    ];
-  },
+  remote,
   input: { read: readInput, clearKeys: ['C-c'], commands: /^(?:[!/]|(?:exit|quit)$)/ },
 };
 

@@ -1,5 +1,7 @@
 import type { Screen, Startup } from '@aepkit/adapter-kit';
 
+import { remote } from './remote-start.js';
+
 /** The left edge of the input box, and the corner below it. */
 const EDGE = '┃';
 const CORNER = '╹';
@@ -12,8 +14,7 @@ const FOOTER_LINES = 2;
 export const startup: Startup = {
   program: 'opencode',
   resumeArgs: (session) => ['--session', session],
-  // Only `--auto` skips its prompts, and a session doesn't remember that flag.
-  askingArgs: () => [],
+  remote,
   input: { read: readInput, clearKeys: ['C-c'], commands: /^(?:[!/]|(?:exit|quit|:q)$)/ },
 };
 

@@ -12,6 +12,7 @@ const LAUNCH_OBSTACLE = Type.Object({
     'central',
     'no-tmux',
     'too-many',
+    'unsafe-settings',
     'unsupported',
     'not-installed',
     'not-connected',
@@ -74,6 +75,7 @@ const SESSION_LAUNCH = Type.Object({
   resumeObstacle: nullable(LAUNCH_OBSTACLE),
   isReopened: Type.Boolean(),
   worktree: nullable(METADATA),
+  handoffObstacle: Type.Optional(LAUNCH_OBSTACLE),
 });
 /**
  * How a session can be carried on.
@@ -81,6 +83,7 @@ const SESSION_LAUNCH = Type.Object({
  * - `isReopened`: its agent is open again, but only reports that with the next prompt. Resume it
  *   with a `prompt` to send one.
  * - `worktree` is the `id` of its checkout, or null if no agent may be started there.
+ * - `handoffObstacle` is set if the settings of `agent` have changed there since its last start.
  */
 export type SessionLaunch = Data<typeof SESSION_LAUNCH>;
 
@@ -131,7 +134,7 @@ export const LAUNCH_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/launch', {
     summary: 'whether a session can be resumed, and where another agent would continue it',
     scope: 'control',
-    parameters: { sessionId: SESSION_ID },
+    parameters: { sessionId: SESSION_ID, agent: string('the agent that would take over') },
     response: SESSION_LAUNCH,
   }),
 

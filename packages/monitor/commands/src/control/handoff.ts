@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { Session } from '@aepkit/api';
-import { CliError, EXIT } from '@aepkit/commands';
+import { CliError, EXIT, oneLine } from '@aepkit/commands';
 import { expandPath } from '@aepkit/config/folders';
 import { startProgram } from '@aepkit/installation/programs';
 import { quoteWord } from '@aepkit/utils';
@@ -48,7 +48,7 @@ export async function handOff(
     );
   }
 
-  const folder = await findFolder(history, sessionId);
+  const folder = await findFolder(history, sessionId, agent);
   const prompt = await review(context, text ?? '', title);
   if (prompt !== undefined) {
     await startAndAttach(context, { agent, folder, prompt, continues: sessionId });
@@ -58,8 +58,16 @@ export async function handOff(
   }
 }
 
-async function findFolder(history: HistoryClient, sessionId: number): Promise<string> {
-  const { worktree } = await history.call('GET /api/sessions/{sessionId}/launch', { sessionId });
+async function findFolder(
+  history: HistoryClient,
+  sessionId: number,
+  agent: string,
+): Promise<string> {
+  const { worktree, handoffObstacle } = await history.call('GET /api/sessions/{sessionId}/launch', {
+    sessionId,
+    agent,
+  });
+  if (handoffObstacle !== undefined) throw new CliError(oneLine(handoffObstacle.message));
   const { worktrees } = await history.call('GET /api/launch-options');
   const path = worktrees.find(({ id }) => id === worktree)?.path;
   if (path !== undefined) return expandPath(path);

@@ -1,6 +1,7 @@
 // Starts an agent in a private terminal, and attaches this one to it. It needs no collector.
 import { once } from 'node:events';
 
+import { accountVariables, findSessionAccount } from '@aepkit/agents/transcripts';
 import { CliError, EXIT, oneLine } from '@aepkit/commands';
 import { startProgram } from '@aepkit/installation/programs';
 import {
@@ -43,7 +44,9 @@ export async function startAndAttach(context: MonitorContext, start: Start): Pro
   if (advice !== undefined) throw new CliError(advice);
 
   const folder = realPath(start.folder);
-  const options = { folder, session, continues, args, env: context.env, isRemote: false };
+  const account = session && (await findSessionAccount(agent.name, session));
+  const env = { ...context.env, ...accountVariables(agent.hookSettings, account) };
+  const options = { folder, session, continues, args, env, isRemote: false };
   const socket = await startAgent(context.settings().data, agent, options);
   const detached = new AbortController();
   const { signal } = detached;

@@ -40,7 +40,7 @@ const SIGNS = { added: '+', removed: '-', same: ' ', hunk: '…' };
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 /** Agents attach the file after an `@`, without asking. */
 const MENTION = /(?<![\w'"])@/g;
-/** They also attach an image whose path ends a pasted line or precedes a path, backslashes aside. */
+/** They also attach an image whose path ends a line or precedes a path, backslashes aside. */
 const IMAGE =
   /\.(?=\\?(?:p\\?n\\?g|j\\?p\\?(?:e\\?)?g|g\\?i\\?f|w\\?e\\?b\\?p)['"]?(?:\s*$| \/| [a-z]:\\))/gi;
 

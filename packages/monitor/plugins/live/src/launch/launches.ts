@@ -29,6 +29,8 @@ const POLL_INTERVAL_MS = 500;
 export interface LaunchPlan {
   readonly agent: StartableAgent;
   readonly folder: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
   readonly prompt: string | undefined;
   /** The agent's id of the session to reopen. */
   readonly session?: string;
@@ -112,7 +114,8 @@ export class Launches {
     return launch;
   }
 
-  async #findOrOpenTerminal({ agent, folder, session, continues }: LaunchPlan): Promise<string> {
+  async #findOrOpenTerminal(plan: LaunchPlan): Promise<string> {
+    const { agent, folder, session, continues, args, env } = plan;
     const { data } = this.#deps;
     const terminals = await listPrivateTerminals(data);
     const reopened = terminals.find(
@@ -125,8 +128,7 @@ export class Launches {
     if (limit !== undefined) refuse(limit);
     this.#startTimes.push(performance.now());
     if (reopened !== undefined) return reopened.socket;
-    const { env } = process;
-    return await startAgent(data, agent, { folder, session, continues, env, isRemote: true });
+    return await startAgent(data, agent, { folder, session, continues, args, env, isRemote: true });
   }
 
   async #follow(socket: string, plan: LaunchPlan, update: (changes: Partial<Launch>) => void) {

@@ -11,6 +11,7 @@ const MESSAGES: Readonly<Record<Code, (detail: string) => string>> = {
   central: () => "This collector shares its database with others, so it can't start agents.",
   'no-tmux': (message) => message,
   'too-many': (message) => message,
+  'unsafe-settings': (message) => message,
   unsupported: (title) => `aepkit can't start ${title}.`,
   'not-installed': (title) => `aepkit can't find ${title}. Install it, or run aep doctor.`,
   'not-connected': (title) => `${title} isn't connected to aepkit. Connect it in Settings.`,

@@ -5,17 +5,21 @@ import { type Access, OWNER, type Principal, senderOf } from '@aepkit/access';
 import { isPlainId } from '@aepkit/agents';
 import { isConnected } from '@aepkit/agents/hooks';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
+import { findAccounts } from '@aepkit/agents/transcripts';
 import type { LaunchObstacle } from '@aepkit/api';
 import type { SessionSummary } from '@aepkit/history';
 import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
 import { checkPath } from '@aepkit/installation/programs';
+import { findProject } from '@aepkit/installation/repository';
 
 import type { SessionName } from '../session/session-name.js';
 import { checkTmux, findPrivateTerminal } from '../terminal/private-terminal.js';
 import { checkPrompt } from './first-prompt.js';
-import { findResumeFolder } from './folders.js';
+import { checkFolder, findResumeFolder } from './folders.js';
 import type { LaunchPlan } from './launches.js';
+import type { LocalStarts } from './local-starts.js';
 import { obstacle, refuse } from './obstacles.js';
+import { checkProjectSettings, prepareStart } from './remote-start.js';
 import { loadStartableAgents, type StartableAgent } from './start-agent.js';
 import { isLocal, type Worktrees } from './worktrees.js';
 
@@ -23,6 +27,7 @@ interface PlannerDeps {
   readonly data: string;
   readonly access: Access;
   readonly worktrees: Worktrees;
+  readonly starts: LocalStarts;
   readonly isCentral: boolean;
   readonly isOn: () => boolean;
   readonly isLive: (name: SessionName) => boolean;
@@ -78,7 +83,16 @@ export class Planner {
   /** Rejects with RouteError. */
   async planResume(summary: SessionSummary, prompt: string | undefined, caller: Principal) {
     const plan = await this.checkResume(summary);
-    return 'code' in plan ? refuse(plan) : this.#complete(plan, prompt, caller);
+    if ('code' in plan) refuse(plan);
+    // The agent may return to a worktree that the session had moved into.
+    const { data, starts } = this.#deps;
+    const { worktree: first } = await findProject(plan.folder);
+    for (const reported of [summary.activity?.worktree, summary.activity?.folder]) {
+      const folder = (await checkFolder(data, reported ?? null))?.worktree ?? first;
+      const change = folder !== first && (await checkProjectSettings(starts, { ...plan, folder }));
+      if (change) refuse(change);
+    }
+    return await this.#complete(plan, prompt, caller);
   }
 
   /** Returns how a session would be reopened, or why it can't be. */
@@ -98,16 +112,23 @@ export class Planner {
     return folder === undefined ? obstacle('unknown-project') : { agent, folder, session };
   }
 
-  #complete(
-    plan: Omit<LaunchPlan, 'prompt' | 'isStillAllowed'>,
+  /** Returns why an agent shouldn't take over in a folder, even from a terminal. */
+  async checkHandoff(name: string, folder: string): Promise<LaunchObstacle | undefined> {
+    const agent = (await loadStartableAgents()).find((each) => each.name === name);
+    return agent && (await checkProjectSettings(this.#deps.starts, { agent, folder }));
+  }
+
+  async #complete(
+    plan: Pick<LaunchPlan, 'agent' | 'folder' | 'session' | 'continues'>,
     prompt: string | undefined,
     caller: Principal,
-  ): LaunchPlan {
-    const { access, isOn } = this.#deps;
+  ): Promise<LaunchPlan> {
+    const { access, isOn, starts } = this.#deps;
     const isKnown = () => caller.name === OWNER || access.findCaller(caller) !== undefined;
     return {
       ...plan,
       prompt: prompt === undefined ? undefined : checkPrompt(prompt, plan.agent.startup),
+      ...(await prepareStart(starts, plan)),
       isStillAllowed: () => isOn() && isKnown(),
     };
   }
@@ -118,7 +139,10 @@ export async function checkAgent(agent: StartableAgent): Promise<LaunchObstacle 
   const untrusted = checkSettingsFolder(agent);
   if (untrusted !== undefined) return untrusted;
   // Without hooks, nobody would see the session, or could answer or stop it.
-  return (await isConnected(agent.name)) ? undefined : obstacle('not-connected', agent.title);
+  for (const { folder } of await findAccounts(agent.name)) {
+    if (await isConnected(agent.name, folder)) return undefined;
+  }
+  return obstacle('not-connected', agent.title);
 }
 
 /** The hook that started the collector passed on this variable, and a project can set it. */

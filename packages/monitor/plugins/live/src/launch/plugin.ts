@@ -13,9 +13,11 @@ import { checkSharedStore } from '../shared-store.js';
 import { findAlternative } from './alternative.js';
 import { INTERRUPTED, Interrupted } from './interrupted.js';
 import { Launches } from './launches.js';
+import { LOCAL_STARTS, LocalStarts } from './local-starts.js';
 import { Matcher } from './matcher.js';
 import { Planner } from './planner.js';
 import { optionRoutes, startRoutes } from './routes.js';
+import { StartWatcher } from './start-watcher.js';
 import { Worktrees } from './worktrees.js';
 
 const MATCH_INTERVAL_MS = 500;
@@ -58,6 +60,8 @@ export const launchPlugin = definePlugin({
     const saved = await state.open(INTERRUPTED);
     const interrupted = new Interrupted({ state: saved, history, sessions, findSummary });
     if (!isCentral) await interrupted.load().catch(warn('cannot save the interrupted sessions'));
+    const starts = new LocalStarts(await state.open(LOCAL_STARTS));
+    sessions.addPart(new StartWatcher({ data, starts, log }));
     const worktrees = new Worktrees(history, data);
     const launches = new Launches({ data, isLive, findSessionId, log });
     const matcher = new Matcher({
@@ -77,7 +81,15 @@ export const launchPlugin = definePlugin({
       launches,
       worktrees,
       interrupted,
-      planner: new Planner({ data, access, worktrees, isCentral, isOn: () => isOn, isLive }),
+      planner: new Planner({
+        data,
+        access,
+        worktrees,
+        starts,
+        isCentral,
+        isOn: () => isOn,
+        isLive,
+      }),
     };
     optionRoutes(api, deps);
     startRoutes(api, deps);
@@ -103,7 +115,7 @@ export const launchPlugin = definePlugin({
       async stop() {
         closing.abort();
         await interrupted.stop().catch(warn('cannot save the interrupted sessions'));
-        await Promise.all([matching, launches.close()]);
+        await Promise.all([matching, launches.close(), starts.settled()]);
       },
     };
   },

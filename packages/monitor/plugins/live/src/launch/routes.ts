@@ -1,14 +1,16 @@
 import type { Principal } from '@aepkit/access';
-import { type LaunchObstacle, ROUTES } from '@aepkit/api';
+import { type Launch, type LaunchObstacle, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { toStoredPath } from '@aepkit/config/folders';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { readBranch } from '@aepkit/installation/repository';
 import { RouteError } from '@aepkit/plugin';
+import { describeCaller } from '@aepkit/plugin-core';
+import { appendAudit } from '@aepkit/plugin-core/audit-log';
 
 import { findPrivateTerminal, listPrivateTerminals } from '../terminal/private-terminal.js';
 import type { Interrupted } from './interrupted.js';
-import type { Launches } from './launches.js';
+import type { Launches, LaunchPlan } from './launches.js';
 import { refuse } from './obstacles.js';
 import { checkAgent, type Planner } from './planner.js';
 import { loadStartableAgents } from './start-agent.js';
@@ -58,7 +60,7 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     return {};
   });
 
-  api(ROUTES['GET /api/sessions/{sessionId}/launch'], async ({ sessionId }, caller) => {
+  api(ROUTES['GET /api/sessions/{sessionId}/launch'], async ({ sessionId, agent }, caller) => {
     const summary = await findSession(history, sessionId);
     const refusal = planner.checkCaller(caller);
     if (refusal !== undefined) {
@@ -67,32 +69,53 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
 
     const plan = await planner.checkResume(summary);
     const isResumable = !('code' in plan);
+    const checkout = await worktrees.ofSession(summary);
+    const handoffObstacle =
+      agent && checkout && (await planner.checkHandoff(agent, checkout.worktree));
     return {
       resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
       isReopened: isResumable && (await findPrivateTerminal(data, summary)) !== undefined,
-      worktree: (await worktrees.ofSession(summary))?.id ?? null,
+      worktree: checkout?.id ?? null,
+      ...(handoffObstacle && { handoffObstacle }),
     };
   });
 }
 
-/** Adds the routes that start an agent. The audit log records their calls. */
+/** Adds the routes that start an agent. The audit log records starts and refusals. */
 export function startRoutes(api: AddRoute, deps: RouteDeps): void {
-  const { history, planner, launches, interrupted } = deps;
-  const admit = async (caller: Principal) => throwIf(await planner.checkMachine(caller));
+  const { data, history, planner, launches, interrupted } = deps;
+  const start = async (
+    id: string,
+    caller: Principal,
+    plan: () => Promise<LaunchPlan>,
+  ): Promise<Launch> => {
+    try {
+      throwIf(await planner.checkMachine(caller));
+      return await launches.start(id, plan);
+    } catch (error) {
+      if (error instanceof RouteError) {
+        const entry = { by: describeCaller(caller), text: `Starting an agent: ${error.message}` };
+        await appendAudit(data, { ...entry, outcome: 'rejected' }).catch(() => undefined);
+      }
+      throw error;
+    }
+  };
 
-  api(ROUTES['POST /api/launches'], async ({ body }, caller) => {
-    await admit(caller);
-    if (body.continues !== undefined) await findSession(history, body.continues);
-    return await launches.start(body.id, () => planner.planNew(body, caller));
-  });
+  api(ROUTES['POST /api/launches'], ({ body }, caller) =>
+    start(body.id, caller, async () => {
+      if (body.continues !== undefined) await findSession(history, body.continues);
+      return await planner.planNew(body, caller);
+    }),
+  );
 
   api(ROUTES['POST /api/sessions/{sessionId}/launch'], async ({ sessionId, body }, caller) => {
-    await admit(caller);
-    const summary = await findSession(history, sessionId);
-    const plan = () => planner.planResume(summary, body.prompt, caller);
-    const launch = await launches.start(body.id, plan);
+    const launch = await start(body.id, caller, async () =>
+      planner.planResume(await findSession(history, sessionId), body.prompt, caller),
+    );
     // The agent is running by now, so a full disk must not keep that out of the audit log.
-    await interrupted.dismiss(summary).catch(() => undefined);
+    await findSession(history, sessionId)
+      .then((summary) => interrupted.dismiss(summary))
+      .catch(() => undefined);
     return launch;
   });
 

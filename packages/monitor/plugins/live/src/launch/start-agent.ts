@@ -1,16 +1,11 @@
 import type { Startup } from '@aepkit/adapter-kit';
 import { type Agent, AGENTS, isPlainId } from '@aepkit/agents';
-import { readAgentFile } from '@aepkit/agents/observe';
-import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
 import { findProgram } from '@aepkit/installation/programs';
 
 import { openPrivateTerminal, type TerminalPurpose } from '../terminal/private-terminal.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Settings and credentials of the collector, of its exporter and database, and of its service. */
-const COLLECTOR_VARIABLE =
-  /^(?:AEP_(?!(?:DATA|CONFIG|STATE|SPOOL)$)|OTEL_|PG[A-Z]|CREDENTIALS_DIRECTORY$|NOTIFY_SOCKET$)/;
 /** These describe the terminal around ours. An agent would send its keys and images there. */
 const TERMINAL_VARIABLE = /^(?:TMUX_PANE|ZELLIJ.*|KITTY_.*|WEZTERM_.*)$/;
 
@@ -38,9 +33,8 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
 interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
   /** The agent's id of the session to reopen. Default: a new session. */
   readonly session?: string | undefined;
-  /** The agent's own flags, from the person's command line. A remote start ignores them. */
+  /** The agent's own flags, from the person's command line or from `prepareStart`. */
   readonly args?: readonly string[] | undefined;
-  /** Variables of the caller. A remote start leaves out those of the collector. */
   readonly env: Environment;
 }
 
@@ -53,20 +47,13 @@ interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
  */
 export async function startAgent(
   data: string,
-  { name, file, startup, hookSettings }: StartableAgent,
+  { name, file, startup }: StartableAgent,
   { session, args = [], env, ...purpose }: StartOptions,
 ): Promise<string> {
   if (file === undefined) throw new TypeError(`${startup.program} isn't installed`);
   if (session !== undefined && !isPlainId(session)) throw new TypeError('invalid session id');
-  const command = [
-    file,
-    ...(session === undefined ? [] : startup.resumeArgs(session)),
-    ...(purpose.isRemote ? startup.askingArgs((path) => readAgentFile(hookSettings, path)) : args),
-  ];
-  const isWithheld = (variable: string): boolean =>
-    TERMINAL_VARIABLE.test(variable) ||
-    (purpose.isRemote && (COLLECTOR_VARIABLE.test(variable) || AGENT_VARIABLES.includes(variable)));
-  const passed = Object.entries(env).filter(([variable]) => !isWithheld(variable));
+  const command = [file, ...(session === undefined ? [] : startup.resumeArgs(session)), ...args];
+  const passed = Object.entries(env).filter(([variable]) => !TERMINAL_VARIABLE.test(variable));
   return await openPrivateTerminal(data, {
     ...purpose,
     agent: name,

@@ -38,6 +38,13 @@ export function createRepository(folder: string): string {
   return folder;
 }
 
+/** Writes the two files by which a repository and its worktree name each other. */
+export function linkWorktree(repository: string, worktree: string, name: string): string {
+  write(join(repository, 'worktrees', name, 'gitdir'), join(worktree, '.git'));
+  write(join(worktree, '.git'), `gitdir: ${join(repository, 'worktrees', name)}`);
+  return worktree;
+}
+
 export async function createHome() {
   skipUnless((await checkTmux()) === undefined, 'needs tmux. .ci/run installs it');
   const dir = await tempDir();

@@ -6,14 +6,13 @@ import { auditPlugin } from '@aepkit/plugin-core';
 import { appendAudit } from '@aepkit/plugin-core/audit-log';
 import { expect, it, vi } from 'vitest';
 
-import { createMachine, createRepository, SLOW, write } from '../../launch/machine.js';
-
-/** Writes the two files by which a repository and its worktree name each other. */
-function linkWorktree(repository: string, worktree: string, name: string): string {
-  write(join(repository, 'worktrees', name, 'gitdir'), join(worktree, '.git'));
-  write(join(worktree, '.git'), `gitdir: ${join(repository, 'worktrees', name)}`);
-  return worktree;
-}
+import {
+  createMachine,
+  createRepository,
+  linkWorktree,
+  SLOW,
+  write,
+} from '../../launch/machine.js';
 
 it('an agent cannot pass off a folder of its project as a worktree', SLOW, async () => {
   const machine = await createMachine();

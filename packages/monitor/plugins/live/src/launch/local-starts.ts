@@ -1,0 +1,138 @@
+// What the person has started at the machine, which is all that a remote start may repeat. Paths
+// and rules are only stored as digests.
+import { join, relative } from 'node:path';
+
+import { type Data, standardSchema } from '@aepkit/api/server';
+import { isInFolder } from '@aepkit/config/folders';
+import type { State, StateDefinition } from '@aepkit/plugin';
+import { serial } from '@aepkit/utils';
+import * as Type from 'typebox';
+
+import { digest, type Place, type Setting } from './project-settings.js';
+
+const MAX_ENTRIES = 500;
+
+const START = Type.Object({
+  agent: Type.String(),
+  session: Type.String(),
+  /** Digest of its folder. Empty if it's no model for new sessions there. */
+  place: Type.String(),
+  /** One of the agent's `limitingFlags`, or empty. */
+  flag: Type.String(),
+});
+type Start = Data<typeof START>;
+
+/** Each has its oldest entry first. */
+const SAVED = Type.Object({
+  starts: Type.Array(START),
+  /** By agent and folder, and then by path. */
+  settings: Type.Record(Type.String(), Type.Record(Type.String(), Type.String())),
+  /** By file. */
+  rules: Type.Record(Type.String(), Type.Array(Type.String())),
+});
+type Saved = Data<typeof SAVED>;
+
+export const LOCAL_STARTS: StateDefinition<Saved> = {
+  name: 'launch-local-starts',
+  schema: standardSchema(SAVED),
+  ifLost: 'To start an agent from the page again, first use it in that project at your computer.',
+};
+
+export class LocalStarts {
+  /** Runs the work that leads to a note. */
+  readonly inTurn: ReturnType<typeof serial> = serial();
+  readonly #state: State<Saved>;
+
+  constructor(state: State<Saved>) {
+    this.#state = state;
+  }
+
+  get #saved(): Saved {
+    return this.#state.value ?? { starts: [], settings: {}, rules: {} };
+  }
+
+  /** Resolves when everything that has happened so far is noted. */
+  settled(): Promise<void> {
+    return this.inTurn(() => Promise.resolve());
+  }
+
+  /** Returns the start of one session, or else those in a folder, the latest first. */
+  find(agent: string, folder: string, session: string | undefined): Start[] {
+    const place = digest(folder);
+    return this.#saved.starts
+      .filter((each) => each.agent === agent)
+      .filter((each) => (session === undefined ? each.place === place : each.session === session))
+      .reverse();
+  }
+
+  noteStart(start: Omit<Start, 'place'>, folder: string | undefined): Promise<void> {
+    const others = this.#saved.starts.filter(({ session }) => session !== start.session);
+    const starts = [...others, { ...start, place: folder === undefined ? '' : digest(folder) }];
+    return this.#state.save({ ...this.#saved, starts: starts.slice(-MAX_ENTRIES) });
+  }
+
+  noteSettings(agent: string, folder: string, all: readonly Setting[]): Promise<void> {
+    const digests = Object.fromEntries(all.map((each) => [digest(each.path), each.digest ?? '?']));
+    const settings = put(this.#saved.settings, digest(agent, folder), digests);
+    let { rules } = this.#saved;
+    for (const { path, rules: saved } of all) {
+      if (saved !== undefined) {
+        rules = put(
+          rules,
+          digest(path),
+          saved.map((rule) => digest(rule)),
+        );
+      }
+    }
+    return this.#state.save({ ...this.#saved, settings, rules });
+  }
+
+  /** Accepts further rules in a file. */
+  noteRules({ path, rules: present = [] }: Setting, added: readonly string[]): Promise<void> {
+    const accepted = present.filter((rule) => added.includes(rule) || this.#hasRule(path, rule));
+    const rules = put(
+      this.#saved.rules,
+      digest(path),
+      accepted.map((rule) => digest(rule)),
+    );
+    return this.#state.save({ ...this.#saved, rules });
+  }
+
+  /**
+   * Returns a setting that's new, changed or gone since the last start in a folder. A worktree in
+   * which the agent never ran is compared with the main checkout.
+   */
+  findChange(agent: string, place: Place, all: readonly Setting[]): Setting | undefined {
+    const { project, worktree, folder } = place;
+    const { settings } = this.#saved;
+    const own = settings[digest(agent, folder)];
+    const toNoted = (path: string): string =>
+      own === undefined && isInFolder(path, worktree)
+        ? join(project, relative(worktree, path))
+        : path;
+    const noted = settings[digest(agent, toNoted(folder))] ?? {};
+
+    return all.find(({ path, digest: now, rules }) => {
+      const notedPath = toNoted(path);
+      const isAccepted = (rule: string) =>
+        this.#hasRule(path, rule) || this.#hasRule(notedPath, rule);
+      if (rules?.every(isAccepted) === false) return true;
+      // The file with the rules isn't checked in, so a new worktree lacks it.
+      if (rules !== undefined && now === '' && notedPath !== path) return false;
+      return now !== (noted[digest(notedPath)] ?? '');
+    });
+  }
+
+  #hasRule(file: string, rule: string): boolean {
+    return this.#saved.rules[digest(file)]?.includes(digest(rule)) === true;
+  }
+}
+
+function put<T>(
+  table: Readonly<Record<string, T>>,
+  key: string,
+  value: NoInfer<T>,
+): Record<string, T> {
+  const others = Object.entries(table).filter(([each]) => each !== key);
+  return { ...Object.fromEntries(others.slice(1 - MAX_ENTRIES)), [key]: value };
+}

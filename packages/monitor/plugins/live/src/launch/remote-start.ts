@@ -1,0 +1,152 @@
+// A remote start repeats what the person has started at the machine, or refuses.
+import { homedir } from 'node:os';
+
+import type { StartSituation } from '@aepkit/adapter-kit';
+import { agentFolder } from '@aepkit/agents';
+import { isConnected, parseSettings, readSettings } from '@aepkit/agents/hooks';
+import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
+import {
+  accountVariables,
+  findSessionTranscript,
+  readTranscript,
+} from '@aepkit/agents/transcripts';
+import type { LaunchObstacle } from '@aepkit/api';
+import { isInFolder, withTilde } from '@aepkit/config/folders';
+import { findProject } from '@aepkit/installation/repository';
+import { tryParseJson } from '@aepkit/utils';
+
+import type { LaunchPlan } from './launches.js';
+import type { LocalStarts } from './local-starts.js';
+import { obstacle, refuse } from './obstacles.js';
+import { listFolders, readProjectSettings } from './project-settings.js';
+import type { StartableAgent } from './start-agent.js';
+
+/** What every agent needs. A final `*` matches any ending. */
+const COMMON_VARIABLES = [
+  ...['HOME', 'USER', 'LOGNAME', 'SHELL', 'PATH', 'TMPDIR', 'XDG_*', 'EDITOR', 'VISUAL'],
+  ...['LANG', 'LANGUAGE', 'LC_*', 'TZ', 'TERM', 'TERMINFO*', 'NO_COLOR', 'DO_NOT_TRACK'],
+  // A login can be in the desktop's keyring.
+  'DBUS_SESSION_BUS_ADDRESS',
+  ...['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY', 'NO_PROXY'].flatMap((name) => [
+    name,
+    name.toLowerCase(),
+  ]),
+  ...['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA', 'SSL_CERT_FILE', 'SSL_CERT_DIR'],
+  // Its hooks have to find this collector.
+  ...['AEP_DATA', 'AEP_CONFIG', 'AEP_STATE', 'AEP_SPOOL'],
+];
+const LINE_HEAD_CHARS = 160;
+
+type Target = Pick<LaunchPlan, 'agent' | 'folder' | 'session'>;
+
+/** Returns the arguments and variables of a remote start. Rejects with RouteError. */
+export async function prepareStart(
+  starts: LocalStarts,
+  target: Target,
+): Promise<Pick<LaunchPlan, 'args' | 'env'>> {
+  const { agent, folder, session } = target;
+  const { remote } = agent.startup;
+  const change = await checkProjectSettings(starts, target);
+  if (change !== undefined) refuse(change);
+  const local = starts.find(agent.name, folder, session);
+  if (local[0]?.flag) {
+    const remedy = `${session === undefined ? 'Start' : 'Resume'} it at your computer.`;
+    refuse(
+      unsafe(
+        agent,
+        `you last ran it with ${local[0].flag}, which can't be repeated from here. ${remedy}`,
+      ),
+    );
+  }
+
+  const sessions = session === undefined ? local.map((each) => each.session) : [session];
+  const transcript = await findSessionTranscript(agent.name, sessions);
+  const account = transcript?.account ?? agentFolder(agent.hookSettings);
+  if (!(await isConnected(agent.name, account))) {
+    const remedy = `Run aep agents connect ${agent.name} in a shell that uses it.`;
+    refuse(unsafe(agent, `its account in ${account} isn't connected. ${remedy}`));
+  }
+
+  const { project, worktree } = await findProject(folder);
+  const folders = listFolders(folder).filter((each) => isInFolder(each, worktree));
+  const env = { ...process.env, ...accountVariables(agent.hookSettings, account) };
+  const place = { account, project, folders, env };
+  const plan = remote.plan({
+    ...place,
+    layers: await readLayers(agent, remote.files(place)),
+    isResume: session !== undefined,
+    earlier: await readLastLines(transcript?.path, remote.transcriptMarks).catch(() => []),
+  });
+  if ('refusal' in plan) refuse(unsafe(agent, plan.refusal));
+  const passed = Object.entries(env).filter(([name]) => isNeeded(name, plan.variables));
+  return { args: plan.args, env: Object.fromEntries(passed) };
+}
+
+/** An agent in a sandbox can write settings that would let the next one run code outside of it. */
+export async function checkProjectSettings(
+  starts: LocalStarts,
+  { agent, folder }: Target,
+): Promise<LaunchObstacle | undefined> {
+  await starts.settled();
+  const place = { ...(await findProject(folder)), folder };
+  const settings = await readProjectSettings(agent.startup.remote, place);
+  const changed = starts.findChange(agent.name, place, settings);
+  if (changed === undefined) return undefined;
+  // An agent chose the name, so it mustn't be able to add words of its own.
+  const { path, latest } = changed;
+  const file = withTilde(
+    /^[\w./-]{0,100}$/.test(latest.path.slice(path.length)) ? latest.path : path,
+  );
+  return unsafe(
+    agent,
+    changed.digest === undefined
+      ? `${file} is too large to check, or can't be read. Start it at your computer.`
+      : `${file} is new or has changed since you last started it there. Review that, then run ${agent.startup.program} in ${withTilde(folder)} at your computer and send it a prompt.`,
+  );
+}
+
+function unsafe({ title }: StartableAgent, reason: string): LaunchObstacle {
+  const message = `aepkit won't start ${title} because ${reason}`;
+  return obstacle('unsafe-settings', message.replaceAll(` ${homedir()}/`, ' ~/'));
+}
+
+function isNeeded(name: string, ofAgent: readonly string[]): boolean {
+  const matches = (pattern: string): boolean =>
+    pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+  if (COMMON_VARIABLES.some(matches)) return true;
+  // With the collector's token, an agent could answer its own requests.
+  return ofAgent.some(matches) && !name.startsWith('AEP_') && !AGENT_VARIABLES.includes(name);
+}
+
+async function readLayers(
+  agent: StartableAgent,
+  files: readonly string[],
+): Promise<StartSituation['layers']> {
+  const layers = files.map(async (file) => {
+    try {
+      const text = await readSettings(file);
+      return text ? [{ file, settings: parseSettings(file, text) }] : [];
+    } catch {
+      return refuse(unsafe(agent, `${file} is invalid or can't be read. Fix that file.`));
+    }
+  });
+  return (await Promise.all(layers)).flat();
+}
+
+async function readLastLines(
+  path: string | undefined,
+  marks: readonly string[] | undefined,
+): Promise<unknown[]> {
+  if (path === undefined || marks === undefined) return [];
+  const last = new Map<string, string>();
+  for await (const { lines } of readTranscript(path)) {
+    for (const line of lines) {
+      // Further on, a line can have JSON that a tool has returned.
+      const mark = marks.find((each) => line.slice(0, LINE_HEAD_CHARS).includes(each));
+      if (mark === undefined) continue;
+      last.delete(mark);
+      last.set(mark, line);
+    }
+  }
+  return [...last.values()].map((line) => tryParseJson(line));
+}

@@ -1,0 +1,166 @@
+// Notices when the person starts an agent at the machine, or gives it an "Always allow".
+import { lstat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+import type { RemoteStart } from '@aepkit/adapter-kit';
+import { AGENTS, isPlainId } from '@aepkit/agents';
+import { parseProcess, readArguments } from '@aepkit/agents/process';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
+import type { Log } from '@aepkit/plugin';
+import { findRule } from '@aepkit/preview';
+import { backgroundTimers, BoundedMap, ownString, within } from '@aepkit/utils';
+
+import type { LiveSession, PartDefinition } from '../session/live-session.js';
+import type { SessionPart } from '../session/part.js';
+import type { SessionName } from '../session/session-name.js';
+import { findForegroundDevice } from '../terminal/agent-terminal.js';
+import { listPrivateTerminals } from '../terminal/private-terminal.js';
+import { checkFolder } from './folders.js';
+import type { LocalStarts } from './local-starts.js';
+import { readProjectSettings, type Setting } from './project-settings.js';
+
+const MAX_PROCESSES = 1000;
+const MAX_REQUESTS = 20;
+/** An older Event has waited for the collector, in milliseconds. */
+const FRESH_MS = 5000;
+/** A network drive can hang. */
+const NOTE_WITHIN_MS = 20_000;
+
+interface WatcherDeps {
+  readonly data: string;
+  readonly starts: LocalStarts;
+  readonly log: Log;
+}
+
+/** A request for permission, and the files with rules as they were before its answer. */
+interface OpenRequest {
+  readonly event: AepEvent;
+  readonly before: Promise<readonly Setting[]>;
+}
+
+export class StartWatcher implements PartDefinition {
+  readonly #deps: WatcherDeps;
+  /** Processes that have had a session. */
+  readonly #known = new BoundedMap<true>(MAX_PROCESSES);
+
+  constructor(deps: WatcherDeps) {
+    this.#deps = deps;
+  }
+
+  create(session: LiveSession): SessionPart {
+    /** By the id of the call's `tool.requested`. */
+    const requests = new BoundedMap<OpenRequest>(MAX_REQUESTS);
+    let startedIn: string | undefined;
+    return {
+      recover: () => {
+        startedIn = session.tracker?.process;
+        if (startedIn !== undefined) this.#known.set(startedIn, true);
+      },
+      onEvent: (event) => {
+        const { type, cause = '', data } = event;
+        // Other senders have none, and neither has an agent that another one runs in its sandbox.
+        const process = session.tracker?.process;
+        if (process === undefined) return;
+        if (type === 'session.started' && process !== startedIn) {
+          startedIn = process;
+          const origin = {
+            process,
+            args: readArguments(process),
+            isKnown: this.#known.has(process),
+          };
+          this.#known.set(process, true);
+          this.#run(() => this.#noteStart(session.name, event, origin));
+        }
+        if (type === 'attention.requested' && data?.kind === 'permission') {
+          requests.set(cause, { event, before: this.#readRules(session) });
+        }
+        // A call that has run was allowed.
+        const request = ['tool.completed', 'tool.failed'].includes(type) && requests.get(cause);
+        if (request) this.#run(() => this.#noteRules(session, request));
+      },
+    };
+  }
+
+  #run(note: () => Promise<void>): void {
+    const { starts, log } = this.#deps;
+    starts
+      .inTurn(() => within(backgroundTimers, NOTE_WITHIN_MS, note()))
+      .catch((err: unknown) => log.warn({ err }, "cannot note a project's agent settings"));
+  }
+
+  async #noteStart(
+    name: SessionName,
+    event: AepEvent,
+    { process, args, isKnown }: { process: string; args: readonly string[]; isKnown: boolean },
+  ): Promise<void> {
+    const { data, starts } = this.#deps;
+    const remote = await loadRemote(name);
+    const place = remote && (await checkFolder(data, ownString(event.data, 'cwd') ?? null));
+    if (remote === undefined || place === undefined || !isPlainId(name.session)) return;
+    const { folder } = place;
+    const settings = await readProjectSettings(remote, place);
+    const isUntouched = await isUntouchedSince(timeMs(event.time), settings);
+    if (await this.#mayBeRemote(name, folder)) return;
+
+    const flag = remote.limitingFlags.exec(args.join(' '))?.[0];
+    const { pid } = parseProcess(process);
+    const hasTerminal = await findForegroundDevice(pid).then(Boolean, () => false);
+    if (flag !== undefined) {
+      // It may have skipped the project's settings. And a script's flags aren't the person's habit.
+      return starts.noteStart({ ...name, flag }, hasTerminal ? folder : undefined);
+    }
+    // `/clear` is no start. A background service, though, reads the settings for each session.
+    if (isUntouched && !(isKnown && hasTerminal)) {
+      await starts.noteSettings(name.agent, folder, settings);
+    }
+    await starts.noteStart({ ...name, flag: '' }, folder);
+  }
+
+  async #mayBeRemote({ agent, session }: SessionName, folder: string): Promise<boolean> {
+    return (await listPrivateTerminals(this.#deps.data))
+      .filter((each) => each.isRemote && each.agent === agent)
+      .some((each) =>
+        each.session === undefined ? each.folder === folder : each.session === session,
+      );
+  }
+
+  /** Accepts the rules that have appeared with an answer, if its dialog could have offered them. */
+  async #noteRules(session: LiveSession, { event, before }: OpenRequest): Promise<void> {
+    const savedRules = (await loadRemote(session.name))?.savedRules;
+    const subject = ownString(event.data, 'prompt')?.replace(/^.*\n?/, '') ?? '';
+    const isOffered = (rule: string): boolean =>
+      findRule(event.data)?.patterns.includes(rule) === true ||
+      savedRules?.isOffered(rule, event.subject ?? '', subject) === true;
+
+    for (const file of await this.#readRules(session)) {
+      const earlier = (await before).find(({ path }) => path === file.path)?.rules;
+      const added = file.rules?.filter(
+        (rule) => earlier?.includes(rule) === false && isOffered(rule),
+      );
+      if (added?.length) await this.#deps.starts.noteRules(file, added);
+    }
+  }
+
+  /** Never rejects. */
+  async #readRules({ name, tracker }: LiveSession): Promise<Setting[]> {
+    const savedRules = (await loadRemote(name))?.savedRules;
+    const place = savedRules && (await checkFolder(this.#deps.data, tracker?.saved.folder ?? null));
+    if (savedRules === undefined || place === undefined) return [];
+    return await readProjectSettings({ projectSettings: [savedRules.file], savedRules }, place);
+  }
+}
+
+async function loadRemote({ agent }: SessionName): Promise<RemoteStart | undefined> {
+  return (await AGENTS.get(agent)?.())?.startup?.remote;
+}
+
+/** Nobody can backdate a change time. But a file keeps its own when its folder is swapped in. */
+async function isUntouchedSince(time: number, settings: readonly Setting[]): Promise<boolean> {
+  const present = settings.filter(({ digest }) => digest !== '');
+  const folders = Date.now() - time > FRESH_MS ? present.map(({ path }) => dirname(path)) : [];
+  const stats = await Promise.all(folders.map((folder) => lstat(folder)));
+  return (
+    present.every(({ latest }) => latest.time <= time) &&
+    stats.every(({ ctimeMs }) => ctimeMs <= time)
+  );
+}
