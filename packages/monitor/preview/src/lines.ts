@@ -37,7 +37,7 @@ export function toLines({ type, text, before = '', line }: Block): Line[] {
     case 'write':
     case 'create':
     case 'replace':
-      return withNumbers(ofType('added', splitLines(text.replace(/(?<=[^])\n$/, ''))), 1);
+      return withNumbers(withChanges(compareLines(splitFile(before), splitFile(text))), 1);
     case 'delete':
       return [];
     default:
@@ -91,6 +91,10 @@ function splitLines(text: string): string[] {
   return text === '' ? [] : text.split('\n');
 }
 
+function splitFile(content: string): string[] {
+  return splitLines(content.replace(/(?<=[^])\n$/, ''));
+}
+
 function ofType(type: Line['type'], texts: readonly string[]): Line[] {
   return texts.map((text) => ({ type, text }));
 }
@@ -98,9 +102,10 @@ function ofType(type: Line['type'], texts: readonly string[]): Line[] {
 function compare(before: string, after: string): Line[] {
   // If only one side ends with a line feed, the edit joins or splits lines. That has to show.
   const end = before.endsWith('\n') && after.endsWith('\n') ? -1 : undefined;
-  const oldLines = splitLines(before).slice(0, end);
-  const newLines = splitLines(after).slice(0, end);
+  return compareLines(splitLines(before).slice(0, end), splitLines(after).slice(0, end));
+}
 
+function compareLines(oldLines: string[], newLines: string[]): Line[] {
   const changes = diffArrays(oldLines, newLines, { maxEditLength: MAX_CHANGED_LINES });
   if (changes === undefined) return [...ofType('removed', oldLines), ...ofType('added', newLines)];
   return changes.flatMap(({ added, removed, value }) => {

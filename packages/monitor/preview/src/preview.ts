@@ -36,7 +36,7 @@ export interface Block {
   readonly type: BlockType;
   readonly name: string;
   readonly text: string;
-  /** For `edit`: the text that is replaced. */
+  /** For `edit`, and for `replace` if it's known: the text that is replaced. */
   readonly before?: string | undefined;
   /** For `edit`: the line of the file at which `before` starts, from 1. Default: unknown. */
   readonly line?: number | undefined;
@@ -57,7 +57,7 @@ export type Obstacle = (typeof OBSTACLES)[number];
 export interface Detour {
   /** The path as the call spells it. Empty for the call's working folder. */
   readonly text: string;
-  /** Absolute, with all links resolved. */
+  /** Absolute, with all links resolved. For a web address, its origin. */
   readonly path: string;
 }
 

@@ -1,14 +1,17 @@
-// Adds what only the files can say: the line at which an edit starts, whether a file exists, and
-// whether it's in the session's project.
-import { constants, lstat, open } from 'node:fs/promises';
+// Adds what only the files can say: the line at which an edit starts, what a write replaces, and
+// whether a file is in the session's project.
+import { constants, lstat, open, realpath } from 'node:fs/promises';
 import { isAbsolute, normalize, sep } from 'node:path';
 
+import { isInFolder } from '@aepkit/config/folders';
 import { findProject } from '@aepkit/installation/repository';
 import type { Block, Preview } from '@aepkit/preview';
 import { systemTimers, within } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 const MAX_FILE_BYTES = 2_097_152;
+/** A longer file is replaced without a diff. */
+const MAX_REPLACED_BYTES = 262_144;
 /** Only the first blocks of a preview are looked up. */
 const MAX_LOOKUPS = 20;
 /** A disk that hangs must not keep a card empty. */
@@ -18,7 +21,7 @@ const MAX_WAIT_MS = 1000;
  * Returns a preview with line numbers, with `create` or `replace` for `write`, and with relative
  * paths inside the worktree. Never rejects.
  *
- * @param folder where the agent works
+ * @param folder where the session was started
  */
 export async function withFileInfo(preview: Preview, folder = ''): Promise<Preview> {
   const blocks = await within(systemTimers, MAX_WAIT_MS, describeFiles(preview.blocks, folder));
@@ -31,7 +34,7 @@ async function describeFiles(blocks: readonly Block[], folder: string): Promise<
     if (block.type === 'argument' || block.type === 'description' || !isAbsolute(block.name)) {
       return block;
     }
-    const found = index < MAX_LOOKUPS ? await lookUp(block) : block;
+    const found = index < MAX_LOOKUPS ? await lookUp(block, worktree) : block;
     return worktree === undefined ? found : { ...found, name: toRelative(block.name, worktree) };
   });
   return await Promise.all(lookups);
@@ -44,27 +47,39 @@ function toRelative(path: string, worktree: string): string {
   return isInside && /^[^~]/.test(rest) ? rest : path;
 }
 
-async function lookUp(block: Block): Promise<Block> {
+async function lookUp(block: Block, worktree: string | undefined): Promise<Block> {
   const { type, name: path, before = '' } = block;
   try {
     if (type === 'edit') return { ...block, line: await findLine(path, before) };
     if (type !== 'write') return block;
     await lstat(path);
-    return { ...block, type: 'replace' };
+    const replaced = await readReplaced(path, worktree).catch(() => undefined);
+    return { ...block, type: 'replace', before: replaced };
   } catch (error) {
     return type === 'write' && errorCode(error) === 'ENOENT' ? { ...block, type: 'create' } : block;
   }
 }
 
-/** Returns the line at which a text starts, if the file has it exactly once. */
-async function findLine(path: string, text: string): Promise<number | undefined> {
+/** A request must not be a way to read files outside the project. */
+async function readReplaced(path: string, worktree: string | undefined) {
+  const real = await realpath(path);
+  if (worktree === undefined || !isInFolder(real, worktree)) return undefined;
+  const content = await readContent(real, MAX_REPLACED_BYTES);
+  return content?.includes('\0') === true ? undefined : content;
+}
+
+async function readContent(path: string, maxBytes: number): Promise<string | undefined> {
   // The agent chooses the path. Opening a device can have an effect, and opening a pipe would wait.
   const stats = await lstat(path);
-  if (!stats.isFile() || stats.size > MAX_FILE_BYTES) return undefined;
+  if (!stats.isFile() || stats.size > maxBytes) return undefined;
   await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(stats.size) });
-  const content = buffer.toString('utf8', 0, bytesRead);
+  return buffer.toString('utf8', 0, bytesRead);
+}
 
+/** Returns the line at which a text starts, if the file has it exactly once. */
+async function findLine(path: string, text: string): Promise<number | undefined> {
+  const content = (await readContent(path, MAX_FILE_BYTES)) ?? '';
   const start = content.indexOf(text);
   if (start === -1 || content.includes(text, start + 1)) return undefined;
   return content.slice(0, start).split('\n').length;

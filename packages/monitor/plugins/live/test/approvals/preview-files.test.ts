@@ -1,8 +1,9 @@
 import { realpathSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 
 import type { BlockType } from '@aepkit/preview';
+import { toLines } from '@aepkit/preview/lines';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -28,4 +29,19 @@ it('a path is relative only if it plainly lies inside the worktree', async () =>
   ];
   for (const name of unchanged) expect(await show(name)).toHaveProperty('name', name);
   expect(await show(join(shop, 'a'), 'argument')).toHaveProperty('name', join(shop, 'a'));
+});
+
+it('shows the lines that a write removes, but reveals no file outside the project', async () => {
+  await using dir = await tempDir();
+  await mkdir(dir.file('shop'));
+  await symlink(dir.path, dir.file('shop/up'), 'junction');
+  const show = async (file: string) => {
+    const name = dir.file(file);
+    await writeFile(name, 'kept\nlost\n');
+    const preview = { blocks: [{ type: 'write' as const, name, text: 'kept\n' }] };
+    const { blocks } = await withFileInfo(preview, dir.file('shop'));
+    return blocks.flatMap(toLines).map(({ type, text }) => `${type} ${text}`);
+  };
+  expect(await show('shop/a')).toEqual(['same kept', 'removed lost']);
+  expect(await show('shop/up/key')).toEqual(['added kept']);
 });
