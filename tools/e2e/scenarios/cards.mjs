@@ -135,6 +135,29 @@ export const scenarios = [
     },
   },
   {
+    name: 'warnings-of-the-dialog',
+    agents: ['claude'],
+    expects: "A card points to the dialog's warning, and shows the folder after an earlier cd.",
+    async run(t) {
+      t.write('src/cart.js');
+      const dialogs = [
+        ['rm -rf /no-such-folder', /Dangerous rm/, true],
+        ['cp cart.js .bashrc', /sensitive\s+file/, true],
+        ['touch tax.js', /touch tax\.js/, false],
+      ];
+      const commands = ['cd src', ...dialogs.map(([command]) => command)];
+      await t.say('Tidy up', [...commands.map((each) => ({ calls: [t.agent.run(each)] })), DONE]);
+      for (const [command, text, warns] of dialogs) {
+        await t.dialog(text);
+        const question = await t.question(command);
+        const { stdout } = await t.aep.run('inbox', '--list');
+        t.expectNow(`a warning for ${command}`, stdout.includes('may show a warning'), warns);
+        t.expectNow('the folder', stdout, /Runs in \S+src/);
+        await t.respond(question, '--option', 'deny', '--text', 'Try something else');
+      }
+    },
+  },
+  {
     name: 'approve-and-accept-edits',
     agents: ['claude'],
     mode: 'plan',

@@ -6,6 +6,8 @@ import * as steps from '../lib/steps.mjs';
 const DONE = { text: 'That was all.' };
 const WARNING = 'Outside this project';
 
+const runIn = (workdir, { name, input }) => ({ calls: [{ name, input: { ...input, workdir } }] });
+
 /** The page and `aep inbox` name the real path, and a script can't allow it unseen. */
 async function expectWarning(t, path) {
   await t.dialog();
@@ -43,15 +45,29 @@ export const scenarios = [
   {
     name: 'command-in-another-folder',
     agents: ['codex-shared'],
-    expects: 'A command is shown with the folder that it would run in.',
+    expects: 'A command is shown with its folder, even if the last one has run there too.',
     async run(t) {
       t.write('../thesis/build/thesis.pdf');
-      const { name, input } = t.agent.runAsking('rm -r build');
       const workdir = t.path('../thesis');
-      await t.say('Clean up', [{ calls: [{ name, input: { ...input, workdir } }] }, DONE]);
+      const calls = [t.agent.run('ls'), t.agent.runAsking('rm -r build')];
+      await t.say('Clean up', [...calls.map((call) => runIn(workdir, call)), DONE]);
       await expectWarning(t, workdir);
       await t.respond(await t.question(), '--option', 'allow', '--confirm-paths');
       await t.expect('the folder exists', () => t.exists('../thesis/build'), false);
+    },
+  },
+  {
+    name: 'patch-in-another-folder',
+    agents: ['codex'],
+    answersFromElsewhere: true,
+    expects: "A patch whose folder the hook doesn't report can't be allowed from elsewhere.",
+    async run(t) {
+      t.write('../thesis/notes.txt');
+      const patch = '*** Begin Patch\n*** Delete File: notes.txt\n*** End Patch';
+      const call = t.agent.run(`apply_patch <<'EOF'\n${patch}\nEOF`);
+      await t.say('Clean up', [runIn(t.path('../thesis'), call), DONE]);
+      const answer = await t.aep.respond(await t.question(), '--option', 'allow');
+      t.expectNow('Allow', answer, 'refused');
     },
   },
 ];

@@ -281,3 +281,10 @@ it('a path that leads elsewhere can be allowed only where the real one is shown'
   expect(await asked.decide({ option: 'allow' })).toMatchObject({ outcome: { type: 'accepted' } });
   expect(await readHistory(laptop)).not.toContain('autostart');
 });
+
+it('an address that hides its host is shown with the real one', async () => {
+  const asked = await ask('WebFetch', { url: 'https://example.com@evil.test/a' });
+  expect(await (await call(laptop, asked.previewPath)).json()).toMatchObject({
+    preview: { detours: [{ path: 'https://evil.test' }] },
+  });
+});

@@ -50,6 +50,14 @@ export interface HookSettings {
    */
   readonly isAttended?: (env: Readonly<Record<string, string | undefined>>) => boolean;
   /**
+   * Returns where the session was started, given the process of a hook. Default: the working folder
+   * that the call reports.
+   */
+  readonly findStartFolder?: (hook: {
+    readonly env: Readonly<Record<string, string | undefined>>;
+    cwd(): string;
+  }) => string | undefined;
+  /**
    * Returns whether the agent runs as a script, by the arguments of its process. Then it does not
    * wait in a pause. Only Linux shows the arguments. Default: never.
    */

@@ -2,7 +2,7 @@
 // prompts.
 import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { JsonValue } from '@aepkit/envelope';
-import type { Rule } from '@aepkit/preview';
+import type { Obstacle, Rule } from '@aepkit/preview';
 
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
 import type { Decision } from './hook-adapter.js';
@@ -209,13 +209,17 @@ export interface PermissionDetails {
   readonly input?: JsonValue;
   /** Whether the call can run outside the agent's sandbox. Default false. */
   readonly leavesSandbox?: boolean;
+  /** Whether the agent's dialog probably has a warning that the call lacks. Default false. */
+  readonly mayHaveWarning?: boolean;
+  /** Why only the terminal may allow the call. Default: nothing stands in the way. */
+  readonly obstacle?: Obstacle | undefined;
   /** The rule that the agent keeps after a decision with `keepsRule`. Default: it has none. */
   readonly rule?: Rule | undefined;
 }
 
 /** Returns the request for a permission to call a tool, answered with `allow` or `deny`. */
 export function permissionRequest(tool: ToolCall, details: PermissionDetails = {}): HookEvent {
-  const { what, why, views = {}, input = tool.input, leavesSandbox, rule } = details;
+  const { what, why, views = {}, input = tool.input, ...remarks } = details;
   const view = Object.hasOwn(views, tool.name) ? views[tool.name] : undefined;
   const options = [
     { id: 'allow', label: 'Allow' },
@@ -225,7 +229,7 @@ export function permissionRequest(tool: ToolCall, details: PermissionDetails = {
     type: 'attention.requested',
     tool,
     data: { kind: 'permission', prompt: permissionPrompt(tool.name, what, why), options },
-    proposal: { ...proposeInput(input, what, view), leavesSandbox, rule },
+    proposal: { ...proposeInput(input, what, view), ...remarks },
   };
 }
 

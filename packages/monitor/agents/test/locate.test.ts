@@ -1,11 +1,11 @@
 import { realpathSync } from 'node:fs';
-import { mkdir, symlink } from 'node:fs/promises';
+import { mkdir, rm, symlink } from 'node:fs/promises';
 
 import { HAS_DETOURS, listWarnings } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { loadAgent } from '../src/index.js';
 import { locateRequest } from '../src/locate/index.js';
@@ -25,6 +25,7 @@ const LINKS = {
   'shop/src/out': '../docs',
   'shop/notes.md': `${top}/config/autostart/a`,
   'shop/scripts': '.git/hooks',
+  'shop/@types': 'docs',
   'shop/loop': 'loop',
   'shop/.venv/bin/python': '/bin/sh',
   alias: 'shop',
@@ -60,16 +61,22 @@ it.for<Call>([
   ['claude-code', 'mcp__files__copy', { jobs: [{ to: 'docs/a' }] }],
   bash('echo hi >docs/a'),
   bash('>notes.md'),
+  bash('echo hi >|notes.md'),
+  bash('touch `true` notes.md'),
+  bash('touch a=b notes.md'),
+  bash('touch @types/a'),
+  bash('cd -P -- src && touch out/a'),
   bash(`touch 'my docs'/a`),
   bash('touch my\\ do\\\ncs/a'),
   bash('cd src && touch out/a'),
   bash('curl --output=docs/a example.com'),
   bash(`sh -c 'touch docs/a'`),
-  ['codex', 'apply_patch', { command: patch('*** Add File: docs/a\n+hi') }],
-  ['codex', 'apply_patch', { command: patch('  *** Add File: docs/a\n+hi') }],
-  ['codex', 'apply_patch', { command: patch('*** Update File: b\n*** Move to: docs/a\n+hi') }],
+  ['codex', 'apply_patch', { command: patch(`*** Add File: ${shop}/docs/a\n+hi`) }],
+  ['opencode', 'apply_patch', { patchText: patch('  *** Add File: docs/a\n+hi') }],
+  ['opencode', 'apply_patch', { patchText: patch('*** Update File: b\n*** Move to: docs/a\n+hi') }],
   ['opencode', 'write', { filePath: 'docs/a', content: '' }],
   ['opencode', 'bash', { command: 'rm out/a', workdir: 'src' }],
+  ['opencode', 'bash', { command: 'rm docs/a', cwd: 'src' }],
   ['kilocode', 'edit', { filePath: 'docs/a', oldString: 'a', newString: 'b' }],
   ['qwen-code', 'write_file', { file_path: `${shop}/docs/a`, content: '' }],
 ])('shows the real file of %s: %s %j', async (call) => {
@@ -112,6 +119,9 @@ it.for([
   'npm test >/dev/null 2>/dev/stderr',
   '.venv/bin/python src/../main.py',
   '/usr/bin/grep -r /api/orders src | tr / _',
+  'DEBUG=1 .venv/bin/python main.py',
+  `git commit -m '${'改'.repeat(100)}'`,
+  'curl https://example.com/@kim',
   'curl https://example.com/docs/a',
   'cd src && make && cd .. && ls',
   'cd src && cat ../README.md',
@@ -127,7 +137,37 @@ it('a link to the project itself is no detour', async () => {
 it.for([
   ['a loop', 'touch loop/a'],
   ['too many detours', `touch ${Array.from({ length: 30 }, (_, n) => `docs/${n}`).join(' ')}`],
+  ['an endless descent', `cd ${'a/'.repeat(2000)}; ls`],
   ['too many paths', `touch ${'a/a/a/a '.repeat(30_000)}docs/a`],
 ])('leaves %s to the terminal', async ([, command = '']) => {
   expect(await locate(bash(command))).toMatchObject({ shownIn: 'terminal' });
+});
+
+it.for<Call>([
+  ['codex', 'apply_patch', { command: patch('*** Add File: a\n+hi') }],
+  ['codex', 'apply_patch', { command: patch('\t*** Delete File: a') }],
+  ['codex', 'apply_patch', { command: patch(`*** Update File: ${shop}/a\n*** Move to: b\n+hi`) }],
+  ['opencode', 'bash', { command: 'rm a', cwd: '.', workdir: 'docs' }],
+])('leaves a call in an uncertain folder to the terminal: %s %s %j', async (call) => {
+  expect(await locate(call)).toMatchObject({ shownIn: 'terminal' });
+});
+
+it('leaves a link that lies too deep to read to the terminal', async () => {
+  const name = 'd'.repeat(250);
+  let folder = shop;
+  for (let depth = 0; depth < 17; depth += 1) {
+    const inner = `${folder}/${name}`;
+    await mkdir(inner);
+    onTestFinished(() => rm(inner, { recursive: true }));
+    await symlink(name, `${folder}/d`);
+    folder += '/d';
+  }
+  await symlink(`${top}/config`, `${folder}/out`);
+  expect(await locate(write(`${folder}/out/a`))).toMatchObject({ shownIn: 'terminal' });
+});
+
+it("doesn't mention the working folder if the call can't depend on it", async () => {
+  const input = { file_path: `${shop}/a`, content: '' };
+  const found = await locate(['claude-code', 'Write', input, { cwd: `${shop}/src` }]);
+  expect(found.detours).toEqual([]);
 });

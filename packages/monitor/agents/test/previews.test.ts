@@ -1,5 +1,6 @@
 // What a person gets to see of a call that waits, for each agent that can be answered.
 import type { AdapterOptions, HookRecord } from '@aepkit/adapter-kit';
+import { MAY_HAVE_WARNING } from '@aepkit/preview';
 import { createRedactor } from '@aepkit/redaction';
 import { shownIn } from '@aepkit/taxonomy';
 import { describe, expect, it } from 'vitest';
@@ -135,6 +136,22 @@ describe('the whole input', () => {
   ])('a command of %s with %j leaves the sandbox: %s', async (agent, flags, leaves) => {
     const { data } = await ask(agent, 'Bash', { command: 'ls', ...flags });
     expect(data?.['aepkit.leaves_sandbox']).toBe(leaves);
+  });
+
+  const rules = [{ toolName: 'Bash' }];
+  const rule = { type: 'addRules', behavior: 'allow', destination: 'session', rules };
+
+  it.each([
+    ['Bash', 'rm -rf /usr', [], true],
+    ['Bash', 'git push', undefined, true],
+    ['Bash', 'cp a .git/config', [{ type: 'setMode' }], true],
+    ['Bash', 'cp a.txt ./b.txt', [{ type: 'setMode' }], undefined],
+    ['Bash', 'git add .gitignore', [rule], undefined],
+    ['ExitPlanMode', '', undefined, undefined],
+  ])('%s %j with %j may have a warning: %s', async (tool, command, suggestions, expected) => {
+    const call = { ...payload(tool, { command }), permission_suggestions: suggestions };
+    const { data } = view((await create('claude-code')).read(call, { isWaiting: true }));
+    expect(data?.[MAY_HAVE_WARNING]).toBe(expected);
   });
 
   const patch = (...lines: string[]) => ['*** Begin Patch', ...lines, '*** End Patch'].join('\n');

@@ -142,6 +142,12 @@ export function countLostCall({ folder }: HookTarget, reason: string): Promise<v
   return countLostCalls(folder ?? hookFolder(process.env.AEP_DATA), 1, reason);
 }
 
+/** A collector on another machine can't tell where the paths lead. */
+async function locate(record: HookRecord): Promise<HookRecord> {
+  const { hookSettings } = await loadAgent(record.agent);
+  return await locateRequest(record, hookSettings.findStartFolder?.(process));
+}
+
 /** Sends the record of a call. Returns false if it has to be sent again later. */
 async function sendRecord(
   call: HookCall,
@@ -160,8 +166,7 @@ async function sendRecord(
   if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
     const asked = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
-    // Another machine can't tell where the paths lead.
-    const waiting = target.isOwn ? asked : await locateRequest(asked);
+    const waiting = target.isOwn ? asked : await locate(asked);
     // The preview is unredacted, so it never leaves this machine.
     const preview = target.isOwn ? waiting.preview : undefined;
     const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });

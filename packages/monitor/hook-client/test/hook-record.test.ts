@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import tls from 'node:tls';
 
 import { createId } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
-import { expect, it } from 'vitest';
+import { needs, replaceBuiltins } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { passRecord } from '../src/hook-record.js';
 import { findHookTarget, type HookCall } from '../src/hook-target.js';
@@ -14,7 +16,10 @@ import { findHookTarget, type HookCall } from '../src/hook-target.js';
 const REFUSAL = '{"error":"invalid-hook","detail":""}';
 
 /** Passes a hook call to a collector, and returns the first body that it receives. */
-async function send(payload: object, { isOwn = true, approvalWaitMs = 0 }): Promise<string> {
+async function send(
+  payload: object,
+  { isOwn = true, approvalWaitMs = 0, agent = 'claude-code' },
+): Promise<string> {
   needs('Unix sockets');
   await using dir = await tempDir();
   const bodies: string[] = [];
@@ -30,12 +35,14 @@ async function send(payload: object, { isOwn = true, approvalWaitMs = 0 }): Prom
     });
   });
   await once(server.listen(dir.file('socket')), 'listening');
+  replaceBuiltins(tls, { connect: () => connect(dir.file('socket')) });
 
   const env = { AEP_DATA: dir.path, AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted' };
-  const found = await findHookTarget('claude-code', env);
+  const found = await findHookTarget(agent, env);
+  const url = isOwn ? found.url : new URL(found.url.pathname, 'https://events.example');
   const call: Partial<HookCall> = {
-    agent: 'claude-code',
-    target: { ...found, collector: { socket: dir.file('socket') }, isOwn, timeoutMs: 60_000 },
+    agent,
+    target: { ...found, url, collector: { socket: dir.file('socket') }, isOwn, timeoutMs: 60_000 },
     payload: () => Promise.resolve(payload),
     idempotencyKey: createId(),
     approvalWaitMs,
@@ -72,5 +79,20 @@ it.each([true, false])(
     expect(JSON.parse(await submit('Use tiger-42'))).toMatchObject({
       events: [{ data: { prompt: 'Use [REDACTED:secret]' } }],
     });
+  },
+);
+
+it.each(['claude-code', 'codex'])(
+  "a collector elsewhere can't allow a command that %s runs in another folder",
+  async (agent) => {
+    vi.stubEnv('CLAUDE_PROJECT_DIR', process.cwd());
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const ask = (cwd: string) => {
+      const call = { tool_name: 'Bash', tool_input: { command: 'rm -r build' }, cwd };
+      const payload = { session_id: createId(), hook_event_name: 'PermissionRequest', ...call };
+      return send(payload, { isOwn: false, approvalWaitMs: 60_000, agent });
+    };
+    expect(await ask(process.cwd())).toContain('"aepkit.shown_in":"prompt"');
+    expect(await ask('/srv/thesis')).toContain('"aepkit.shown_in":"preview"');
   },
 );

@@ -8,6 +8,7 @@ export {
   LEAVES_PROJECT,
   LEAVES_SANDBOX,
   listWarnings,
+  MAY_HAVE_WARNING,
 } from './shown-in.js';
 
 export type { Block, BlockType, Detour, Obstacle, Preview } from './preview.js';

@@ -12,9 +12,13 @@ export const LEAVES_PROJECT = 'aepkit.leaves_project';
 /** The same if the call's preview has `detours`. */
 export const HAS_DETOURS = 'aepkit.has_detours';
 
+/** The same if the agent's own dialog probably has a warning that it doesn't pass on. */
+export const MAY_HAVE_WARNING = 'aepkit.may_have_warning';
+
 const WARNINGS = [
   [LEAVES_SANDBOX, 'Can run outside the sandbox'],
   [LEAVES_PROJECT, 'Outside this project'],
+  [MAY_HAVE_WARNING, 'The terminal may show a warning about this'],
 ] as const;
 
 /** Returns the warnings that every client shows with a request, given its payload. */

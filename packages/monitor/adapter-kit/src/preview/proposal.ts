@@ -1,7 +1,7 @@
 // Turns the input of a tool call into blocks for people. A member that no view explains becomes an
 // argument, so a new member or tool of an agent is never left out.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import type { Block, Rule } from '@aepkit/preview';
+import type { Block, Obstacle, Rule } from '@aepkit/preview';
 import { defined, isObject, own, ownString } from '@aepkit/utils';
 
 import { parsePatch } from './patch.js';
@@ -33,6 +33,8 @@ export interface Proposal {
   /** The text in the prompt, if the input has nothing else that can act. */
   readonly wholePrompt?: string | undefined;
   readonly leavesSandbox?: boolean | undefined;
+  readonly mayHaveWarning?: boolean | undefined;
+  readonly obstacle?: Obstacle | undefined;
   readonly rule?: Rule | undefined;
 }
 

@@ -6,6 +6,7 @@ import {
   BLOCK_TYPES,
   findRule,
   LEAVES_SANDBOX,
+  MAY_HAVE_WARNING,
   OBSTACLES,
   type Preview,
 } from '@aepkit/preview';
@@ -47,21 +48,24 @@ export function addPreview(
   options: LowerOptions,
 ): Previewed {
   const proposal = original.find((event) => event.proposal !== undefined)?.proposal;
-  const { blocks, wholePrompt, leavesSandbox, rule } = proposal ?? {};
+  const { blocks, wholePrompt, leavesSandbox, mayHaveWarning, obstacle, rule } = proposal ?? {};
   const whole: Preview = defined({
     blocks: blocks ?? [],
     folder: cwd,
     request: readRealText(original.find(({ type }) => type === REQUEST)?.data),
-    obstacle: blocks === undefined ? ('not-reported' as const) : undefined,
+    obstacle: blocks === undefined ? 'not-reported' : obstacle,
   });
   const preview = limitPreview(whole, options);
 
   const describe = (request: RecordedEvent): JsonObject => {
     const isInPrompt =
-      wholePrompt !== undefined && showsText(request, { text: wholePrompt, cwd }, options.redactor);
+      obstacle === undefined &&
+      wholePrompt !== undefined &&
+      showsText(request, { text: wholePrompt, cwd }, options.redactor);
     return defined({
       [SHOWN_IN]: findPlace(request, preview, isInPrompt),
       [LEAVES_SANDBOX]: leavesSandbox === true ? true : undefined,
+      [MAY_HAVE_WARNING]: mayHaveWarning === true ? true : undefined,
       options: offerRule(request, { rule, preview, redactor: options.redactor }),
     });
   };

@@ -32,7 +32,7 @@ import {
 import { tryParseJson } from '@aepkit/utils';
 
 import { findDenial } from './denials.js';
-import { findSuggestion, permissions } from './permissions.js';
+import { findSuggestion, mayHaveWarning, permissions } from './permissions.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
 export const AGENT = 'claude-code';
@@ -80,6 +80,7 @@ export const hookSettings: HookSettings = {
     entry: (command, args, env) => ({ type: 'stdio', command, args, env }),
   },
   onWindows: 'bash',
+  findStartFolder: ({ env }) => env.CLAUDE_PROJECT_DIR,
   // `claude -p` and programs that start Claude Code have no terminal with a person. A job of
   // `claude --bg` calls itself unattended, too, but it waits for one.
   isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CI = '', ...env }) =>
@@ -355,6 +356,7 @@ function permission(call: HookCall): HookEvent {
     views: VIEWS,
     rule: tool.name === PLAN_TOOL ? ACCEPT_EDITS : findSuggestion(call)?.rule,
     leavesSandbox: (input.dangerouslyDisableSandbox ?? false) !== false,
+    mayHaveWarning: tool.name !== PLAN_TOOL && mayHaveWarning(call),
   });
 }
 

@@ -70,6 +70,17 @@ export function findSuggestion(call: HookCall): Suggestion | undefined {
   };
 }
 
+/**
+ * No hook gets the warning in a dialog, such as "Dangerous rm operation", or the rule or hook that
+ * asks. But Claude Code then suggests no way to stop asking. The exception is a command that
+ * changes a sensitive file: it gets suggestions, but no rule. Such files are mostly dotfiles.
+ */
+export function mayHaveWarning(call: HookCall): boolean {
+  if (objects(call.value('permission_suggestions')).length === 0) return true;
+  const command = ownString(call.object('tool_input'), 'command') ?? '';
+  return findSuggestion(call) === undefined && /[\s/'"=>]\.\w/.test(command);
+}
+
 function formatRule(rule: JsonObject): string {
   const tool = ownString(rule, 'toolName') ?? '';
   const content = ownString(rule, 'ruleContent');

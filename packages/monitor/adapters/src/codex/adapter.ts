@@ -64,6 +64,8 @@ export const hookSettings: HookSettings = {
   },
   onWindows: { powerShellMember: 'commandWindows' },
   isScript,
+  // The `cwd` in a call is that of its command.
+  findStartFolder: (hook) => hook.cwd(),
   // Before, hooks were an experiment that is off by default.
   versions: { program: 'codex', oldest: '0.124.0' },
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
@@ -244,7 +246,19 @@ function permission(call: HookCall): HookEvent {
     // Codex asks about a command to run it outside the sandbox. It has other reasons, too, but the
     // hook call does not tell them apart.
     leavesSandbox: tool.name === 'Bash',
+    obstacle: hidesFolder(tool) ? 'not-located' : undefined,
   });
+}
+
+const RELATIVE_PATH = /^(?![+-])[^*]*\*\*\* (?:\w+ File|Move to): (?!\/|[A-Za-z]:[\\/]|\\\\)/;
+
+/**
+ * A command can apply a patch in any folder, and the prompt's hook still names that of the session.
+ * The shared server reports absolute paths.
+ */
+function hidesFolder({ name, input }: ToolCall): boolean {
+  const patch = name === 'apply_patch' ? firstString(input, 'command') : undefined;
+  return patch?.split('\n').some((line) => RELATIVE_PATH.test(line)) === true;
 }
 
 /**

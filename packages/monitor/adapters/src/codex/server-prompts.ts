@@ -46,7 +46,11 @@ export async function readPrompt(
     cwd: ownString(params, 'cwd'),
     tool_name: isPatch ? 'apply_patch' : 'Bash',
     tool_use_id: item,
-    tool_input: defined({ command, description: ownString(params, 'reason') }),
+    tool_input: defined({
+      command,
+      description: ownString(params, 'reason'),
+      permissions: own(params, 'additionalPermissions') ?? undefined,
+    }),
   });
   return { id: `${thread} ${item} ${time}`, time, payload };
 }
@@ -55,6 +59,7 @@ function isPlain(params: unknown): boolean {
   const decisions = own(params, 'availableDecisions') ?? ['accept'];
   return (
     (own(params, 'kind') ?? 'command') === 'command' &&
+    (own(params, 'environmentId') ?? 'local') === 'local' &&
     elementsOf(decisions).includes('accept') &&
     EXTRAS.every((name) => (own(params, name) ?? null) === null)
   );

@@ -95,7 +95,7 @@ export class Sessions<State> {
   ask({ id: session, calls }: Session<State>, request: Request, members: Members): void {
     this.#requests.set(request.id, { ...request, session });
     const hook = request.kind === 'permission' ? 'PermissionRequest' : 'Question';
-    reportRequest(calls, request, hook, members);
+    reportRequest(calls, request, hook, { cwd: this.#folder, ...members });
   }
 
   /** Returns an open request, with the id of the session that asks. */

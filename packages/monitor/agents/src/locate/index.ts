@@ -2,7 +2,7 @@
 // repository, `docs/example.desktop` can be a file in the autostart folder.
 import { lstat } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { dirname, normalize, parse } from 'node:path';
+import { dirname, isAbsolute, normalize, parse } from 'node:path';
 
 import type { HookRecord } from '@aepkit/adapter-kit';
 import { isInFolder, isSamePath } from '@aepkit/config/folders';
@@ -22,6 +22,8 @@ const MAX_PATH_CHARS = 4096;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=[\\/]|$)/;
 /** `src/../../x` begins like a path in the project, whereas `../x` hides nothing. */
 const TURNS_BACK = /[^.][\\/]\.\.(?:[\\/]|$)/;
+/** `https://example.com@evil.test` hides its host. */
+const HAS_USER = /^https?:\/\/[^/\s]*@/i;
 
 interface Place extends Detour {
   readonly isDetour: boolean;
@@ -35,7 +37,7 @@ interface Place extends Detour {
  *
  * Call it only on the agent's machine, for a record from the user's own hooks.
  *
- * @param sessionFolder Default: the working folder of the call
+ * @param sessionFolder where the session was started. Default: the working folder of the call
  */
 export async function locateRequest(
   record: HookRecord,
@@ -78,15 +80,19 @@ async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''):
   const reported = await resolver.resolve(start.path, folder);
   const { path: cwd } = await resolver.resolve(reported.path, expandHome(moved?.text ?? ''));
   const places = new Map<string, Place>();
-  if (!isSamePath(cwd, start.path)) {
+  const mentions = blocks.filter((block) => block !== moved).flatMap(findMentions);
+  const usesFolder =
+    blocks.some(({ type }) => type === 'command') || mentions.some(({ text }) => !isAbsolute(text));
+  if (usesFolder && !isSamePath(cwd, start.path)) {
     places.set('', { text: '', path: cwd, isDetour: true, isOutside: !isInProject(cwd) });
   }
 
-  async function visit(mention: Mention, base: string, needsLink: boolean): Promise<void> {
-    for (const reading of listReadings(mention)) {
+  let current = cwd;
+  async function visit(mention: Mention, readings: string[], base: string): Promise<void> {
+    for (const reading of readings) {
       const { path, links } = await resolver.resolve(base, reading);
       const hasLink = !links.every(isFamiliar);
-      if (!hasLink && (needsLink || isInProject(path))) continue;
+      if (!hasLink && (base !== current || isInProject(path))) continue;
       if (!hasLink && !(await isLikelyPath(mention, path))) continue;
       const isDetour = hasLink || TURNS_BACK.test(reading);
       const isOutside = !isInProject(path);
@@ -94,16 +100,21 @@ async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''):
     }
   }
 
-  let current = cwd;
-  // A `cd` can fail, or end with its subshell, so the links in earlier folders still count.
-  const bases = new Set([cwd]);
-  for (const mention of blocks.filter((block) => block !== moved).flatMap(findMentions)) {
-    for (const base of bases) await visit(mention, base, base !== current);
+  // A `cd` can fail, and a tool can ignore an argument, so links in earlier folders still count.
+  const bases = new Set([reported.path, cwd]);
+  for (const mention of mentions) {
+    const readings = listReadings(mention);
+    for (const base of bases) await visit(mention, readings, base);
     if (mention.kind !== 'folder') continue;
     ({ path: current } = await resolver.resolve(current, expandHome(mention.text)));
     bases.add(current);
   }
-  return [...places.values()];
+  return [...places.values(), ...[...new Set(mentions.map(({ text }) => text))].flatMap(findHost)];
+}
+
+function findHost(text: string): Place[] {
+  if (!HAS_USER.test(text) || !URL.canParse(text)) return [];
+  return [{ text, path: new URL(text).origin, isDetour: true, isOutside: false }];
 }
 
 /** Some tools expand `~`, or remove `link/..` before they follow the link. Others don't. */

@@ -15,13 +15,21 @@ const WORKING_FOLDER = /^(?:workdir|cwd|directory|dir_path)$/;
 /** Words whose next word does. */
 const CHANGES_FOLDER = /^(?:cd|pushd|-C|--cwd|--prefix|--directory)$/;
 /** A word of a shell with its quotes, or a character that ends a command. */
-const TOKEN = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()`]){1,4096}|[\n|&;(`<>]/g;
+const TOKEN = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()`]){1,4096}|>[|&]|[\n|&;(`<>]/g;
+/** Programs live outside the project, or link there, as `.venv/bin/python` does. */
+const PROGRAM = /^(?:[\w./~-]*\/\.?s?bin\/)?[\w.-]+$/;
 const STREAM = /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd\/\d)$/;
 
-/** Returns the folder in which the call asks to run its command. */
+/**
+ * Returns the folder in which the call asks to run its command.
+ *
+ * @throws if it names several, since all but one are decoys
+ */
 export function findWorkingFolder(blocks: readonly Block[]): Block | undefined {
   if (!blocks.some(({ type }) => type === 'command')) return undefined;
-  return blocks.find(({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name));
+  const named = blocks.filter(({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name));
+  if (named.length > 1) throw new Error('several working folders');
+  return named[0];
 }
 
 /** Returns the possible paths in a block, in order. */
@@ -52,18 +60,21 @@ function listStrings(text: string): string[] {
 
 function readCommand(line: string, isQuoted = false): Mention[] {
   const tokens = line.replaceAll('\\\n', '').match(TOKEN) ?? [];
-  return tokens.flatMap((token, index): Mention[] => {
-    const previous = tokens[index - 1] ?? ';';
-    // Programs live outside the project, or link there, as `.venv/bin/python` does.
-    if (/^[\n|&;(`]$/.test(previous) && /^(?:[\w./~-]*\/\.?s?bin\/)?[\w.-]+$/.test(token))
-      return [];
+  let expectsProgram = true;
+  let expectsFolder = false;
+  return tokens.flatMap((token): Mention[] => {
+    const isProgram = expectsProgram && PROGRAM.test(token);
+    const isFolder = expectsFolder && !token.startsWith('-');
+    expectsProgram = /^[\n|&;(]$/.test(token) || (expectsProgram && /^\w+=/.test(token));
+    expectsFolder = CHANGES_FOLDER.test(token) || (expectsFolder && !isFolder);
+    if (isProgram) return [];
 
     const word = token.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, '$1$2$3');
-    if (CHANGES_FOLDER.test(previous)) return [{ text: word, kind: 'folder' }];
+    if (isFolder) return [{ text: word, kind: 'folder' }];
     // As in `--output=PATH`, `-oPATH` and `@PATH`.
     const value = word.replace(/^(?:[\w-]+=|-\w)?@?/, '');
     const script = !isQuoted && word !== token ? readCommand(word, true) : [];
-    return [...toWord(value), ...script];
+    return [...new Set([word, value])].flatMap(toWord).concat(script);
   });
 }
 

@@ -93,7 +93,7 @@ export class Approvals {
   findPreview(session: string, request: string): HeldPreview | undefined {
     for (const each of this.#deps.sessions.all()) {
       const held = each.name.session === session && each.part(this.#holds).findPreview(request);
-      if (held) return { ...held, folder: each.tracker?.saved.folder };
+      if (held) return { ...held, folder: each.tracker?.saved.startFolder };
     }
     return undefined;
   }
@@ -101,7 +101,7 @@ export class Approvals {
   /** The paths of other senders aren't those of this machine, and must not probe its files. */
   async #locate(record: HookRecord, principal: Principal): Promise<HookRecord> {
     if (emitsAs(principal) !== OWNER) return record;
-    return await locateRequest(record, this.#deps.sessions.get(record)?.tracker?.saved.folder);
+    return await locateRequest(record, this.#deps.sessions.get(record)?.tracker?.saved.startFolder);
   }
 
   async #store(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {

@@ -11,7 +11,7 @@ export interface HeldPreview {
   readonly preview: Preview;
   /** Sender of the request. */
   readonly sender: string;
-  /** Where the agent works, if it runs on this machine. */
+  /** Where the session was started, if it runs on this machine. */
   readonly folder?: string | undefined;
 }
 

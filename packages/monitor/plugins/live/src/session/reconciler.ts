@@ -156,7 +156,7 @@ export class Reconciler {
     // A call that has waited on disk, or that Node has sent, has no folder but this one.
     const cwd = ownString(start?.data, 'cwd') ?? '';
     const folder = isInFolder(cwd, '~') ? expandPath(cwd) : cwd;
-    if (folder !== '' && isPath(folder)) tracker.saved.folder = folder;
+    if (folder !== '') this.setPaths(record, { folder });
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
 
@@ -170,6 +170,7 @@ export class Reconciler {
       const path = paths[name];
       if (isPath(path) && (isOwn || saved[name] === undefined)) saved[name] = path;
     }
+    if (saved.startFolder === undefined || opensSession(record)) saved.startFolder = saved.folder;
   }
 
   /** Returns whether a hook call should say which process has made it. That has a cost. */
@@ -365,6 +366,11 @@ function endsRun({ events }: HookRecord): boolean {
 
 function isPath(value: unknown): value is string {
   return typeof value === 'string' && value.length <= MAX_PATH_LENGTH;
+}
+
+/** A compaction is reported as a start, too, from wherever the agent has gone by then. */
+function opensSession({ events }: HookRecord): boolean {
+  return events.some(({ type, data }) => type === 'session.started' && data?.trigger !== 'compact');
 }
 
 /** Without data, nothing says whether a subagent has made the call. */

@@ -18,6 +18,8 @@ export interface SavedSession {
   transcript?: string | undefined;
   /** Working folder of the latest turn. It is not checked yet. */
   folder?: string | undefined;
+  /** Where the session was started. Unlike `folder`, no tool call can move it. */
+  startFolder?: string | undefined;
   /** Result of `findAgentProcess`. */
   process?: string | undefined;
   /** Whether `process` is the agent, and not a program that lives for one hook call. */
@@ -41,6 +43,7 @@ const SESSION = Type.Object({
   run: Type.Optional(Type.String()),
   transcript: Type.Optional(Type.String()),
   folder: Type.Optional(Type.String()),
+  startFolder: Type.Optional(Type.String()),
   process: Type.Optional(Type.String()),
   isAgentProcess: Type.Boolean(),
 });

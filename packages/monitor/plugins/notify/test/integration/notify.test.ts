@@ -135,6 +135,7 @@ async function ask(session: string, command: string, key = createId()): Promise<
     hook_event_name: 'PermissionRequest',
     tool_name: 'Bash',
     tool_input: { command },
+    permission_suggestions: [{ type: 'setMode' }],
   });
   return (
     await fetchAsHook(`${collector.url}/hooks/claude-code`, {

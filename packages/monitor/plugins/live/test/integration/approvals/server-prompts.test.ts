@@ -134,6 +134,24 @@ it('a prompt in which Yes means more is left to the terminal, until the server s
   expect(await codex.waitFor('attention.answered')).toMatchObject({ subject: id });
 });
 
+it.each([
+  [{ environmentId: 'staging' }, { respond_via: ['oob'] }],
+  [{ additionalPermissions: { network: { enabled: true } } }, { 'aepkit.shown_in': 'preview' }],
+])("a prompt with %j can't be allowed by its command alone", async (params, expected) => {
+  const codex = await startCodex();
+  await codex.hook('PermissionRequest', CALL);
+  expect((await codex.ask(params)).data).toMatchObject(expected);
+});
+
+it("a folder that the agent has moved to doesn't become its project", async () => {
+  const codex = await startCodex();
+  await codex.hook('SessionStart', { source: 'resume', cwd: '/srv/shop' });
+  await codex.hook('SessionStart', { source: 'compact', cwd: '/srv/thesis' });
+  await codex.hook('PermissionRequest', CALL);
+  const { data } = await codex.ask({ cwd: '/srv/thesis' });
+  expect(data).toMatchObject({ 'aepkit.leaves_project': true, 'aepkit.shown_in': 'preview' });
+});
+
 it('a lost connection leaves the request to the terminal, and is no answer', async () => {
   const codex = await startCodex();
   await codex.hook('PermissionRequest', CALL);
