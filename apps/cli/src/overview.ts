@@ -25,6 +25,7 @@ Coding agents
   stop [session]    Stop the current turn
   pause [session]   Pause before the next tool call
   resume [session]  Unpause, attach or reopen
+  end [session]     Quit the agent
 Setup
   setup, demo, doctor, uninstall, help
 Manage

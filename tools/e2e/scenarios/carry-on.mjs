@@ -7,6 +7,7 @@ import { fakeTailscale, startPushService } from '@aepkit/testkit/phone';
 import { sharedCodex } from '../lib/agents/codex.mjs';
 import { takePictures } from '../lib/page.mjs';
 import { openPhone } from '../lib/phone.mjs';
+import { findProcesses } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 
 const TASK = 'Make the order list work offline';
@@ -45,6 +46,8 @@ async function reachLimit(t) {
   return async () => {
     await t.say('Now sync the queue', [{ limits: { fiveHours: 100 } }]);
     await t.terminal.waitFor(/hit your 5-hour limit/);
+    await t.terminal.waitFor(/Continuing automatically/i);
+    t.oldAgent = t.terminal.pid;
   };
 }
 
@@ -57,6 +60,11 @@ async function expectHandoff(t, edit) {
   t.expectNow('Codex has the handoff', t.model.hasRead(request), true);
   t.expectNow('it has the secret', t.model.hasRead(/taking over.*ghp_/), false);
   t.expectNow('it has the mentioned file', t.model.hasRead('Nobody attaches'), false);
+  // Left open, it would continue by itself once its limit resets.
+  const isOpen = async () => (await findProcesses(t.home)).some(({ pid }) => pid === t.oldAgent);
+  await t.expect('Claude Code is still open', isOpen, false);
+  const ended = { state: 'ended', outcome: 'limited' };
+  await t.expect('the old session', () => findSession(t, 'claude-code'), ended);
   const { stdout } = await t.aep.run('show', String(from.sessionId));
   t.expectNow('aep show', stdout, /Continued in Codex: aep show \d+/);
   return from;
@@ -66,7 +74,7 @@ export const scenarios = [
   {
     name: 'start-from-the-phone',
     agents: ['claude', 'codex-shared'],
-    expects: 'A phone starts a session in a known project, and a terminal attaches to it later.',
+    expects: 'A phone starts a session, a terminal attaches to it, and removing the phone ends it.',
     settings: usePush,
     async run(t) {
       await steps.firstTurn(t);
@@ -88,6 +96,19 @@ export const scenarios = [
       await t.idle('The cache is in.');
       await t.say('Now sync the queue', [{ text: 'The queue syncs.' }]);
       await t.expect('the turn from the terminal', conversation, /The queue syncs\./);
+
+      await steps.startThinking(t, 'Think it over', { text: 'Too late.' });
+      await t.agree('during the next turn', steps.WORKING);
+      await button(phone, 'More actions').tap();
+      await phone.getByRole('menuitem', { name: 'End session…' }).tap();
+      await button(phone, 'End session').waitFor();
+      await takePictures(phone, 'end-session', ['wide', 'phone']);
+      const { stdout } = await t.aep.run('access', 'list', 'browsers', '--json');
+      const { id } = JSON.parse(stdout.trim().split('\n').at(-1));
+      await t.aep.run('access', 'revoke', 'browser', id);
+      const states = [{ state: 'ended', outcome: 'stopped' }, { state: 'your-turn' }];
+      await t.expect('once the phone is removed', () => t.aep.sessions(), states);
+      await t.terminal.waitForExit();
     },
   },
   {
@@ -111,6 +132,7 @@ export const scenarios = [
       await phone.goto(JSON.parse(findPush().text).url);
       const handoff = phone.getByRole('textbox', { name: 'Handoff' });
       await handoff.waitFor();
+      await phone.getByText('This session ends once Codex has started').waitFor();
       await takePictures(phone, 'continue', ['wide', 'phone']);
       await handoff.fill(`${await handoff.inputValue()}\n\nKeep the API as it is`);
       t.model.script('Keep the API as it is', [{ text: 'The queue syncs.' }]);
@@ -140,7 +162,7 @@ export const scenarios = [
       t.setVariable('EDITOR', 'sh edit.sh');
       t.model.script('Keep the API as it is', [{ text: 'The queue syncs.' }]);
       await t.runAep(...t.notifications()[0].text.split('aep ').at(-1).split(' '));
-      await t.terminal.waitFor(/My original request[^]*● Cancel/);
+      await t.terminal.waitFor(/My original request[^]*ends once Codex has started[^]*● Cancel/);
       await t.terminal.press('Up');
       await t.terminal.press('Enter');
       await t.terminal.waitFor(/Keep the API as it is[^]*● Cancel/);

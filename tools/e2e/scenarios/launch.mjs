@@ -94,7 +94,7 @@ export const scenarios = [
     withoutTerminal: true,
     settings: { replies: true },
     expects:
-      'The session survives its window, takes a reply and a stop, and can be attached again.',
+      'The session survives its window, takes a reply and a stop, and can be attached and ended.',
     async run(t) {
       await runNew(t, AWKWARD, [{ text: 'There are twelve.' }]);
       await t.idle('There are twelve.');
@@ -124,6 +124,13 @@ export const scenarios = [
       await t.runAep('resume', String(sessionId));
       await t.idle('Count the refunds');
       await t.expect('Open terminal, once attached', focus, { shown: true });
+
+      await steps.startThinking(t, 'Think it over', { text: 'Too late.' });
+      await t.agree('during the next turn', steps.WORKING);
+      t.expectNow('aep end', await t.aep.run('end', String(sessionId)), { stderr: /^Ended/ });
+      const turns = ['finished', 'cancelled', 'cancelled'];
+      await t.keeps('after the end', { state: 'ended', turns });
+      await t.terminal.waitForExit();
     },
   },
   {
@@ -148,6 +155,26 @@ export const scenarios = [
       await t.idle('There are three.');
       await t.say('/exit');
       await t.terminal.waitForExit();
+    },
+  },
+  {
+    name: 'uninstall-ends-agents',
+    agents: ['codex-shared'],
+    withoutTerminal: true,
+    expects: 'Uninstalling lists the agent that aepkit started, and ends it after a yes.',
+    async run(t) {
+      const hold = latch();
+      await runNew(t, 'Count the orders', [{ text: 'Too late.', hold }]);
+      await steps.reached(hold);
+      await t.agree('during the turn', steps.WORKING);
+      const attached = t.terminal;
+      await t.runAep('uninstall');
+      for (const question of ['Disconnect all agents', /codex in ~\/shop[^]*End them\?/]) {
+        await t.terminal.waitFor(question);
+        await t.terminal.press('y');
+      }
+      await t.goesOn('after the yes', 'Ended codex in ~/shop.');
+      await attached.waitForExit();
     },
   },
   {

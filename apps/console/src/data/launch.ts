@@ -12,7 +12,7 @@ const REMOVABLE: readonly LaunchObstacle['code'][] = ['starting-off', 'no-tmux',
 
 export type LaunchDialog =
   | { readonly kind: 'new' | 'reopen' }
-  | { readonly kind: 'resume'; readonly session: Session }
+  | { readonly kind: 'resume' | 'end'; readonly session: Session }
   | { readonly kind: 'continue'; readonly session: Session; readonly agent?: string };
 
 /** Undefined for a view-only browser, and if the source starts no agents. */

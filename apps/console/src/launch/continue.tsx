@@ -31,7 +31,8 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
   const [agent, setAgent] = useState(first?.agent ?? '');
   const name = agentName(agent);
 
-  const worktree = useLoad('GET /api/sessions/{sessionId}/launch', { sessionId }).data?.worktree;
+  const { worktree, canEnd } =
+    useLoad('GET /api/sessions/{sessionId}/launch', { sessionId }).data ?? {};
   const handoff = useLoad('GET /api/sessions/{sessionId}/handoff', { sessionId, agent });
   const [edited, setEdited] = useDraft(`continue ${sessionId}`);
   const prompt = edited ?? handoff.data?.text ?? '';
@@ -55,6 +56,7 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
     >
       <About session={session} />
       <AgentChoice quotas={quotas} value={agent} disabled={starter.isBusy} onChoose={setAgent} />
+      <Fate session={session} successor={name} canEnd={canEnd} />
       <Await what="the handoff" loaded={handoff}>
         {({ hasConversation }) => (
           <div class="handoff">
@@ -84,5 +86,18 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
         )}
       </Await>
     </StartDialog>
+  );
+}
+
+/** Says what becomes of the agent that hands off. */
+function Fate(props: { session: Session; successor: string; canEnd: boolean | undefined }) {
+  const { session, successor, canEnd } = props;
+  if (session.state === 'ended' || canEnd === undefined) return null;
+  if (canEnd) return <p class="dim">This session ends once {successor} has started.</p>;
+  return (
+    <p class="bad">
+      aepkit can’t end this session. Quit {agentName(session.agent)} in its terminal, or it could
+      overwrite {successor}’s work.
+    </p>
   );
 }

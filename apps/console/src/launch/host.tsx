@@ -19,6 +19,7 @@ import { splitPath, visible } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
 import { Continue } from './continue.js';
+import { End } from './end.js';
 import { forgetLaunch, launches } from './launches.js';
 import { NewSession } from './new-session.js';
 import { Report } from './parts.js';
@@ -44,6 +45,7 @@ export function Host() {
 function OpenDialog({ dialog }: { dialog: LaunchDialog }) {
   if (dialog.kind === 'continue') return <Continue {...dialog} />;
   if (dialog.kind === 'resume') return <Resume {...dialog} />;
+  if (dialog.kind === 'end') return <End {...dialog} />;
   return dialog.kind === 'new' ? <NewSession /> : <Reopen />;
 }
 

@@ -1,9 +1,9 @@
-// Resume and "Continue in…", wherever a session is shown. Each appears only if it can work.
+// Resume, End and "Continue in…", wherever a session is shown. Each appears only if it can work.
 import './session-actions.css';
 
 import { rankByQuota, suggestAgent } from '@aepkit/activity';
 import type { Session, SessionLaunch } from '@aepkit/api';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useMemo } from 'preact/hooks';
 
 import { isOffered, launchOptions, showLaunchDialog, startableAgents } from '../data/launch.js';
 import { limits } from '../data/limits.js';
@@ -23,17 +23,22 @@ export interface CarryOnActions {
   readonly isReopened?: boolean;
   readonly resume?: (() => void) | undefined;
   readonly handOff?: ((agent?: string) => void) | undefined;
+  readonly end?: (() => void) | undefined;
   /** The agent to offer, if the session is at its limit. */
   readonly suggested?: string | undefined;
 }
 
 export function useCarryOn(session: Session | undefined): CarryOnActions {
-  const isIdle = session !== undefined && !['working', 'asks-you'].includes(session.state);
-  const isPossible = isIdle && startableAgents.value.length > 0;
-  const input = isPossible ? { sessionId: session.sessionId } : undefined;
-  const revision = session?.state === 'ended' && launchOptions.value;
+  const options = launchOptions.value;
+  const input = session && options && { sessionId: session.sessionId };
+  const revision = useMemo(() => [session?.state, options], [session?.state, options]);
   const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/launch', input, { revision });
-  return isPossible && !isStale && data?.worktree ? listActions(session, data) : {};
+  if (session === undefined || data === undefined || isStale) return {};
+  const isIdle = !['working', 'asks-you'].includes(session.state);
+  return {
+    ...(isIdle && data.worktree !== null && listActions(session, data)),
+    end: data.canEnd ? () => showLaunchDialog({ kind: 'end', session }) : undefined,
+  };
 }
 
 function listActions(session: Session, launch: SessionLaunch): CarryOnActions {
@@ -128,6 +133,8 @@ export function HandoffBanner({ session }: { session: Session }) {
       {continuedIn && (
         <Banner icon={icons.arrowRight} role="group" action={link(continuedIn)}>
           Continued in {agentName(continuedIn.agent)}
+          {session.state !== 'ended' &&
+            `. ${agentName(agent)} is still open here, and could overwrite that work.`}
         </Banner>
       )}
       {actions.suggested !== undefined && (

@@ -31,6 +31,11 @@ export interface Steering {
    * every few seconds, with `attempt` counting up from 0. Default: no key is safe.
    */
   readonly stopKeys?: (screen: Screen, attempt: number) => readonly Keystroke[];
+  /**
+   * Whether SIGTERM makes it report the end of its session and restore its terminal. This needs an
+   * `observe` that says `unknown` unless the process runs this very session. Default false.
+   */
+  readonly quitsOnSigterm?: boolean;
   /** A server of the agent that can end the turns that it runs. Default: none. */
   readonly server?: AgentServer;
 }

@@ -12,6 +12,7 @@ export const monitorCommands = {
     (await import('./collector/collector.js')).collectorCommand(context, await context.servers()),
   config: async (context) => (await import('./config/config.js')).configCommand(context),
   stop: async (context) => (await import('./control/stop.js')).stopCommand(context),
+  end: async (context) => (await import('./control/end.js')).endCommand(context),
   inbox: async (context) => (await import('./control/inbox.js')).inboxCommand(context),
   new: async (context) => (await import('./control/new.js')).newCommand(context),
   pause: async (context) => (await import('./control/pause.js')).pauseCommand(context),

@@ -190,6 +190,11 @@ function SessionMenu(props: SessionMenuProps) {
         )}
         <PauseItem session={session} steering={steering} />
         <ContinueItem actions={carryOn} />
+        {carryOn.end && (
+          <MenuItem icon={icons.x} onChoose={carryOn.end} {...offline}>
+            End session…
+          </MenuItem>
+        )}
         {isNarrow.value && (
           <MenuItem icon={icons.info} onChoose={() => onDialog('details')}>
             Details

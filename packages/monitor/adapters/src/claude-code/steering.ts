@@ -24,6 +24,7 @@ export const steering: Steering = {
   },
   // SIGINT would end the whole session.
   stopKeys,
+  quitsOnSigterm: true,
 };
 
 /** Esc may only leave vim's insert mode or close a view, and never reaches background subagents. */

@@ -73,6 +73,7 @@ export type Launch = Data<typeof LAUNCH>;
 
 const SESSION_LAUNCH = Type.Object({
   resumeObstacle: nullable(LAUNCH_OBSTACLE),
+  canEnd: Type.Boolean(),
   isReopened: Type.Boolean(),
   worktree: nullable(METADATA),
   handoffObstacle: Type.Optional(LAUNCH_OBSTACLE),
@@ -80,6 +81,7 @@ const SESSION_LAUNCH = Type.Object({
 /**
  * How a session can be carried on.
  * - `resumeObstacle` is null if it can be resumed now.
+ * - `canEnd`: its agent is open, and aepkit can end it. A handoff then does so.
  * - `isReopened`: its agent is open again, but only reports that with the next prompt. Resume it
  *   with a `prompt` to send one.
  * - `worktree` is the `id` of its checkout, or null if no agent may be started there.
@@ -91,7 +93,7 @@ const ID = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
 /** Room for the longest prompt, even if every character is escaped. */
 const MAX_BODY_BYTES = 131_072;
 
-/** Routes that start agents. */
+/** Routes that start and end agents. */
 export const LAUNCH_ROUTES = routeTable(
   defineRoute('GET /api/launch-options', {
     summary: 'the agents that can be started, the worktrees for them, and the sessions to reopen',
@@ -132,10 +134,17 @@ export const LAUNCH_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/sessions/{sessionId}/launch', {
-    summary: 'whether a session can be resumed, and where another agent would continue it',
+    summary: 'whether a session can be resumed or ended, and where another agent would continue it',
     scope: 'control',
     parameters: { sessionId: SESSION_ID, agent: string('the agent that would take over') },
     response: SESSION_LAUNCH,
+  }),
+
+  defineRoute('POST /api/sessions/{sessionId}/end', {
+    summary: 'stops the turn, quits the agent and waits for that. An ended session is left alone',
+    scope: 'control',
+    parameters: { sessionId: SESSION_ID },
+    response: EMPTY,
   }),
 
   defineRoute('POST /api/sessions/{sessionId}/launch', {

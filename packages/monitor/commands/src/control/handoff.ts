@@ -48,8 +48,14 @@ export async function handOff(
     );
   }
 
-  const folder = await findFolder(history, sessionId, agent);
-  const prompt = await review(context, text ?? '', title);
+  const route = 'GET /api/sessions/{sessionId}/launch';
+  const { worktree, canEnd, handoffObstacle } = await history.call(route, { sessionId, agent });
+  if (handoffObstacle !== undefined) throw new CliError(oneLine(handoffObstacle.message));
+  const folder = await findFolder(history, sessionId, worktree);
+  const fate = canEnd
+    ? `Session ${sessionId} ends once ${title} has started.`
+    : `aepkit can't end session ${sessionId}. Quit it yourself, or it could overwrite ${title}'s work.`;
+  const prompt = await review(context, text ?? '', title, state === 'ended' ? [] : [fate]);
   if (prompt !== undefined) {
     await startAndAttach(context, { agent, folder, prompt, continues: sessionId });
   } else {
@@ -58,16 +64,7 @@ export async function handOff(
   }
 }
 
-async function findFolder(
-  history: HistoryClient,
-  sessionId: number,
-  agent: string,
-): Promise<string> {
-  const { worktree, handoffObstacle } = await history.call('GET /api/sessions/{sessionId}/launch', {
-    sessionId,
-    agent,
-  });
-  if (handoffObstacle !== undefined) throw new CliError(oneLine(handoffObstacle.message));
+async function findFolder(history: HistoryClient, sessionId: number, worktree: string | null) {
   const { worktrees } = await history.call('GET /api/launch-options');
   const path = worktrees.find(({ id }) => id === worktree)?.path;
   if (path !== undefined) return expandPath(path);
@@ -81,12 +78,13 @@ async function review(
   context: MonitorContext,
   text: string,
   title: string,
+  notes: readonly string[],
 ): Promise<string | undefined> {
-  await context.print(['', escapeLines(text), '']);
+  await context.print(['', escapeLines(text), '', ...notes]);
   const question = `Send this to ${title} and its model provider? Known secrets are removed.`;
   const choices = { send: `Start ${title}`, edit: 'Edit it first', cancel: 'Cancel' };
   const choice = await choose(context, question, choices, 'cancel');
-  if (choice === 'edit') return review(context, await edit(context, text), title);
+  if (choice === 'edit') return review(context, await edit(context, text), title, notes);
   return choice === 'send' ? text : undefined;
 }
 

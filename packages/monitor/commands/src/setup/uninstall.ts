@@ -6,6 +6,7 @@ import { removeHookPrograms, uninstallAll } from '@aepkit/agents/hooks';
 import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
 import { installPaths, UserData } from '@aepkit/installation';
+import { listPrivateTerminals } from '@aepkit/plugin-live/launch';
 import { removeTunnel } from '@aepkit/plugin-tailscale';
 import { DATA_LAYOUT } from '@aepkit/storage/data-folder';
 import { stopCollector } from '@aepkit/storage/running-collector';
@@ -14,6 +15,7 @@ import { Command } from '@commander-js/extra-typings';
 import { uninstallService } from '../collector/collector-service.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
+import { describeStarted, endStarted } from './started-agents.js';
 
 /** `aep uninstall`. */
 export function uninstallCommand(context: MonitorContext) {
@@ -23,6 +25,10 @@ export function uninstallCommand(context: MonitorContext) {
     )
     .option('--yes', "Don't ask. Keeps your history and settings, unless you add --delete-data")
     .option('--delete-data', 'Delete history and settings as well')
+    .option(
+      '--end-sessions',
+      'End the agents that aepkit started. With --yes alone, they keep running',
+    )
     .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
   command.action((flags) => uninstall(context, flags));
   return command;
@@ -36,6 +42,8 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     throw new CliError('nothing was changed');
   }
 
+  // First, because it needs the hooks and the collector.
+  const agents = await offerToEndAgents(context, data, flags);
   const { failures, remains } = await disconnectAgents(context);
   for (const folder of new Set([hookFolder(data), hookFolder()])) await removeHookPrograms(folder);
   if (await uninstallService(data)) context.say('Removed the service.');
@@ -58,10 +66,29 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
 
   sayList(context, 'Left on this machine:', [
     ...failures,
+    ...agents,
     ...remains,
     ...describeRemains(context, places, isDeleting),
   ]);
   if (failures.length > 0) context.exitCode = EXIT.failure;
+}
+
+/** Returns the agents that are left, for people. */
+async function offerToEndAgents(context: MonitorContext, data: string, flags: UninstallFlags) {
+  const terminals = await listPrivateTerminals(data).catch(() => undefined);
+  if (terminals === undefined) return ["any agents that aepkit started: tmux isn't responding"];
+  if (terminals.length === 0) return [];
+  sayList(
+    context,
+    'aepkit started these agents, which are still open:',
+    terminals.map(describeStarted),
+  );
+  if (flags.endSessions ?? (flags.yes !== true && (await confirm(context, 'End them?')))) {
+    return (await Promise.all(terminals.map((each) => endStarted(context, each)))).flat();
+  }
+  return terminals.map(
+    (each) => `${describeStarted(each)}: still open. To close it, run: kill ${each.pid}`,
+  );
 }
 
 /** Returns what is left of aepkit, and how to remove it. */

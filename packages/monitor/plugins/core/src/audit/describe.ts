@@ -42,6 +42,7 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/launches': (_input, { agent, folder }) => `Started ${agent} in ${folder}`,
   'POST /api/sessions/{sessionId}/launch': ({ sessionId, body }, { folder }) =>
     `Resumed session ${sessionId} in ${folder}${body.prompt === undefined ? '' : ', with a prompt'}`,
+  'POST /api/sessions/{sessionId}/end': ({ sessionId }) => `Ended session ${sessionId}`,
   'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
     `Moved ${countSessions(sessions)} from ${body.from} to ${body.to}`,

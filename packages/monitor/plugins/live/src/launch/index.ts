@@ -4,6 +4,7 @@ export {
   closePrivateTerminal,
   findPrivateTerminal,
   listPrivateTerminals,
+  type PrivateTerminal,
   readPrivateTerminal,
 } from '../terminal/private-terminal.js';
 export { isStaleLink } from '../terminal/socket-link.js';

@@ -35,6 +35,7 @@ export interface LaunchPlan {
   /** The agent's id of the session to reopen. */
   readonly session?: string;
   readonly continues?: number | undefined;
+  readonly startedBy?: string | undefined;
   /** Asked again just before the prompt is typed, which can be minutes later. */
   readonly isStillAllowed: () => boolean;
 }
@@ -69,7 +70,7 @@ export class Launches {
   /** Returns the limit that another start would exceed. */
   checkLimits(terminals: readonly PrivateTerminal[]): LaunchObstacle | undefined {
     if (terminals.filter(({ isRemote }) => isRemote).length >= MAX_RUNNING) {
-      const message = `${MAX_RUNNING} sessions that were started from here are still open. Attach to one with aep resume, and quit it.`;
+      const message = `${MAX_RUNNING} sessions that were started from here are still open. End one of them first.`;
       return obstacle('too-many', message);
     }
     this.#startTimes = this.#startTimes.filter((time) => performance.now() - time < HOUR_MS);
@@ -81,6 +82,12 @@ export class Launches {
   /** Starts what `plan` returns, unless `id` was used before. Rejects with RouteError. */
   start(id: string, plan: () => Promise<LaunchPlan>): Promise<Launch> {
     return this.#inTurn(async () => this.get(id) ?? (await this.#start(id, await plan())));
+  }
+
+  /** Resolves when the starts in flight have their terminals, and typed prompts their sessions. */
+  async settle(): Promise<void> {
+    await this.#inTurn(() => Promise.resolve());
+    await this.#oneAtATime(() => Promise.resolve());
   }
 
   /** Leaves the agents running. Prompts that weren't typed yet are lost. */
@@ -115,7 +122,7 @@ export class Launches {
   }
 
   async #findOrOpenTerminal(plan: LaunchPlan): Promise<string> {
-    const { agent, folder, session, continues, args, env } = plan;
+    const { agent, folder, session, continues, startedBy, args, env } = plan;
     const { data } = this.#deps;
     const terminals = await listPrivateTerminals(data);
     const reopened = terminals.find(
@@ -128,7 +135,8 @@ export class Launches {
     if (limit !== undefined) refuse(limit);
     this.#startTimes.push(performance.now());
     if (reopened !== undefined) return reopened.socket;
-    return await startAgent(data, agent, { folder, session, continues, args, env, isRemote: true });
+    const options = { folder, session, continues, startedBy, args, env, isRemote: true };
+    return await startAgent(data, agent, options);
   }
 
   async #follow(socket: string, plan: LaunchPlan, update: (changes: Partial<Launch>) => void) {

@@ -7,8 +7,9 @@ type Code = LaunchObstacle['code'];
 const MESSAGES: Readonly<Record<Code, (detail: string) => string>> = {
   'starting-off': () =>
     'Starting sessions is off. Turn it on in Settings, on the computer that runs your agents.',
-  'not-owner': () => "Only this computer's owner and their paired devices can start sessions.",
-  central: () => "This collector shares its database with others, so it can't start agents.",
+  'not-owner': () =>
+    "Only this computer's owner and their paired devices can start or end sessions.",
+  central: () => "This collector shares its database with others, so it can't start or end agents.",
   'no-tmux': (message) => message,
   'too-many': (message) => message,
   'unsafe-settings': (message) => message,

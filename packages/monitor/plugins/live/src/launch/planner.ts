@@ -129,6 +129,7 @@ export class Planner {
       ...plan,
       prompt: prompt === undefined ? undefined : checkPrompt(prompt, plan.agent.startup),
       ...(await prepareStart(starts, plan)),
+      startedBy: caller.scopes.has('owner') ? undefined : caller.name,
       isStillAllowed: () => isOn() && isKnown(),
     };
   }

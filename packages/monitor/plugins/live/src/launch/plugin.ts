@@ -1,16 +1,19 @@
 import { OWNER } from '@aepkit/access';
 import { boolean } from '@aepkit/config';
 import { definePlugin, optional } from '@aepkit/plugin';
-import { ALTERNATIVES, API } from '@aepkit/plugin-core';
+import { ALTERNATIVES, API, API_CALLS } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
-import { backgroundTimers, delay } from '@aepkit/utils';
+import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 
 import { recordHandoff } from '../handoff/link.js';
 import { USAGE_LIMITS } from '../limits/index.js';
 import type { SessionName } from '../session/session-name.js';
 import { SESSIONS } from '../session/sessions.js';
 import { checkSharedStore } from '../shared-store.js';
+import { FIND_TERMINAL } from '../terminal/index.js';
 import { findAlternative } from './alternative.js';
+import { endPredecessor, endStartedBy } from './cleanup.js';
+import { Ender } from './ender.js';
 import { INTERRUPTED, Interrupted } from './interrupted.js';
 import { Launches } from './launches.js';
 import { LOCAL_STARTS, LocalStarts } from './local-starts.js';
@@ -32,7 +35,7 @@ const settings = {
 };
 
 /**
- * Starts and resumes agents on this machine for its owner. Like a reply, that's not a command of
+ * Starts, resumes and ends the owner's agents on this machine. Like a reply, that's no command of
  * the protocol, so neither an uplink nor the button of a notification can ask for it.
  */
 export const launchPlugin = definePlugin({
@@ -40,6 +43,8 @@ export const launchPlugin = definePlugin({
   settings,
   needs: {
     api: API,
+    onApiCall: API_CALLS,
+    findTerminal: FIND_TERMINAL,
     history: HISTORY,
     data: DATA_FOLDER,
     sessions: SESSIONS,
@@ -47,7 +52,7 @@ export const launchPlugin = definePlugin({
     setAlternatives: optional(ALTERNATIVES),
   },
   check: (values) => checkSharedStore(settings, values),
-  async setup({ access, log, state }, values, services) {
+  async setup({ access, log, notices, state }, values, services) {
     const { api, history, data, sessions, readLimits, setAlternatives } = services;
     let isOn = values['start-sessions'];
     const isCentral = values.store !== undefined;
@@ -64,6 +69,9 @@ export const launchPlugin = definePlugin({
     sessions.addPart(new StartWatcher({ data, starts, log }));
     const worktrees = new Worktrees(history, data);
     const launches = new Launches({ data, isLive, findSessionId, log });
+    const closing = new AbortController();
+    const ender = new Ender({ data, history, sessions, findTerminal: services.findTerminal });
+    const cleanup = { data, ender, notices, findSummary, closing: closing.signal };
     const matcher = new Matcher({
       data,
       sessions,
@@ -71,7 +79,9 @@ export const launchPlugin = definePlugin({
         if (continues === undefined) return;
         const [from] = await history.sessions({ sessionId: continues, senders: [OWNER] });
         const to = sessions.get(name);
-        if (from && to) await recordHandoff(to, from).catch(warn('cannot save a handoff'));
+        if (from === undefined || to === undefined) return;
+        await recordHandoff(to, from).catch(warn('cannot save a handoff'));
+        void endPredecessor(cleanup, from, name).catch(warn('cannot finish a handoff'));
       },
     });
 
@@ -81,6 +91,7 @@ export const launchPlugin = definePlugin({
       launches,
       worktrees,
       interrupted,
+      ender,
       planner: new Planner({
         data,
         access,
@@ -98,7 +109,14 @@ export const launchPlugin = definePlugin({
       findAlternative(sessionId, { history, worktrees, limits: readLimits?.() ?? [], isOn }),
     );
 
-    const closing = new AbortController();
+    // Not whenever a key is gone: any program on this machine can get browsers signed out.
+    services.onApiCall(async ({ contract, input }) => {
+      if (contract.name !== 'DELETE /api/browser-keys/{id}') return;
+      await launches.settle();
+      const device = `browser:${ownString(input, 'id') ?? ''}`;
+      await endStartedBy(cleanup, device).catch(warn('cannot end the sessions of a device'));
+    });
+
     const match = async (): Promise<void> => {
       while (await delay(backgroundTimers, MATCH_INTERVAL_MS, closing.signal)) {
         await matcher.poll().catch((err: unknown) => log.debug({ err }, 'cannot reach a terminal'));

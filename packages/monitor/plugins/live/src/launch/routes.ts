@@ -9,6 +9,7 @@ import { describeCaller } from '@aepkit/plugin-core';
 import { appendAudit } from '@aepkit/plugin-core/audit-log';
 
 import { findPrivateTerminal, listPrivateTerminals } from '../terminal/private-terminal.js';
+import type { Ender } from './ender.js';
 import type { Interrupted } from './interrupted.js';
 import type { Launches, LaunchPlan } from './launches.js';
 import { refuse } from './obstacles.js';
@@ -20,6 +21,7 @@ interface RouteDeps {
   readonly data: string;
   readonly history: HistoryReader;
   readonly planner: Planner;
+  readonly ender: Ender;
   readonly launches: Launches;
   readonly worktrees: Worktrees;
   readonly interrupted: Interrupted;
@@ -64,7 +66,7 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     const summary = await findSession(history, sessionId);
     const refusal = planner.checkCaller(caller);
     if (refusal !== undefined) {
-      return { resumeObstacle: refusal, isReopened: false, worktree: null };
+      return { resumeObstacle: refusal, canEnd: false, isReopened: false, worktree: null };
     }
 
     const plan = await planner.checkResume(summary);
@@ -74,6 +76,7 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
       agent && checkout && (await planner.checkHandoff(agent, checkout.worktree));
     return {
       resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
+      canEnd: await deps.ender.canEnd(summary),
       isReopened: isResumable && (await findPrivateTerminal(data, summary)) !== undefined,
       worktree: checkout?.id ?? null,
       ...(handoffObstacle && { handoffObstacle }),
@@ -81,7 +84,7 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
   });
 }
 
-/** Adds the routes that start an agent. The audit log records starts and refusals. */
+/** Adds the routes that start and end agents. The audit log records starts and refusals. */
 export function startRoutes(api: AddRoute, deps: RouteDeps): void {
   const { data, history, planner, launches, interrupted } = deps;
   const start = async (
@@ -117,6 +120,12 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
       .then((summary) => interrupted.dismiss(summary))
       .catch(() => undefined);
     return launch;
+  });
+
+  api(ROUTES['POST /api/sessions/{sessionId}/end'], async ({ sessionId }, caller) => {
+    throwIf(planner.checkCaller(caller));
+    await deps.ender.end(await findSession(history, sessionId));
+    return {};
   });
 
   api(ROUTES['GET /api/launches/{id}'], ({ id }, caller) => {

@@ -73,7 +73,7 @@ exec /bin/sleep 10`;
 
 const FORMAT = [
   ...['@about', '@session', '@typed', 'pane_tty', '@exit'],
-  ...['session_attached', 'session_last_attached', 'session_activity'],
+  ...['session_attached', 'session_last_attached', 'session_activity', 'pid'],
 ].map((name) => `#{${name}}`);
 
 /** What a terminal was started for. */
@@ -83,6 +83,8 @@ export interface TerminalPurpose {
   readonly folder: string;
   /** Whether the collector has started it for a caller. */
   readonly isRemote: boolean;
+  /** The principal of the paired phone, or other remote browser, that has asked for it. */
+  readonly startedBy?: string | undefined;
   /** Number of the session that hands off to it. */
   readonly continues?: number | undefined;
 }
@@ -90,6 +92,8 @@ export interface TerminalPurpose {
 /** A private terminal at one moment. Times are in milliseconds since 1970. */
 export interface PrivateTerminal extends TerminalPurpose {
   readonly socket: string;
+  /** Of its tmux server. */
+  readonly pid: number;
   readonly pane: Pane;
   /** The agent's id of the session that it shows, once that's known. */
   readonly session: string | undefined;
@@ -214,13 +218,14 @@ export async function readPrivateTerminal(socket: string): Promise<PrivateTermin
       return '';
     },
   );
-  const [about = '', session, typedAt, device = '', exitCode, clients, attachedAt, usedAt] =
+  const [about = '', session, typedAt, device = '', exitCode, clients, attachedAt, usedAt, pid] =
     output.split('|');
   const purpose = parsePurpose(about);
   if (purpose === undefined || device === '') return undefined;
   return {
     ...purpose,
     socket,
+    pid: Number(pid),
     pane: createPane(
       { socket, device, id: '%0', sessionId: '$0' },
       'the terminal that aepkit started',
@@ -239,7 +244,8 @@ function parsePurpose(encoded: string): TerminalPurpose | undefined {
   const folder = ownString(purpose, 'folder');
   if (agent === undefined || folder === undefined) return undefined;
   const continues = Number(own(purpose, 'continues')) || undefined;
-  return { agent, folder, continues, isRemote: own(purpose, 'isRemote') === true };
+  const startedBy = ownString(purpose, 'startedBy');
+  return { agent, folder, continues, startedBy, isRemote: own(purpose, 'isRemote') === true };
 }
 
 /** Returns the terminals whose agents run, and removes stale sockets. Rejects if tmux hangs. */

@@ -1,0 +1,34 @@
+import type { Session } from '@aepkit/api';
+
+import { agentName, findOfflineReason } from '../data/live.js';
+import { api } from '../data/source.js';
+import { useAction } from '../ui/action.js';
+import { announce } from '../ui/announce.js';
+import { Button } from '../ui/button.js';
+import { Dialog } from '../ui/dialog.js';
+import { visible } from '../ui/format.js';
+import { close } from './parts.js';
+
+export function End({ session: { sessionId, agent, name, state } }: { session: Session }) {
+  const { run, isBusy, alert } = useAction();
+  const end = async (): Promise<void> => {
+    await api.call('POST /api/sessions/{sessionId}/end', { sessionId });
+    close();
+    announce('Session ended');
+  };
+  const confirm = (
+    <Button variant="primary" disabledReason={findOfflineReason()} onClick={() => run(end)}>
+      {isBusy ? 'Ending…' : 'End session'}
+    </Button>
+  );
+  const isWorking = state === 'working' || state === 'asks-you';
+  return (
+    <Dialog title={`End “${visible(name)}”`} actions={confirm} onClose={close}>
+      <p>
+        This {isWorking && 'stops the current turn and '}quits {agentName(agent)}. Changed files
+        stay as they are, and you can resume the session later.
+      </p>
+      {alert}
+    </Dialog>
+  );
+}

@@ -1,0 +1,30 @@
+import { CliError, URL_FLAG } from '@aepkit/commands';
+import { Command } from '@commander-js/extra-typings';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+import { askForSession } from '../sessions/named-session.js';
+import { SESSION_HELP } from '../sessions/pick-session.js';
+
+/** `aep end`. */
+export function endCommand(context: MonitorContext) {
+  return new Command('end')
+    .description('End a session: stop its turn and quit its agent. You can resume it later.')
+    .argument('[session]', SESSION_HELP)
+    .option(...URL_FLAG)
+    .addHelpText('after', '\nExample: aep end 1281')
+    .action(async (name, flags) => {
+      const problem = 'name the session that you want to end';
+      const id =
+        name ?? (await askForSession(context, flags, { query: { current: true }, problem }));
+      const history = new HistoryClient(context, flags);
+      const [{ sessionId }] = await history.find(id);
+      if (history.isOffline) {
+        throw new CliError(
+          'ending a session needs the collector. Start it with: aep collector start',
+        );
+      }
+      await history.call('POST /api/sessions/{sessionId}/end', { sessionId });
+      context.say(`Ended. To reopen it, run: aep resume ${sessionId}`);
+    });
+}

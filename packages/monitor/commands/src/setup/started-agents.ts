@@ -1,0 +1,39 @@
+// The agents that aepkit started have no window, so they would outlive it unnoticed.
+import { OWNER } from '@aepkit/access/principal';
+import { oneLine } from '@aepkit/commands';
+import { withTilde } from '@aepkit/config/folders';
+import { closePrivateTerminal, type PrivateTerminal } from '@aepkit/plugin-live/launch';
+
+import { HistoryClient } from '../client/history-client.js';
+import type { MonitorContext } from '../context.js';
+
+export function describeStarted({ agent, folder }: PrivateTerminal): string {
+  return oneLine(`${agent} in ${withTilde(folder)}`);
+}
+
+/** Returns what may be left of it, for people. */
+export async function endStarted(
+  context: MonitorContext,
+  terminal: PrivateTerminal,
+): Promise<string[]> {
+  const what = describeStarted(terminal);
+  try {
+    await endSession(new HistoryClient(context, {}), terminal);
+    context.say(`Ended ${what}.`);
+    return [];
+  } catch {
+    return [`${what}: its terminal is closed, but a turn may continue in the background`];
+  } finally {
+    await closePrivateTerminal(terminal.socket);
+  }
+}
+
+/** Only the collector can stop a turn that runs in an agent's background service. */
+async function endSession(history: HistoryClient, { agent, session }: PrivateTerminal) {
+  if (session === undefined) return;
+  const found = await history.find(session);
+  for (const { sessionId, ...each } of found) {
+    if (each.sender !== OWNER || each.agent !== agent || each.session !== session) continue;
+    await history.call('POST /api/sessions/{sessionId}/end', { sessionId });
+  }
+}

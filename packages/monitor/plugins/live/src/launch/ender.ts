@@ -1,0 +1,134 @@
+// "End session", for the page, `aep end`, a handoff, uninstalling and the removal of a phone.
+import { OWNER } from '@aepkit/access';
+import { AGENTS } from '@aepkit/agents';
+import { isRunning, parseProcess } from '@aepkit/agents/process';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import { RouteError } from '@aepkit/plugin';
+import { delay, ignoreErrors, systemTimers } from '@aepkit/utils';
+
+import type { LiveSession } from '../session/live-session.js';
+import type { LiveSessionInfo } from '../session/services.js';
+import type { Sessions } from '../session/sessions.js';
+import { Channels } from '../steering/channels.js';
+import { findPane } from '../terminal/find-pane.js';
+import type { FindTerminal } from '../terminal/index.js';
+import { closePrivateTerminal, findPrivateTerminal } from '../terminal/private-terminal.js';
+
+const POLL_INTERVAL_MS = 100;
+/** How long an agent gets to react to a stop or a signal, in milliseconds. */
+const REACT_WITHIN_MS = 8000;
+
+interface EnderDeps {
+  readonly data: string;
+  readonly history: HistoryReader;
+  readonly sessions: Pick<Sessions, 'get'>;
+  readonly findTerminal: FindTerminal;
+}
+
+/** What belongs to one session alone. A background service has others too, so it's never here. */
+interface Target {
+  /** Of its private terminal. */
+  readonly socket?: string | undefined;
+  /** Result of `findAgentProcess`. */
+  readonly process?: string | undefined;
+  /** Whether the process ends its own turn when it's told to quit. */
+  readonly quitsCleanly: boolean;
+}
+
+export class Ender {
+  readonly #deps: EnderDeps;
+
+  constructor(deps: EnderDeps) {
+    this.#deps = deps;
+  }
+
+  async canEnd(summary: SessionSummary): Promise<boolean> {
+    return (await this.#findTarget(summary)) !== undefined;
+  }
+
+  /** Resolves once the agent can do nothing more. Rejects with RouteError `cannot-end`. */
+  async end(summary: SessionSummary): Promise<void> {
+    const target = await this.#findTarget(summary);
+    if (target === undefined) {
+      if (typeof summary.activity?.endedAt === 'number') return;
+      throw cannotEnd("aepkit can't end this session. Quit the agent in its terminal");
+    }
+
+    const { socket, process, quitsCleanly } = target;
+    const session = this.#deps.sessions.get(summary);
+    // Otherwise a service would work on without its terminal, and a process would seem to crash.
+    const isIdle = quitsCleanly || (await this.#stopTurn(summary, session));
+    if (socket !== undefined) await closePrivateTerminal(socket);
+    if (!(process === undefined ? isIdle : await endProcess(process))) {
+      throw cannotEnd('the agent may still be working in the background. Check its session');
+    }
+    if (session?.running !== undefined) await recordEnd(session);
+  }
+
+  async #findTarget(summary: SessionSummary): Promise<Target | undefined> {
+    // Another sender could use the id of a session of the owner.
+    if (summary.sender !== OWNER) return undefined;
+    const running = this.#deps.sessions.get(summary)?.running;
+    const process = running?.process;
+    const socket = (await findPrivateTerminal(this.#deps.data, summary))?.socket;
+    // A hook call can name any process, so the agent's own status or our terminal must confirm it.
+    if (running && (await quitsOnSignal(summary.agent, running))) {
+      return { socket, process, quitsCleanly: true };
+    }
+    if (socket === undefined) return undefined;
+    const isInside = process !== undefined && (await findPane(process))?.terminal.socket === socket;
+    return { socket, process: isInside ? process : undefined, quitsCleanly: false };
+  }
+
+  /** Returns whether no turn is open any more. */
+  async #stopTurn({ sessionId, agent }: SessionSummary, session: LiveSession | undefined) {
+    const { history, findTerminal } = this.#deps;
+    const findOpenRun = async () => {
+      const turn = (await history.sessions({ sessionId }))[0]?.activity?.recentTurns.at(-1);
+      return turn?.outcome === 'working' ? (turn.run ?? '') : undefined;
+    };
+    const run = await findOpenRun();
+    if (run === undefined || session === undefined) return run === undefined;
+
+    const channels = new Channels({ agent: await AGENTS.get(agent)?.(), session, findTerminal });
+    const [interrupt] = (await channels.findStop())?.attempts ?? [];
+    if (interrupt === undefined) return false;
+    await interrupt(run, () => true).catch(() => undefined);
+    return await waitUntil(async () => (await findOpenRun()) === undefined);
+  }
+}
+
+async function quitsOnSignal(agent: string, running: LiveSessionInfo): Promise<boolean> {
+  const isDeclared = (await AGENTS.get(agent)?.())?.steering?.quitsOnSigterm === true;
+  return isDeclared && !['unknown', 'gone'].includes(running.observe().state);
+}
+
+/** Returns whether the process is gone. */
+async function endProcess(name: string): Promise<boolean> {
+  for (const signal of ['SIGTERM', 'SIGKILL']) {
+    if (isRunning(name) === true) ignoreErrors(() => process.kill(parseProcess(name).pid, signal));
+    if (await waitUntil(() => isRunning(name) === false)) return true;
+  }
+  return false;
+}
+
+/** A background service reports the end a minute later, or never. */
+async function recordEnd(session: LiveSession): Promise<void> {
+  const payload = { session_id: session.name.session, hook_event_name: 'End' };
+  const events = [{ type: 'session.ended', data: { reason: 'normal' } }];
+  const options = { ceiling: 'none' as const, ...session.tracker?.saved.levels, events };
+  await session.store((adapter) => adapter.handle(payload, options));
+  session.tracker?.end();
+}
+
+async function waitUntil(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
+  const signal = AbortSignal.timeout(REACT_WITHIN_MS);
+  while (!(await isDone())) {
+    if (!(await delay(systemTimers, POLL_INTERVAL_MS, signal))) return await isDone();
+  }
+  return true;
+}
+
+function cannotEnd(message: string): RouteError {
+  return new RouteError(409, 'cannot-end', message);
+}
