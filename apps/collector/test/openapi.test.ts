@@ -393,6 +393,14 @@ it('each route answers as the description says', async () => {
   await get('launch-options');
   await get('sessions/{sessionId}/launch', undefined, { sessionId: any.sessionId });
   await change('DELETE /api/launch-options/interrupted');
+  const end = 'POST /api/sessions/{sessionId}/end';
+  check(
+    end,
+    await (await send(end, { path: { sessionId: 999_999 } })).json(),
+    'responses',
+    'default',
+  );
+  asked.add(end);
   // Their success needs tmux and an agent: see the tests of the plugin `launch`.
   for (const name of [
     ...['POST /api/launches', 'GET /api/launches/{id}'],

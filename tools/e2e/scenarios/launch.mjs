@@ -180,10 +180,17 @@ export const scenarios = [
   {
     name: 'reopen-after-a-crash',
     agents: ['claude', 'codex-shared', 'opencode2'],
+    settings: { replies: true },
     expects: 'A session that died with the collector is offered again, and continues where it was.',
     async run(t) {
       await steps.firstTurn(t);
       await t.letCollectorStartAgents();
+      // OpenCode would continue an open turn by itself.
+      const cutShort = t.agent.aepName === 'opencode' ? [] : ['Think it over'];
+      for (const prompt of cutShort) {
+        await steps.startThinking(t, prompt, { text: 'Too late.' });
+        await t.agree('before the crash', steps.WORKING);
+      }
       await crash(t);
       const { sessionId } = await latest(t);
       const options = () => t.aep.call('GET /api/launch-options');
@@ -192,16 +199,21 @@ export const scenarios = [
       const started = { state: 'started', sessionId };
       t.expectNow('reopened', await launch(t, `POST ${SESSION}/launch`, { sessionId }), started);
       await t.expect('once it is reopened', options, { interrupted: [] });
+      await t.expect('its row', () => latest(t), {
+        state: 'your-turn',
+        outcome: cutShort.length > 0 ? null : 'done',
+      });
       t.model.script('Count the refunds', [{ text: 'There are three.' }]);
       if (t.agent.aepName === 'claude-code') {
         await t.runAep('resume', String(sessionId));
         await t.idle('There are twelve.');
         await t.say('Count the refunds');
       } else {
-        const input = { sessionId, body: { prompt: 'Count the refunds' } };
-        t.expectNow('with a prompt', await launch(t, `POST ${SESSION}/launch`, input), started);
+        await reply(t, 'Count the refunds');
       }
-      await t.agree('in the same session', { prompts: ['Count the orders', /^Count the refunds/] });
+      await t.agree('in the same session', {
+        prompts: ['Count the orders', ...cutShort, /^Count the refunds/],
+      });
       t.expectNow('sessions', (await t.aep.sessions()).length, 1);
     },
   },

@@ -78,13 +78,22 @@ export const scenarios = [
       });
       const asJson = JSON.stringify(AWKWARD).slice(1, -1);
       t.expectNow('the model has the text as it was written', t.model.hasRead(asJson), true);
-
-      // Codex would keep this reply, and run it after some later prompt.
-      if (t.agent.aepName !== 'codex') return;
-      await t.idle('The route stays.');
+    },
+  },
+  {
+    name: 'reply-after-a-stop',
+    agents: ['codex', 'codex-shared'],
+    settings: { replies: true },
+    expects: 'Codex takes a reply after Esc, although it ignores its queue then.',
+    async run(t) {
       await startTurn(t, 'Think it over', 'Too late.');
       await t.escape();
-      await expectState(t, 'after Esc', { channel: null, obstacle: { code: 'interrupted' } });
+      await expectState(t, 'after Esc', PROMPT_NOW);
+      t.model.script('Leave the sandbox', [{ calls: [t.agent.runAsking('touch ~/escaped')] }]);
+      await send(t, 'Leave the sandbox');
+      await t.goesOn('its terminal shows the reply', 'Leave the sandbox');
+      await t.goesOn('it still asks there', t.agent.screen.asks);
+      await expectState(t, 'in that turn', { latest: { state: 'arrived' } });
     },
   },
   {

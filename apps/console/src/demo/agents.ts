@@ -83,7 +83,11 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
 
 const OBSTACLES: Readonly<Record<Script['state'], ReplyState['obstacle']>> = {
   idle: null,
-  asking: { code: 'asks-you', message: 'Answer the request first.' },
-  working: { code: 'no-way', message: 'In the demo, you can reply once this turn ends.' },
-  ended: { code: 'ended', message: 'This session has ended.' },
+  asking: { code: 'asks-you', message: 'Answer the request first.', isLasting: false },
+  working: {
+    code: 'no-way',
+    message: 'In the demo, you can reply once this turn ends.',
+    isLasting: true,
+  },
+  ended: { code: 'ended', message: 'This session has ended.', isLasting: true },
 };

@@ -40,7 +40,7 @@ export function NewSession() {
   return (
     <StartDialog
       title="New session"
-      note="Runs in tmux and asks for permission as usual."
+      note="Runs in tmux, in a mode that asks for permission."
       action={`Start ${agentName(agent)}`}
       {...{ starter, onStart }}
     >

@@ -21,7 +21,6 @@ function resume(sessionId: number, body: { id: string; prompt?: string }): Promi
 export function Resume({ session }: { session: Session }) {
   const { sessionId, agent } = session;
   const [text = '', setText] = useDraft(`resume ${sessionId}`);
-  const isOpen = useLoad('GET /api/sessions/{sessionId}/launch', { sessionId }).data?.isReopened;
   const starter = useStarter((started) => {
     setText();
     openStarted(started, agent);
@@ -30,18 +29,18 @@ export function Resume({ session }: { session: Session }) {
   const start = (): void => starter.start(body, (id) => resume(sessionId, { id, ...body }));
   return (
     <StartDialog
-      title={isOpen ? 'Send a prompt' : 'Resume session'}
-      note="Runs in tmux and asks for permission as usual."
-      action={isOpen ? 'Send' : `Resume in ${agentName(agent)}`}
+      title="Resume session"
+      note="Runs in tmux, in a mode that asks for permission."
+      action={`Resume in ${agentName(agent)}`}
       starter={starter}
-      onStart={isOpen && body.prompt === undefined ? undefined : start}
+      onStart={start}
     >
       <About session={session} />
       <PromptField
         autofocus
         rows={3}
         aria-label="Prompt"
-        placeholder={isOpen ? 'What’s next?' : 'What’s next? (optional)'}
+        placeholder="What’s next? (optional)"
         readOnly={starter.isBusy}
         value={text}
         onText={setText}

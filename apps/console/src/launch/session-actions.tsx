@@ -20,7 +20,6 @@ import { Banner } from '../ui/states.js';
 
 /** How a session can be carried on. The functions open their dialogs. */
 export interface CarryOnActions {
-  readonly isReopened?: boolean;
   readonly resume?: (() => void) | undefined;
   readonly handOff?: ((agent?: string) => void) | undefined;
   readonly end?: (() => void) | undefined;
@@ -50,7 +49,6 @@ function listActions(session: Session, launch: SessionLaunch): CarryOnActions {
   const handOff = (to?: string): void =>
     showLaunchDialog({ kind: 'continue', session, ...(to && { agent: to }) });
   return {
-    isReopened: launch.isReopened,
     resume: canResume ? () => showLaunchDialog({ kind: 'resume', session }) : undefined,
     handOff: agents.some((each) => each !== agent) ? handOff : undefined,
     suggested: isStranded ? suggestAgent(quotas, agent)?.agent : undefined,
@@ -87,15 +85,14 @@ function ContinueButton({ actions: { suggested = '', handOff } }: { actions: Car
 /** @param about names the session, where several have this button */
 export function ResumeButton({ actions, about }: { actions: CarryOnActions; about?: string }) {
   if (actions.resume === undefined) return null;
-  const text = actions.isReopened ? 'Send a prompt' : 'Resume';
   return (
     <Button
       variant={isPhone.value ? 'ghost' : 'secondary'}
-      label={about && `${text}: ${about}`}
+      label={about && `Resume: ${about}`}
       disabledReason={findOfflineReason()}
       onClick={actions.resume}
     >
-      {text}
+      Resume
     </Button>
   );
 }

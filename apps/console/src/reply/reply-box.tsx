@@ -18,15 +18,6 @@ import * as icons from '../ui/icons.js';
 import { useKeys } from '../ui/keys.js';
 import { useReply } from './use-reply.js';
 
-/** With these obstacles, there's no point in starting to write. */
-const PERMANENT_OBSTACLES: readonly string[] = [
-  'replies-off',
-  'unsupported',
-  'elsewhere',
-  'ended',
-  'no-way',
-];
-
 const STATE_NAMES: Readonly<Record<Reply['state'], string>> = {
   queued: 'Queued',
   sending: 'Sending…',
@@ -53,7 +44,7 @@ export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxPro
 
   const { latest, obstacle } = data;
   const isInUse = hasFocus || text !== '';
-  const isClosed = obstacle !== null && PERMANENT_OBSTACLES.includes(obstacle.code) && !isInUse;
+  const isClosed = obstacle?.isLasting === true && !isInUse;
   return (
     <div class="reply" aria-busy={isBusy}>
       <span class="sr-only" role="status">
@@ -218,14 +209,8 @@ function Closed({ obstacle, session }: { obstacle: ReplyObstacle; session: Sessi
 
 function Ended({ session }: { session: Session }) {
   const { resumeCommand } = useTerminal(session.sessionId);
-  const { resume, isReopened } = useCarryOn(session);
-  if (isReopened) {
-    return (
-      <div class="closed">
-        <p>{agentName(session.agent)} is open again, and waiting for your next prompt.</p>
-      </div>
-    );
-  }
+  const { resume } = useCarryOn(session);
+
   return (
     <div class="closed">
       <p>

@@ -33,7 +33,7 @@ const OPTIONS: LaunchOptions = {
   worktrees: [{ id: 'w1', project: '/code/shop', path: '/code/shop', branch: 'main' }],
   interrupted: [],
 };
-const SESSION_LAUNCH = { resumeObstacle: null, isReopened: false, worktree: 'w1' };
+const SESSION_LAUNCH = { resumeObstacle: null, canEnd: false, worktree: 'w1' };
 const LIMITED = { state: 'failed', outcome: 'limited' } as const;
 const CRASHED = { state: 'ended', outcome: 'crashed' } as const;
 const POLL_MS = 500;
@@ -262,24 +262,33 @@ it('the link in a notification opens the dialog once, and starts nothing', async
   expect([address.value.search, collector.writes]).toEqual(['', []]);
 });
 
-it('Resume takes an optional prompt, which an agent that is already open needs', async ({
-  collector,
-}) => {
-  const advance = await prepare(collector);
-  const session = buildSession(CRASHED);
-  await show(View, { session });
+it('Resume takes an optional prompt', async ({ collector }) => {
+  await prepare(collector);
+  await show(View, { session: buildSession(CRASHED) });
   await click(/^Resume/);
-  await click('Resume in Claude Code');
-  collector.respond('GET /api/sessions/{sessionId}/launch', {
-    ...SESSION_LAUNCH,
-    isReopened: true,
-  });
-  await advance({ state: 'started', sessionId: session.sessionId });
-  await click(/^Send a prompt/);
-  expect(enabledButtons()).not.toContain('Send');
+  expect(enabledButtons()).toContain('Resume in Claude Code');
   await type('Prompt', 'Go on');
-  await click('Send');
-  expect(listBodies(collector).map(({ prompt }) => prompt)).toEqual([undefined, 'Go on']);
+  await click('Resume in Claude Code');
+  expect(listBodies(collector).map(({ prompt }) => prompt)).toEqual(['Go on']);
+});
+
+it("a handoff warns if the old agent can't be ended", async ({ collector }) => {
+  await prepare(collector);
+  await show(View, { session: buildSession(LIMITED) });
+  await click(/Continue in Codex/);
+  expect(pageText()).toContain('Quit Claude Code in its terminal');
+});
+
+it('a session ends only after a confirmation', async ({ collector }) => {
+  await prepare(collector);
+  const route = 'POST /api/sessions/{sessionId}/end';
+  collector.respond(route, {});
+  const session = buildSession({ state: 'working' });
+  launchDialog.value = { kind: 'end', session };
+  await show(View, {});
+  expect([pageText(), collector.writes]).toEqual([expect.stringContaining('stops the'), []]);
+  await click('End session');
+  expect(collector.writes).toEqual([[route, { sessionId: session.sessionId }]]);
 });
 
 it('Reopen resumes the sessions that stay ticked, and then stops offering', async ({

@@ -47,7 +47,8 @@ function buildReply(state: Reply['state'], overrides: Partial<Reply> = {}): Repl
 }
 
 function blockedBy(code: ReplyObstacle['code']): ReplyState {
-  return { ...READY, channel: null, obstacle: { code, message: `Blocked: ${code}` } };
+  const isLasting = !['asks-you', 'sending', 'draft', 'no-input'].includes(code);
+  return { ...READY, channel: null, obstacle: { code, isLasting, message: `Blocked: ${code}` } };
 }
 
 /** Returns the bodies of the replies that the page has sent. */
@@ -316,3 +317,16 @@ describe('after sending', () => {
     expect(screen.queryByRole('textbox')).toBeNull();
   });
 });
+
+it.for([
+  ['no-way', false],
+  ['interrupted', false],
+  ['draft', true],
+] as const)(
+  'with the obstacle %s, a row offers Reply: %s',
+  async ([code, isOffered], { collector }) => {
+    collector.respond(READ, blockedBy(code));
+    await show(RowActions, { session: idleSession() });
+    expect(pageText().includes('Reply')).toBe(isOffered);
+  },
+);

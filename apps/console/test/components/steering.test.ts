@@ -232,7 +232,8 @@ describe('in the row of a session', () => {
     [{ sender: 'ann', state: 'your-turn' }, []],
     [{ agent: 'unknown' }, []],
     [{ agent: 'unknown', state: 'your-turn' }, []],
-  ] as const)('the row of a session with %j offers %j', async ([state, labels]) => {
+  ] as const)('the row of a session with %j offers %j', async ([state, labels], { collector }) => {
+    collector.respond('GET /api/sessions/{sessionId}/replies', { obstacle: null });
     await show(RowActions, { session: buildSession(state) });
     expect(enabledButtons()).toEqual(labels);
   });

@@ -163,6 +163,9 @@ it('on a phone, taps choose a range, and a review that is not sent stays a draft
   await hook('SessionEnd');
   await page.getByText('Not sent.').waitFor();
   await button(page, 'Copy 1 comment').waitFor();
+  await button(page, 'Preview').tap();
+  await button(page, 'Delete 1 comment').tap();
+  await page.getByText('Comments can be copied, but not sent. The session has ended.').waitFor();
 });
 
 it('Now marks the session that wrote last in a conflict, until the other one ends', async ({

@@ -40,7 +40,7 @@ async function standIn(page: Page, options: () => Promise<Partial<LaunchOptions>
     route.fulfill({ json: { ...OPTIONS, ...(await options()) } }),
   );
   await page.route('**/api/sessions/*/launch', (route) =>
-    route.fulfill({ json: { resumeObstacle: null, isReopened: false, worktree: 'shop' } }),
+    route.fulfill({ json: { resumeObstacle: null, canEnd: false, worktree: 'shop' } }),
   );
   await page.route(/\/api\/launches/, (route) => {
     if (route.request().method() === 'POST') starts.push(route.request().postDataJSON());

@@ -17,7 +17,7 @@ import { readEventsSync } from './diff-reader.js';
 import { correctEdits } from './edits.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
 import { ChangeCounter, noteChangedFiles, outdateCounts } from './net-changes.js';
-import { classifyError, endedInError, toOutcome } from './outcome.js';
+import { classifyError, endedInError, toSessionOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
 import { setBranch, setFolder, setProject } from './project.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
@@ -88,7 +88,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
     time,
     changed: (change) => changes.set(change.row, change),
   });
-  activity.outcome = toOutcome(activity.recentTurns.at(-1)?.outcome);
+  activity.outcome = toSessionOutcome(activity, activity.recentTurns.at(-1));
   for (const change of changes.values()) {
     noteLastCommand(activity, change);
     noteChangedFiles(activity, change);
@@ -314,6 +314,8 @@ function correctAnswer(step: Step): void {
 function startSession(step: Step): void {
   const { activity, data } = step;
   resume(step);
+  // After a quick restart, no end of the session comes between the crash and this.
+  if (activity.outcome === 'crashed') activity.readyAt = Math.max(activity.readyAt, step.time);
   setFolder(step);
   setLabel(step, stringAt(data, 'label'));
   setModel(step, stringAt(data, 'gen_ai.request.model'));

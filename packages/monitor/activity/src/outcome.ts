@@ -1,7 +1,7 @@
 // How turns end, in the words that people see.
 import type { JsonObject } from '@aepkit/envelope';
 
-import { stringAt } from './activity.js';
+import { type SessionActivity, stringAt } from './activity.js';
 import type { Outcome, Turn } from './rows.js';
 
 /** Names of the outcomes for people. */
@@ -27,6 +27,16 @@ const BY_TURN: Readonly<Record<Turn['outcome'], Outcome | null>> = {
 /** Returns how a turn has ended. Null while it's open, and without a turn. */
 export function toOutcome(outcome: Turn['outcome'] | undefined): Outcome | null {
   return outcome === undefined ? null : BY_TURN[outcome];
+}
+
+/** Returns the outcome of a session, from that of its latest turn. Resuming it clears a crash. */
+export function toSessionOutcome(
+  { readyAt, endedAt }: SessionActivity,
+  turn: Pick<Turn, 'outcome' | 'endedAt'> | undefined,
+): Outcome | null {
+  const isResumed = turn?.outcome === 'crashed' && readyAt > (turn.endedAt ?? Infinity);
+  if (!isResumed) return toOutcome(turn?.outcome);
+  return endedAt === null ? null : 'interrupted';
 }
 
 /** Whether an outcome is shown in red. */

@@ -1,5 +1,5 @@
 import type { LastCommand, Phase, SessionActivity } from './activity.js';
-import { endedInError, toOutcome } from './outcome.js';
+import { endedInError, toSessionOutcome } from './outcome.js';
 import { findPhase } from './phase.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
@@ -152,7 +152,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     clockAheadMs: activity.clockAheadMs,
 
     ...status,
-    outcome: toOutcome(turn && viewTurn(turn, status).outcome),
+    outcome: toSessionOutcome(activity, turn && viewTurn(turn, status)),
     turn:
       turn === undefined
         ? null

@@ -41,6 +41,20 @@ it.each<[string, Given]>([
   expect([activity.outcome, toOverview(activity, START).outcome]).toEqual([outcome, outcome]);
 });
 
+it.each([
+  [['session.ended'], 'crashed'],
+  [['session.ended', 'session.started'], null],
+  [['session.started'], null],
+  [['session.ended', 'session.started', 'x.codex.session.ended'], 'interrupted'],
+])('after a crash and %j, the outcome is %s', (types, outcome) => {
+  const event = writer();
+  const all = ['run.started', 'run.failed', ...types];
+  const { activity } = read(
+    all.map((type, at) => event(type, { at, data: { reason: 'crashed' } })),
+  );
+  expect([activity.outcome, toOverview(activity, START).outcome]).toEqual([outcome, outcome]);
+});
+
 it('an open turn has no outcome, until its session falls silent', () => {
   const activity = activityOf(['run.started'], ['run.finished'], ['run.started']);
   expect(toOverview(activity, START).outcome).toBeNull();

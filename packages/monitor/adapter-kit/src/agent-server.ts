@@ -12,6 +12,8 @@ export interface AgentServer {
   readonly runs: (call: CallServer, session: string) => Promise<boolean>;
   /** Ends a turn. It is called after `runs`, on the same connection. */
   readonly stop: (call: CallServer, session: string, run: string) => Promise<unknown>;
+  /** Starts a turn in an idle session, with that session's settings. It is called like `stop`. */
+  readonly startTurn?: (call: CallServer, session: string, prompt: string) => Promise<unknown>;
   /** Default: the server doesn't tell when a person is asked. */
   readonly prompts?: ServerPrompts;
 }

@@ -10,7 +10,10 @@ export interface Replies {
   readonly plugin?: true;
   /** Returns a command of the agent that gives a running session a prompt. It gets no shell. */
   readonly command?: (session: string, text: string) => readonly [string, ...string[]];
-  /** Whether the agent ignores `command` while its latest turn is one that was stopped. */
+  /**
+   * Whether the agent ignores `command` while its latest turn is one that was stopped. The reply
+   * then goes to the server of its `Steering`, or into the input of its `Startup`.
+   */
   readonly stallsAfterStop?: true;
   /** How to type into the agent's terminal. This needs an `observe` that knows when it is idle. */
   readonly terminal?: TerminalInput;

@@ -12,7 +12,6 @@ export const AGENTS: KnownAgent[] = [CLAUDE, CODEX, OPENCODE].map(({ agent, titl
   needsHold: false,
   canStop: true,
   untried: false,
-  takesReplies: true,
 }));
 
 const HOUR_MS = 3_600_000;

@@ -2,13 +2,15 @@
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
-import { agents, findOfflineReason, now } from '../../data/live.js';
+import { agents, findOfflineReason, minute, now } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
 import { api, isPaired } from '../../data/source.js';
 import { CarryOn } from '../../launch/entry.js';
 import { sessionHref } from '../../shell/route.js';
 import { useAction } from '../../ui/action.js';
 import { Button, LinkButton } from '../../ui/button.js';
 import { classes, visible } from '../../ui/format.js';
+import { isPhone } from '../../ui/hooks.js';
 import * as icons from '../../ui/icons.js';
 import { lazy } from '../../ui/lazy.js';
 import { isUnread } from './session-row.js';
@@ -23,7 +25,19 @@ function findAction({ agent, state, inferred, sender, phase }: Session): Action 
   const known = sender === 'owner' ? agents.value.get(agent) : undefined;
   if (state === 'working' && known?.canStop) return phase?.name === 'paused' ? 'Resume' : 'Stop';
   const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
-  return isIdle && known?.takesReplies ? 'Reply' : undefined;
+  return isIdle && known ? 'Reply' : undefined;
+}
+
+/** Only the collector can tell whether a session takes a reply. A phone has none of the buttons. */
+function useRowAction(session: Session): Action | undefined {
+  const { sessionId, lastAt } = session;
+  const action = findAction(session);
+  const input = action === 'Reply' && isPaired() && !isPhone.value ? { sessionId } : undefined;
+  const revision = `${lastAt} ${minute.value}`;
+  const { data } = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
+  return action === 'Reply' && (data === undefined || data.obstacle?.isLasting)
+    ? undefined
+    : action;
 }
 
 function needsReview({ turn, review }: Session): boolean {
@@ -34,10 +48,10 @@ export function RowActions({ session }: { session: Session }) {
   // An open dialog stays if the session changes its state.
   const [open, setOpen] = useState<Action>();
   const { run, alert } = useAction();
+  const action = useRowAction(session);
   if (!isPaired()) return null;
 
   const { sessionId, name, lastAt } = session;
-  const action = findAction(session);
   const Dialog = open && DIALOGS[open];
   const body = { seenAt: Math.max(now.peek(), lastAt) };
   const dismiss = () => api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body });

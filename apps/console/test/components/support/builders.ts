@@ -22,7 +22,6 @@ export function buildAgent(overrides: Partial<KnownAgent> = {}): KnownAgent {
     needsHold: false,
     canStop: true,
     untried: false,
-    takesReplies: true,
     ...overrides,
   };
 }

@@ -34,6 +34,8 @@ export const server: AgentServer = {
       stopSubagents(call, session),
     ]);
   },
+  startTurn: (call, threadId, text) =>
+    call('turn/start', { threadId, input: [{ type: 'text', text }] }),
   prompts: {
     canAnswer: (payload) => ['Bash', 'apply_patch'].includes(ownString(payload, 'tool_name') ?? ''),
     watch: (connection, session) => new PromptWatch(connection, session).run(),

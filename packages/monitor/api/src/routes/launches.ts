@@ -74,7 +74,6 @@ export type Launch = Data<typeof LAUNCH>;
 const SESSION_LAUNCH = Type.Object({
   resumeObstacle: nullable(LAUNCH_OBSTACLE),
   canEnd: Type.Boolean(),
-  isReopened: Type.Boolean(),
   worktree: nullable(METADATA),
   handoffObstacle: Type.Optional(LAUNCH_OBSTACLE),
 });
@@ -82,8 +81,6 @@ const SESSION_LAUNCH = Type.Object({
  * How a session can be carried on.
  * - `resumeObstacle` is null if it can be resumed now.
  * - `canEnd`: its agent is open, and aepkit can end it. A handoff then does so.
- * - `isReopened`: its agent is open again, but only reports that with the next prompt. Resume it
- *   with a `prompt` to send one.
  * - `worktree` is the `id` of its checkout, or null if no agent may be started there.
  * - `handoffObstacle` is set if the settings of `agent` have changed there since its last start.
  */

@@ -26,9 +26,11 @@ const REPLY_OBSTACLE = Type.Object({
     'not-taken',
   ]),
   message: METADATA,
+  isLasting: Type.Boolean(),
 });
 /**
  * Why a session does not take a reply now, or why a reply was not sent. `message` is for people.
+ * With `isLasting`, waiting or answering won't remove it, so say so before anyone starts to write.
  */
 export type ReplyObstacle = Data<typeof REPLY_OBSTACLE>;
 

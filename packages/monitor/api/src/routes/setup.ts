@@ -33,13 +33,12 @@ const KNOWN_AGENT = Type.Object({
   needsHold: Type.Boolean(),
   canStop: Type.Boolean(),
   untried: Type.Boolean(),
-  takesReplies: Type.Boolean(),
   hooks: Type.Optional(HOOK_STATE),
 });
 /**
  * An agent. `limits` say what aepkit cannot see of it. With `needsHold`, aepkit can answer its
  * permission prompts only if the hooks have `--hold`. With `canStop`, it has a way to be
- * stopped, and with `takesReplies` one for a reply. An `untried` adapter follows the documents of
+ * stopped. An `untried` adapter follows the documents of
  * the agent, and has never run with it.
  */
 export type KnownAgent = Data<typeof KNOWN_AGENT>;

@@ -49,7 +49,7 @@ async function reply(
       query: { current: true },
       problem: 'name the session that you want to reply to',
     }));
-  const text = await readReply(context, words, flags.takeBack === true);
+  const given = await readReply(context, words, flags.takeBack === true);
   const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);
   if (history.isOffline) throw new CliError('a reply needs a running collector');
@@ -60,7 +60,9 @@ async function reply(
     return;
   }
 
+  // Before asking, so that nobody writes a reply that can't be sent.
   const { kind, when } = checkChannel(state, flags.note === true);
+  const text = given ?? (await (await import('../prompts.js')).askText(context, 'Your reply'));
   const after = state.latest?.id ?? null;
   const body = { id: randomUUID(), text, kind, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
@@ -74,11 +76,9 @@ async function reply(
   context.say(kind === 'note' ? 'Delivered as a note.' : 'Delivered.');
 }
 
+/** Returns undefined if the person has to be asked for it. */
 async function readReply(context: MonitorContext, words: readonly string[], isTakingBack: boolean) {
-  if (words.length === 0 && !isTakingBack && hasTerminal(context)) {
-    const { askText } = await import('../prompts.js');
-    return await askText(context, 'Your reply');
-  }
+  if (words.length === 0 && !isTakingBack && hasTerminal(context)) return undefined;
   if (isTakingBack === words.length > 0) {
     throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
   }

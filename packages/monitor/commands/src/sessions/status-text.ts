@@ -127,7 +127,8 @@ function describe(session: Session, now: number, limits: Limits): string {
   if (session.state === 'asks-you') return describeRequest(session);
   if (session.state === 'working') return describeProgress(session, now);
   if (isPlainSession(session, AGENTS)) return `${session.agent} sent ${session.lastType}`;
-  if (session.outcome === null) return 'Waiting for the first prompt';
+  if (session.turn === null) return 'Waiting for the first prompt';
+  if (session.outcome === null) return 'Ready for a prompt';
   const message = toPlainText(session.turn?.answer ?? '');
   return [formatStatus(session), ...describeResult(session, now, limits), message]
     .filter((part) => part !== '')

@@ -16,8 +16,6 @@ import { MOD } from '../../../ui/keys.js';
 import { formatReview, REVIEW_HEADING } from './comment.js';
 import type { Draft, OpenDraft } from './draft.js';
 
-/** These pass by themselves, or with a key in the terminal. After any other, Send becomes Copy. */
-const PASSING: readonly string[] = ['asks-you', 'sending', 'draft', 'no-input'];
 const UNCONFIRMED =
   'Your comments may not have arrived. Check the terminal before you resend them.';
 
@@ -70,7 +68,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
         Copy {count}
       </CopyButton>
     );
-  if (comments.length === 0 && !sent) return null;
+  if (comments.length === 0 && !sent) return <CopyOnly reason={copyReason} />;
   return (
     <section class="send-bar" aria-label="Your review" aria-busy={isBusy}>
       {sent && (
@@ -122,6 +120,16 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
         </Dialog>
       )}
     </section>
+  );
+}
+
+/** Warns before anyone writes a review that can't be sent. */
+function CopyOnly({ reason }: { reason: string | undefined }) {
+  if (reason === undefined) return null;
+  return (
+    <div class="send-bar">
+      <p class="small dim">Comments can be copied, but not sent. {reason}</p>
+    </div>
   );
 }
 
@@ -180,7 +188,7 @@ function findCopyReason(state: ReplyState | undefined, error: unknown, text: str
     return 'This review is too long for one reply. Copy it, and paste it into the terminal.';
   }
   const obstacle = state?.obstacle;
-  return obstacle && !PASSING.includes(obstacle.code) ? obstacle.message : undefined;
+  return obstacle?.isLasting ? obstacle.message : undefined;
 }
 
 function describeChannel(state: ReplyState | undefined, agent: string): string | undefined {

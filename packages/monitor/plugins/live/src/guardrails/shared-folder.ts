@@ -142,12 +142,15 @@ export class SharedFolderGuard implements SessionPart {
 
   async #findThreats(actions: readonly GitAction[], run: string): Promise<Threat[]> {
     const threats: Threat[] = [];
+    // After a handoff, the earlier session's work is this one's.
+    const continues = (await this.#readSummary())?.activity?.continues;
+    const others = this.#findOthers().filter((other) => other.#session.name.session !== continues);
     for (const action of actions) {
       const effect = THREATS.find((each) => each === action.effect);
       if (effect === undefined) continue;
       // A person may have staged anything, but asking before every plain commit would be useless.
       const takesAny = action.takes.some((change) => change !== 'staged');
-      const files = (await this.#findCovered(action, this.#findOthers())).filter(
+      const files = (await this.#findCovered(action, others)).filter(
         ({ edit }) =>
           (takesAny || edit.state === 'staged') &&
           !(effect === 'commit' && this.#staged.get(edit) === run),

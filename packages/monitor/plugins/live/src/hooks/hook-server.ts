@@ -88,7 +88,7 @@ export class HookServer {
   readonly #lastProbes = new Map<string, string>();
   readonly #rejectedCalls = new Map<string, number>();
   readonly #spools: HookSpools;
-  readonly #reconciler: Reconciler;
+  readonly reconciler: Reconciler;
   readonly #projects: ProjectRecorder;
   readonly #largeCalls: LargeCalls;
   readonly #proofs: HookProofs;
@@ -134,16 +134,16 @@ export class HookServer {
         });
       },
       beforeCall: (record, { principal }) =>
-        principal.isHook === true ? this.#reconciler.beforeCall(record) : undefined,
+        principal.isHook === true ? this.reconciler.beforeCall(record) : undefined,
       consultSources: (record, { principal }) =>
-        principal.isHook === true ? this.#reconciler.consultSources(record) : {},
+        principal.isHook === true ? this.reconciler.consultSources(record) : {},
       // Only the agents of the owner can be steered. Others claim a session when it asks.
       findClaimant: (agent, { principal }) =>
         principal.isHook === true ? this.sessions.targets.find(agent) : undefined,
       onStored: (record, { principal }) => {
         this.#lastCalls.add(record.agent);
         // Files and processes are read with the rights of the owner, so nobody else may name them.
-        if (principal.isHook === true) this.#reconciler.hookCalled(record);
+        if (principal.isHook === true) this.reconciler.hookCalled(record);
       },
       onEvents: (name, events) => this.sessions.get(name)?.onEvents(events),
       onProbe: ({ agent, session }) => {
@@ -196,7 +196,7 @@ export class HookServer {
       findProjects: this.#projects.catchUp,
       log,
     });
-    this.#reconciler = new Reconciler({
+    this.reconciler = new Reconciler({
       createAdapter: (agent) => this.#createTranscriptAdapter(agent),
       readStep: (step, adapter, options) => {
         const caller = FROM_TRANSCRIPTS.principal;
@@ -221,7 +221,7 @@ export class HookServer {
       adapters,
       approvals: this.approvals,
       hookIngest,
-      catchUp: (session) => this.#reconciler.catchUp(session),
+      catchUp: (session) => this.reconciler.catchUp(session),
       ignored: deps.host.ignored,
       log,
     };
@@ -245,7 +245,7 @@ export class HookServer {
       sessions,
       serverPrompts,
       largeCalls: this.#largeCalls,
-      reconciler: this.#reconciler,
+      reconciler: this.reconciler,
       onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
     });
     // The owner's calls come by socket, port and spool in turn, and must have one sender.
@@ -284,14 +284,14 @@ export class HookServer {
       holdMs: this.#approvalTimes.get(agent) ?? 0,
       capture,
       categories,
-      signals: this.#reconciler.describeSignals(agent),
+      signals: this.reconciler.describeSignals(agent),
       waiting: spooled === undefined ? undefined : (spooled.get(agent) ?? 0),
     });
   }
 
   /** Reads what the previous collector saved. Call it before the first hook call. */
   async load(): Promise<void> {
-    await Promise.all([this.#reconciler.load(), this.imports.loaded]);
+    await Promise.all([this.reconciler.load(), this.imports.loaded]);
   }
 
   /** Returns the hook calls that were lost in the last week. */
@@ -310,7 +310,7 @@ export class HookServer {
     const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
     const otherSpools = values.spool === 'off' ? [] : spoolFolders(url, values);
     void this.#spools.watch([...ownSpools, ...otherSpools]);
-    void this.#reconciler.watch();
+    void this.reconciler.watch();
     void this.#projects.watch();
     // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that
     // wait in a spool.
@@ -359,7 +359,7 @@ export class HookServer {
   async stop(): Promise<void> {
     // Close the sockets first, so that new hook calls go to the spool.
     const closed = Promise.all(this.#socketClosers.map((close) => close()));
-    await Promise.all([this.sessions.close(), this.imports.close(), this.#reconciler.close()]);
+    await Promise.all([this.sessions.close(), this.imports.close(), this.reconciler.close()]);
     await this.#projects.close();
     await closed;
     await this.#proofs.removeHookKey();

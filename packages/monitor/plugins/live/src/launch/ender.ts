@@ -115,7 +115,7 @@ async function endProcess(name: string): Promise<boolean> {
 /** A background service reports the end a minute later, or never. */
 async function recordEnd(session: LiveSession): Promise<void> {
   const payload = { session_id: session.name.session, hook_event_name: 'End' };
-  const events = [{ type: 'session.ended', data: { reason: 'normal' } }];
+  const events = [{ type: 'session.ended', data: { reason: 'normal' } }] as const;
   const options = { ceiling: 'none' as const, ...session.tracker?.saved.levels, events };
   await session.store((adapter) => adapter.handle(payload, options));
   session.tracker?.end();

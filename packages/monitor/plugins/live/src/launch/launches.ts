@@ -98,7 +98,7 @@ export class Launches {
 
   async #start(id: string, plan: LaunchPlan): Promise<Launch> {
     const { agent, folder } = plan;
-    const socket = await this.#findOrOpenTerminal(plan);
+    const socket = await this.#openTerminal(plan);
     const launch: Launch = {
       id,
       agent: agent.name,
@@ -121,20 +121,12 @@ export class Launches {
     return launch;
   }
 
-  async #findOrOpenTerminal(plan: LaunchPlan): Promise<string> {
+  async #openTerminal(plan: LaunchPlan): Promise<string> {
     const { agent, folder, session, continues, startedBy, args, env } = plan;
     const { data } = this.#deps;
-    const terminals = await listPrivateTerminals(data);
-    const reopened = terminals.find(
-      (each) => session !== undefined && each.agent === agent.name && each.session === session,
-    );
-    if (reopened !== undefined && this.#followers.has(reopened.socket)) refuse(obstacle('running'));
-
-    // Using an open terminal counts towards the hour too, or such calls could flood the audit log.
-    const limit = this.checkLimits(reopened === undefined ? terminals : []);
+    const limit = this.checkLimits(await listPrivateTerminals(data));
     if (limit !== undefined) refuse(limit);
     this.#startTimes.push(performance.now());
-    if (reopened !== undefined) return reopened.socket;
     const options = { folder, session, continues, startedBy, args, env, isRemote: true };
     return await startAgent(data, agent, options);
   }

@@ -21,7 +21,7 @@ const NEXT_SESSION_MS = 5000;
 
 interface MatcherDeps {
   readonly data: string;
-  readonly sessions: Pick<Sessions, 'all'>;
+  readonly sessions: Pick<Sessions, 'all' | 'get'>;
   /** Called before a terminal gets its first session. */
   readonly onFirstSession: (terminal: PrivateTerminal, name: SessionName) => Promise<void>;
 }
@@ -60,7 +60,14 @@ export class Matcher {
     const terminal = known ?? (await findTerminal(session, terminals));
     if (terminal === undefined) return;
     if (terminal.session === undefined) await this.#deps.onFirstSession(terminal, name);
+    else if (known === undefined) this.#leave({ agent: name.agent, session: terminal.session });
     await noteSession(terminal.socket, name.session);
+  }
+
+  /** An agent that never reported a session doesn't report leaving it either. */
+  #leave(name: SessionName): void {
+    const tracker = this.#deps.sessions.get(name)?.tracker;
+    if (tracker?.isReopened === true) tracker.replace();
   }
 }
 

@@ -101,10 +101,9 @@ export class Planner {
   ): Promise<Pick<LaunchPlan, 'agent' | 'folder' | 'session'> | LaunchObstacle> {
     const { activity, session } = summary;
     if (activity === undefined || !isLocal(summary)) return obstacle('elsewhere');
-    // What a person has reopened at the machine may run in a mode that skips permissions.
-    const isOpenLocally = async () =>
-      (await findPrivateTerminal(this.#deps.data, summary))?.isRemote === false;
-    if (this.#deps.isLive(summary) || (await isOpenLocally())) return obstacle('running');
+    if (this.#deps.isLive(summary) || (await findPrivateTerminal(this.#deps.data, summary))) {
+      return obstacle('running');
+    }
     if (!isPlainId(session)) return obstacle('unsupported', 'this session');
     const agent = await findAgent(summary.agent);
     if ('code' in agent) return agent;

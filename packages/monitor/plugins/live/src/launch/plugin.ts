@@ -7,6 +7,7 @@ import { backgroundTimers, delay, ownString } from '@aepkit/utils';
 
 import { recordHandoff } from '../handoff/link.js';
 import { USAGE_LIMITS } from '../limits/index.js';
+import { REOPEN_SESSION } from '../session/services.js';
 import type { SessionName } from '../session/session-name.js';
 import { SESSIONS } from '../session/sessions.js';
 import { checkSharedStore } from '../shared-store.js';
@@ -19,6 +20,7 @@ import { Launches } from './launches.js';
 import { LOCAL_STARTS, LocalStarts } from './local-starts.js';
 import { Matcher } from './matcher.js';
 import { Planner } from './planner.js';
+import { watchReopened } from './reopened.js';
 import { optionRoutes, startRoutes } from './routes.js';
 import { StartWatcher } from './start-watcher.js';
 import { Worktrees } from './worktrees.js';
@@ -48,6 +50,7 @@ export const launchPlugin = definePlugin({
     history: HISTORY,
     data: DATA_FOLDER,
     sessions: SESSIONS,
+    reopen: REOPEN_SESSION,
     readLimits: optional(USAGE_LIMITS),
     setAlternatives: optional(ALTERNATIVES),
   },
@@ -117,9 +120,14 @@ export const launchPlugin = definePlugin({
       await endStartedBy(cleanup, device).catch(warn('cannot end the sessions of a device'));
     });
 
+    const { reopen } = services;
+    const pollReopened = reopen && watchReopened({ data, reopen, closing: closing.signal, log });
     const match = async (): Promise<void> => {
       while (await delay(backgroundTimers, MATCH_INTERVAL_MS, closing.signal)) {
-        await matcher.poll().catch((err: unknown) => log.debug({ err }, 'cannot reach a terminal'));
+        await matcher
+          .poll()
+          .then(pollReopened)
+          .catch((err: unknown) => log.debug({ err }, 'cannot reach a terminal'));
       }
     };
     let matching: Promise<void> | undefined;

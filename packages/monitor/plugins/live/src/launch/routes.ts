@@ -8,7 +8,7 @@ import { RouteError } from '@aepkit/plugin';
 import { describeCaller } from '@aepkit/plugin-core';
 import { appendAudit } from '@aepkit/plugin-core/audit-log';
 
-import { findPrivateTerminal, listPrivateTerminals } from '../terminal/private-terminal.js';
+import { listPrivateTerminals } from '../terminal/private-terminal.js';
 import type { Ender } from './ender.js';
 import type { Interrupted } from './interrupted.js';
 import type { Launches, LaunchPlan } from './launches.js';
@@ -66,7 +66,7 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     const summary = await findSession(history, sessionId);
     const refusal = planner.checkCaller(caller);
     if (refusal !== undefined) {
-      return { resumeObstacle: refusal, canEnd: false, isReopened: false, worktree: null };
+      return { resumeObstacle: refusal, canEnd: false, worktree: null };
     }
 
     const plan = await planner.checkResume(summary);
@@ -77,7 +77,6 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     return {
       resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
       canEnd: await deps.ender.canEnd(summary),
-      isReopened: isResumable && (await findPrivateTerminal(data, summary)) !== undefined,
       worktree: checkout?.id ?? null,
       ...(handoffObstacle && { handoffObstacle }),
     };

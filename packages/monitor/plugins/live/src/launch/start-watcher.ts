@@ -60,7 +60,7 @@ export class StartWatcher implements PartDefinition {
         const { type, cause = '', data } = event;
         // Other senders have none, and neither has an agent that another one runs in its sandbox.
         const process = session.tracker?.process;
-        if (process === undefined) return;
+        if (process === undefined || session.tracker?.isReopened === true) return;
         if (type === 'session.started' && process !== startedIn) {
           startedIn = process;
           const origin = {

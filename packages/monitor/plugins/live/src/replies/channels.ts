@@ -1,12 +1,13 @@
 // Picks the channel that delivers a reply to an agent, from those that its adapter declares.
-import type { Replies } from '@aepkit/adapter-kit';
-import { isPlainId } from '@aepkit/agents';
+import type { Replies, TerminalInput } from '@aepkit/adapter-kit';
+import { type Agent, isPlainId } from '@aepkit/agents';
 import type { Reply } from '@aepkit/api';
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionName } from '../session/session-name.js';
+import { findServer } from '../steering/agent-server.js';
 import type { ObstacleCode } from './obstacles.js';
 import type { Typist } from './typing.js';
 
@@ -26,6 +27,7 @@ export interface Channel {
 /** A session that gets a reply. */
 export interface Recipient {
   readonly name: SessionName;
+  readonly agent?: Agent | undefined;
   readonly replies: Replies;
   /** Whether a turn is open. The reply then waits, so the input line does not matter yet. */
   readonly isWorking: boolean;
@@ -65,14 +67,44 @@ async function findPromptChannel(
 ): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   const { plugin, command, terminal } = replies;
+  // Until its agent has reported it, the terminal is all that we know of a reopened session.
+  if (deps.session.running?.isReopened === true) {
+    return await throughTerminal(deps, recipient, recipient.agent?.startup?.input);
+  }
   if (plugin === true && deps.session.plugin.isListening()) {
     return { kind: 'prompt', send: (text) => deps.session.plugin.send({ type: 'prompt', text }) };
   }
   if (command !== undefined && isPlainId(name.session)) {
-    if (replies.stallsAfterStop === true && recipient.isInterrupted) return 'interrupted';
+    if (replies.stallsAfterStop === true && recipient.isInterrupted) {
+      return await findChannelAfterStop(deps, recipient);
+    }
     const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
     return { kind: 'prompt', isSlow: true, send };
   }
+  return await throughTerminal(deps, recipient, terminal);
+}
+
+async function findChannelAfterStop(
+  deps: ChannelDeps,
+  recipient: Recipient,
+): Promise<Channel | ObstacleCode> {
+  const { agent, name } = recipient;
+  const startTurn = agent?.steering?.server?.startTurn;
+  const useServer = agent && (await findServer(agent, name.session));
+  if (startTurn !== undefined && useServer !== undefined) {
+    const send: Channel['send'] = (text) =>
+      useServer((call) => startTurn(call, name.session, text));
+    return { kind: 'prompt', send };
+  }
+  const typed = await throughTerminal(deps, recipient, agent?.startup?.input);
+  return typed === 'no-way' ? 'interrupted' : typed;
+}
+
+async function throughTerminal(
+  deps: ChannelDeps,
+  recipient: Recipient,
+  terminal: TerminalInput | undefined,
+): Promise<Channel | ObstacleCode> {
   if (terminal === undefined) return 'no-way';
   const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
   const obstacle = await deps.typist.findObstacle(terminal, recipient.isWorking);

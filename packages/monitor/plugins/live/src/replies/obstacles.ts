@@ -14,10 +14,11 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string, replies: Replies) 
   'no-way': (title, { terminal }) =>
     terminal === undefined
       ? `To reply from here, restart ${title} so that it connects to aepkit.`
-      : `To reply from here, run ${title} in tmux, Zellij or kitty.`,
+      : `To reply from here, start ${title} with aep new, or in tmux, Zellij or kitty.`,
   draft: () => "There's unsent text in its terminal. Send or delete that first.",
   'no-input': () => "Its terminal isn't showing the input line.",
-  interrupted: (title) => `After a stopped turn, ${title} only takes a prompt in its terminal.`,
+  interrupted: (title) =>
+    `After a stopped turn, ${title} needs its next prompt in its terminal. To avoid that, start it with aep new.`,
   'turn-ended': () => 'The turn failed or was stopped.',
   overtaken: () => 'Another turn started first.',
   restarted: () => "aepkit restarted, and your privacy setting doesn't let it save this text.",
@@ -26,6 +27,15 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string, replies: Replies) 
     `aepkit couldn't deliver it to ${title}. Check its terminal and aepkit's log.`,
 };
 
+const LASTING: readonly ObstacleCode[] = [
+  'replies-off',
+  'unsupported',
+  'elsewhere',
+  'ended',
+  'no-way',
+  'interrupted',
+];
+
 export const OBSTACLE_CODES = Object.keys(MESSAGES) as readonly ObstacleCode[];
 
 /** Returns an obstacle with its sentence for people, given the agent's name and channels. */
@@ -33,5 +43,5 @@ export function describeObstacle(
   code: ObstacleCode,
   { title, replies }: { readonly title: string; readonly replies: Replies },
 ): ReplyObstacle {
-  return { code, message: MESSAGES[code](title, replies) };
+  return { code, message: MESSAGES[code](title, replies), isLasting: LASTING.includes(code) };
 }

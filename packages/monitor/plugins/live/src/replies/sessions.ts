@@ -52,6 +52,7 @@ export async function readSession(
   return {
     sessionId,
     name,
+    agent,
     title: agent?.hookSettings.title ?? 'This agent',
     replies: agent?.replies ?? {},
     turn: activity.turns,

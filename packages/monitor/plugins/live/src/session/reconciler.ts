@@ -27,6 +27,7 @@ import type { ProjectRecorder } from '../projects/project-recorder.js';
 import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
 import type { LiveSession } from './live-session.js';
 import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
+import type { SessionName } from './session-name.js';
 import type { Sessions } from './sessions.js';
 import {
   storeBranch,
@@ -160,6 +161,15 @@ export class Reconciler {
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
 
+  /** Follows an ended session that is open again in a process, which hasn't reported that. */
+  async reopen({ agent, session }: SessionName, process: string): Promise<void> {
+    if (this.#deps.sessions.find({ agent, session }) !== undefined) return;
+    // Only a hook call says what may be stored.
+    const levels = { ceiling: 'none', ceilings: {} } as const;
+    const saved = { agent, session, levels, process, isAgentProcess: true, isReopened: true };
+    if (this.#follow(saved) !== undefined) await storeResume(this.#deps, saved);
+  }
+
   /** Notes the paths of a hook call that was stored. */
   setPaths(record: HookRecord, paths: Pick<ReadCall, 'transcript' | 'folder'>): void {
     const saved = this.#deps.sessions.get(record)?.tracker?.saved;
@@ -276,12 +286,12 @@ export class Reconciler {
       this.#deps.log.warn({ err, agent: tracker.saved.agent }, 'cannot follow a session');
     }
     tracker.isFailing = errors.length > 0;
-    if (tracker.isOver) session.tracker = undefined;
+    if (tracker.isOver && session.tracker === tracker) session.tracker = undefined;
   }
 
   async #readTranscript(tracker: Tracker): Promise<void> {
     const { saved, transcript } = tracker;
-    if (transcript === undefined) return;
+    if (transcript === undefined || saved.isReopened === true) return;
     if ((await tracker.resumeIfRewound()) && (await this.#isStored(tracker))) {
       await storeResume(this.#deps, saved);
     }

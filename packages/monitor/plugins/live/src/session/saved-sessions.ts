@@ -24,6 +24,8 @@ export interface SavedSession {
   process?: string | undefined;
   /** Whether `process` is the agent, and not a program that lives for one hook call. */
   isAgentProcess: boolean;
+  /** Whether we have seen it open again, while its agent has yet to report that. */
+  isReopened?: boolean | undefined;
 }
 
 export interface SavedSessions {
@@ -46,6 +48,7 @@ const SESSION = Type.Object({
   startFolder: Type.Optional(Type.String()),
   process: Type.Optional(Type.String()),
   isAgentProcess: Type.Boolean(),
+  isReopened: Type.Optional(Type.Boolean()),
 });
 
 export const SAVED_SESSIONS: StateDefinition<SavedSessions> = {

@@ -8,6 +8,8 @@ import type { SessionName } from './session-name.js';
 export interface LiveSessionInfo {
   /** Process of the agent, for `@aepkit/agents/process`. It may have ended. */
   readonly process: string | undefined;
+  /** Whether it's open again in a terminal of ours, while its agent has yet to report that. */
+  readonly isReopened?: boolean;
   /** Whether its capture level allows numbers. */
   readonly allowsNumbers: boolean;
   /** Whether its capture level allows the text of a request. */
@@ -42,3 +44,8 @@ export const LIVE_SESSIONS = defineService<LiveSessions>('@aepkit/plugin-live/li
 export const HOOK_SOCKET = defineService<
   ((path: string, handle: RouteHandler) => void) | undefined
 >('@aepkit/plugin-live/socket');
+
+/** Follows an ended session again, in a process. Undefined if collectors share a database. */
+export const REOPEN_SESSION = defineService<
+  ((name: SessionName, process: string) => Promise<void>) | undefined
+>('@aepkit/plugin-live/reopen');

@@ -84,6 +84,10 @@ export class Tracker implements LiveSessionInfo {
     return this.saved.process;
   }
 
+  get isReopened(): boolean {
+    return this.saved.isReopened === true;
+  }
+
   get allowsNumbers(): boolean {
     return this.saved.levels.ceiling !== 'none';
   }
@@ -144,6 +148,7 @@ export class Tracker implements LiveSessionInfo {
     if (isStart(record)) {
       this.#endedAt = undefined;
       this.#isReplaced = false;
+      saved.isReopened = undefined;
     }
     if (events.some(({ type }) => type === 'run.started')) this.#firstRunAt ??= Date.now();
     if (events.some(({ type }) => type === 'session.ended')) this.end();
@@ -192,15 +197,20 @@ export class Tracker implements LiveSessionInfo {
 
   /** Looks at the sources now. Never throws. */
   observe(isAsking = false): Observation {
-    const { session, process, isAgentProcess } = this.saved;
+    const { process, isAgentProcess } = this.saved;
     const isAlive = process === undefined ? undefined : isRunning(process);
     const isRebooted = process !== undefined && isFromEarlierBoot(process);
     if (this.#isReplaced || (isAgentProcess && (isAlive === false || isRebooted))) {
       return { state: 'gone', since: this.#seenAliveAt };
     }
     if (isAlive === true) this.#noteAlive();
+    // Its transcript may still end in the middle of the turn in which it crashed.
+    if (this.isReopened) return { state: 'idle', since: this.#calledAt };
+    return this.#askAgent(isAlive === true ? parseProcess(process ?? '').pid : undefined, isAsking);
+  }
 
-    const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
+  #askAgent(pid: number | undefined, isAsking: boolean): Observation {
+    const { session } = this.saved;
     const { turn, account } = this.transcript ?? {};
     const observation = this.#sources.observer({ session, pid, turn, isAsking, account });
     if (observation.state === 'busy') this.#seenBusyAt = Date.now();

@@ -26,7 +26,7 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
 
       const agents = Array.from(AGENTS, async ([agent, load]) => {
         const loaded = await load();
-        const { hookSettings, adapter, coverage, replies } = loaded;
+        const { hookSettings, adapter, coverage } = loaded;
         return {
           agent,
           title: hookSettings.title,
@@ -37,7 +37,6 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
             adapter.questions.PermissionRequest === 'afterwards' &&
             loaded.steering?.server?.prompts === undefined,
           untried: coverage.recordedVersion === undefined,
-          takesReplies: server !== undefined && replies !== undefined,
           canStop: server !== undefined && findAbilities(loaded).stops,
           hooks: await findHookState?.(agent),
         };

@@ -1,9 +1,11 @@
 // A client for the server of an agent: JSON-RPC over a WebSocket on a Unix socket.
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 
 import type { CallServer, ServerConnection } from '@aepkit/adapter-kit';
+import { type Agent, agentFolder } from '@aepkit/agents';
 import { own, tryParseJson } from '@aepkit/utils';
 import { WebSocket } from 'ws';
 
@@ -72,10 +74,24 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
 }
 
 /** Connects to a server for the time of `use`. */
-export async function withServer<T>(
-  path: string,
-  use: (call: CallServer) => Promise<T>,
-): Promise<T> {
+async function withServer<T>(path: string, use: (call: CallServer) => Promise<T>): Promise<T> {
   const { call, close } = await connectToServer(path);
   return await use(call).finally(close);
+}
+
+/** Calls a server. Resolves with false, and calls nothing, if it no longer runs the session. */
+type UseServer = (use: (call: CallServer) => Promise<unknown>) => Promise<boolean>;
+
+/** Returns undefined unless the agent's server runs a session now. Never rejects. */
+export async function findServer(agent: Agent, session: string): Promise<UseServer | undefined> {
+  const server = agent.steering?.server;
+  if (server === undefined) return undefined;
+  const path = join(agentFolder(agent.hookSettings), server.socket);
+  const useServer: UseServer = (use) =>
+    withServer(path, async (call) => {
+      const runs = await server.runs(call, session);
+      if (runs) await use(call);
+      return runs;
+    });
+  return (await useServer(() => Promise.resolve()).catch(() => false)) ? useServer : undefined;
 }

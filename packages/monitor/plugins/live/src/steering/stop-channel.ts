@@ -1,10 +1,8 @@
 // The mechanisms that end a turn, and the order in which they're tried.
-import { join } from 'node:path';
-
-import { type Agent, agentFolder } from '@aepkit/agents';
+import type { Agent } from '@aepkit/agents';
 
 import type { SessionPane } from '../terminal/index.js';
-import { withServer } from './agent-server.js';
+import { findServer } from './agent-server.js';
 
 /** Attempts with a plugin or a server, before the next mechanism gets its turn. */
 const MESSAGE_ATTEMPTS = 2;
@@ -53,15 +51,9 @@ function throughPlugin({ stopPlugin }: StopTarget): Interrupt[] {
 
 async function throughServer({ agent, session }: StopTarget): Promise<Interrupt[]> {
   const server = agent.steering?.server;
-  if (server === undefined) return [];
-  const path = join(agentFolder(agent.hookSettings), server.socket);
-  const runs = await withServer(path, (call) => server.runs(call, session)).catch(() => false);
-  if (!runs) return [];
-  return repeat((run) =>
-    withServer(path, async (call) => {
-      return (await server.runs(call, session)) && (await server.stop(call, session, run));
-    }),
-  );
+  const useServer = await findServer(agent, session);
+  if (server === undefined || useServer === undefined) return [];
+  return repeat((run) => useServer((call) => server.stop(call, session, run)));
 }
 
 async function throughKeys({ agent, findPane }: StopTarget): Promise<Interrupt[]> {

@@ -12,7 +12,7 @@ import { own, ownString, tryParseJson } from '@aepkit/utils';
 import { errorCode, makeFolder } from '@aepkit/utils/files';
 
 import type { SessionName } from '../session/session-name.js';
-import { run, TIMEOUT_MS } from './agent-terminal.js';
+import { askPs, run, TIMEOUT_MS } from './agent-terminal.js';
 import type { Pane } from './pane.js';
 import { createLink, isStaleLink, removeSocket } from './socket-link.js';
 import { createPane, tmux } from './tmux.js';
@@ -73,7 +73,7 @@ exec /bin/sleep 10`;
 
 const FORMAT = [
   ...['@about', '@session', '@typed', 'pane_tty', '@exit'],
-  ...['session_attached', 'session_last_attached', 'session_activity', 'pid'],
+  ...['session_attached', 'session_last_attached', 'session_activity', 'pid', '@reported'],
 ].map((name) => `#{${name}}`);
 
 /** What a terminal was started for. */
@@ -97,6 +97,8 @@ export interface PrivateTerminal extends TerminalPurpose {
   readonly pane: Pane;
   /** The agent's id of the session that it shows, once that's known. */
   readonly session: string | undefined;
+  /** Whether the collector has seen that session live. */
+  readonly isReported: boolean;
   /** When aepkit began to type a prompt for which no session has appeared yet. */
   readonly typedAt: number | undefined;
   /** When a person last pressed a key in it. Undefined if nobody has ever attached. */
@@ -218,8 +220,8 @@ export async function readPrivateTerminal(socket: string): Promise<PrivateTermin
       return '';
     },
   );
-  const [about = '', session, typedAt, device = '', exitCode, clients, attachedAt, usedAt, pid] =
-    output.split('|');
+  const [about = '', session, typedAt, device = '', exitCode, ...more] = output.trim().split('|');
+  const [clients, attachedAt, usedAt, pid, isReported] = more;
   const purpose = parsePurpose(about);
   if (purpose === undefined || device === '') return undefined;
   return {
@@ -231,6 +233,7 @@ export async function readPrivateTerminal(socket: string): Promise<PrivateTermin
       'the terminal that aepkit started',
     ),
     session: session === '' ? undefined : session,
+    isReported: isReported === '1',
     typedAt: Number(typedAt) || undefined,
     usedAt: Number(attachedAt) > 0 ? Number(usedAt) * 1000 : undefined,
     isAttached: Number(clients) > 0,
@@ -248,12 +251,20 @@ function parsePurpose(encoded: string): TerminalPurpose | undefined {
   return { agent, folder, continues, startedBy, isRemote: own(purpose, 'isRemote') === true };
 }
 
-/** Returns the terminals whose agents run, and removes stale sockets. Rejects if tmux hangs. */
-export async function listPrivateTerminals(data: string): Promise<PrivateTerminal[]> {
+/**
+ * Returns the terminals whose agents run, and removes stale sockets. Rejects if tmux hangs.
+ *
+ * @param isSkipped takes a socket
+ */
+export async function listPrivateTerminals(
+  data: string,
+  isSkipped?: (socket: string) => boolean,
+): Promise<PrivateTerminal[]> {
   const names = await readdir(terminalFolder(data)).catch(() => []);
   const listed = names.filter((name) => NAME.test(name)).slice(0, MAX_TERMINALS);
   const terminals = listed.map(async (name) => {
     const socket = join(terminalFolder(data), name);
+    if (isSkipped?.(socket) === true) return undefined;
     return (await isListening(socket)) ? await readPrivateTerminal(socket) : undefined;
   });
   const found = (await Promise.all(terminals)).filter((terminal) => terminal !== undefined);
@@ -293,6 +304,13 @@ export async function findPrivateTerminal(
   return terminals.find((each) => each.agent === agent && each.session === session);
 }
 
+/** Returns the id of the process that runs in a terminal. Rejects if that has ended. */
+export async function findForegroundPid(socket: string): Promise<number | undefined> {
+  const shell = await tmux(socket, 'display-message', '-p', '-t', '%0', '#{pane_pid}');
+  // Without a terminal, `ps` prints -1 or 0.
+  return (await askPs('-o', 'tpgid=', '-p', shell.trim())).find((pid) => pid > 1);
+}
+
 /** Notes that aepkit is typing a prompt, so that the next new session belongs to this terminal. */
 export async function noteTyping(socket: string): Promise<void> {
   await tmux(socket, 'set-option', '-g', '@typed', String(Date.now()));
@@ -300,7 +318,12 @@ export async function noteTyping(socket: string): Promise<void> {
 
 /** Notes which session a terminal shows. The id must be plain: see `isPlainId`. */
 export async function noteSession(socket: string, session: string): Promise<void> {
-  await tmux(socket, 'set-option', '-g', '@session', session, ';', 'set-option', '-gu', '@typed');
+  const changes = [
+    ['-g', '@session', session],
+    ['-g', '@reported', '1'],
+    ['-gu', '@typed'],
+  ];
+  await tmux(socket, ...changes.flatMap((change) => endCommand(['set-option', ...change])));
 }
 
 function terminalFolder(data: string): string {

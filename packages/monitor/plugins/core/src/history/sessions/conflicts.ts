@@ -13,6 +13,9 @@ export interface OpenFiles {
 
 interface Writer {
   readonly sessionId: number;
+  readonly session: string;
+  /** The `session` that handed off to it. */
+  readonly continues?: string | undefined;
   readonly title: string;
   readonly lastAt: number;
   readonly openFiles: OpenFiles | undefined;
@@ -37,8 +40,11 @@ export function findWriters<Each extends Writer>(all: readonly Each[], now: numb
 
 /** Returns a file that another live session changed before this one did. */
 export function findConflict(sessionId: number, writers: readonly Writer[]): Session['conflict'] {
-  const own = writers.find((writer) => writer.sessionId === sessionId)?.openFiles;
+  const writer = writers.find((each) => each.sessionId === sessionId);
+  const own = writer?.openFiles;
   for (const other of writers) {
+    // Both sides of a handoff are meant to work on the same files.
+    if (other.session === writer?.continues || other.continues === writer?.session) continue;
     if (own === undefined || other.openFiles?.machine !== own.machine) continue;
     for (const [path, time] of other.openFiles.times) {
       const isLater = (own.times.get(path) ?? -Infinity) > time;

@@ -14,8 +14,11 @@ import {
 } from '@aepkit/hook-client/protocol';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { needs, skipUnless } from '@aepkit/testkit/system';
+import { HISTORY } from '@aepkit/storage';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { recordHandoff } from '../../../src/handoff/link.js';
+import { SESSIONS } from '../../../src/session/sessions.js';
 import { freshHome } from '../../fakes.js';
 import { startLive } from '../../support.js';
 
@@ -328,4 +331,13 @@ it('tells hooks to wait for a busy collector, and asks once if they send a call 
   expect((await waiting).body.verdict).toBe('go');
   await live.close();
   expect(existsSync(marker)).toBe(false);
+});
+
+it('lets a session commit the work of the one that handed off to it', async () => {
+  const { live, mine, other } = await start();
+  await other.edit('src/cart.ts');
+  expect(await mine.findHeld('git commit -am Fix')).toHaveLength(1);
+  const [from] = await live.service(HISTORY)!.sessions({ session: other.name.session });
+  await recordHandoff(live.service(SESSIONS)!.get(mine.name)!, from!);
+  expect(await mine.findHeld('git commit -am Fix')).toEqual([]);
 });

@@ -114,8 +114,12 @@ it('resumes a session once, in the folder where it began', SLOW, async () => {
   expect(machine.starts()).toMatchObject([
     { args: ['--resume', 'old', ...ASKING], cwd: machine.shop },
   ]);
-  const { body } = await machine.live.call(`GET /api/sessions/${sessionId}/launch`);
-  expect(body).toMatchObject({ isReopened: true });
+
+  // The stand-in reports neither its start nor its end.
+  const read = async () => (await machine.live.call(`GET /api/sessions/${sessionId}`)).body;
+  await expect.poll(read, SLOW).toMatchObject({ session: { state: 'your-turn' } });
+  process.kill((await machine.started()).pid);
+  await expect.poll(read, SLOW).toMatchObject({ session: { state: 'ended' } });
 });
 
 it('sends no prompt to a session that was reopened at the machine', SLOW, async () => {
