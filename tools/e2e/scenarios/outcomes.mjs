@@ -9,6 +9,7 @@ const { test } = require('node:test');
 test('adds lines', () => {});
 test('rounds totals', () => assert.ok(require('./cart.js') === 3, 'off by a cent'));`;
 const COMMIT = 'git add -A && git commit -m "Round totals"';
+const QUIET_COMMIT = 'git commit -q --allow-empty -m "Start the release"';
 
 const BUG = { oldString: '3.01', newString: '3' };
 
@@ -62,7 +63,12 @@ async function play(t, check) {
   await check({ tests: 'passed', testsPassed: 2, changedFiles: 1 });
 
   // This run prints nothing, so only its exit status can tell.
-  await t.say('yes', [runs('make test'), runs(COMMIT), { text: 'It is committed.' }]);
+  await t.say('yes', [
+    runs('make test'),
+    runs(COMMIT),
+    runs(QUIET_COMMIT),
+    { text: 'It is committed.' },
+  ]);
   await t.idle('It is committed.');
   await check(AT_THE_END);
 }
@@ -89,6 +95,7 @@ async function expectConversation(t) {
     /Done.* · 2 tests passed · 1 file \+1 −1/,
     /✓ make test · passed/,
     /Committed [\da-f]{7} Round totals/,
+    /Committed Start the release/,
   ]) {
     t.expectNow('aep show', stdout, line);
   }
