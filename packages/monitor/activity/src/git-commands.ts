@@ -1,6 +1,7 @@
 // The one grammar of Git commands: what a command line would do to changed files. It doesn't see
 // into scripts, aliases or `$(…)`.
-import { stringAt } from './activity.js';
+import { cutText } from '@aepkit/utils';
+
 import { isAbsolute, resolvePath } from './paths.js';
 import { isIncidental, type ShellCommand } from './shell.js';
 import { skipFlags } from './shell-wrappers.js';
@@ -45,6 +46,7 @@ interface Arguments {
 }
 
 const MAX_ACTIONS = 20;
+const MAX_TEXT_CHARS = 1000;
 const MAX_PATHS = 100;
 const MAX_PATH_CHARS = 500;
 
@@ -213,18 +215,22 @@ function locate(effect: Effect, { folder, isGuessed }: Place) {
   return { ...effect, folder, paths: paths.map((path) => resolvePath(path, folder)), isVague };
 }
 
+export function toSubject(line = ''): string | null {
+  return cutText(line.trim(), MAX_TEXT_CHARS) || null;
+}
+
 function findSubject({ get }: Arguments, documentLine: string | undefined): string | null {
   const message = get('-m', '--message') ?? '';
-  if (message === '$()' || get('-F', '--file') === '-') return stringAt(documentLine);
+  if (message === '$()' || get('-F', '--file') === '-') return toSubject(documentLine);
   const [subject = ''] = message.trim().split('\n', 1);
-  return /\$[({A-Za-z_]/.test(subject) ? null : stringAt(subject.trim());
+  return /\$[({A-Za-z_]/.test(subject) ? null : toSubject(subject);
 }
 
 /** Returns each command of a line with the place in which it runs. */
 function followFolders(
   commands: readonly ShellCommand[],
   folder: string | null,
-): [ShellCommand, Place][] {
+): [command: ShellCommand, place: Place][] {
   const start = { folder, isGuessed: false };
   const moves: { readonly subshell: string; readonly place: Place }[] = [];
   return commands.map((command) => {
@@ -252,7 +258,10 @@ function followGitFlags(flags: readonly string[], start: Place): Place {
 
 function moveTo(path: string | undefined, { folder, isGuessed }: Place): Place {
   if (path === undefined || !isResolved(path)) return { folder, isGuessed: true };
-  return { folder: stringAt(resolvePath(path, folder)), isGuessed: isGuessed && !isAbsolute(path) };
+  return {
+    folder: resolvePath(path, folder).slice(0, MAX_TEXT_CHARS),
+    isGuessed: isGuessed && !isAbsolute(path),
+  };
 }
 
 function isResolved(path: string): boolean {
@@ -292,8 +301,9 @@ function readFlags(word: string, valueLetters: string, next: () => string | unde
   const flags: Flag[] = [];
   for (let at = 1; at < word.length; at += 1) {
     const letter = word.charAt(at);
-    if (valueLetters.includes(letter))
+    if (valueLetters.includes(letter)) {
       return [...flags, [`-${letter}`, word.slice(at + 1) || next()]];
+    }
     flags.push([`-${letter}`]);
   }
   return flags;

@@ -1,6 +1,5 @@
 // Decides from its output and exit status what a command line has really done.
-import { stringAt } from './activity.js';
-import type { GitAction } from './git-commands.js';
+import { type GitAction, toSubject } from './git-commands.js';
 import type { Commit } from './rows.js';
 import type { Exit } from './test-runs.js';
 
@@ -34,9 +33,9 @@ export function findCommits(
     .map((line) => pattern.exec(line)?.groups)
     .filter((each) => each !== undefined);
   return found.slice(0, MAX_COMMITS).map(({ hash, branch, title }) => ({
-    ref: stringAt(hash),
-    branch: stringAt(branch),
-    title: stringAt(title?.trim()),
+    ref: hash ?? null,
+    branch: branch ?? null,
+    title: toSubject(title),
   }));
 }
 

@@ -21,7 +21,7 @@ const made = (files: number): string =>
 const CHANGES = [edit('src/a.ts'), edit('src/b.ts'), create('new.ts')];
 const PATHS = ['src/a.ts', 'src/b.ts', 'new.ts'];
 
-/** For each of the three files: `u` if another session could still undo its changes, or else `c`. */
+/** For each file: `u` if another session could still undo its changes, or else `c`. */
 function statesAfter(actions: readonly Action[]): string {
   const { activity } = play(...CHANGES, ...actions);
   const open = listOpenFiles(activity).map(({ path }) => path);

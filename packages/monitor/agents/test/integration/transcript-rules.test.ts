@@ -6,14 +6,7 @@ import { elementsOf, own, ownString, tryParseJson } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
 import { TRANSCRIPT_FORMATS } from '../../src/transcripts.js';
-import {
-  agents,
-  findAll,
-  readSteps,
-  type RecordedAgent,
-  type RecordedTranscript,
-  toEvents,
-} from '../recorded.js';
+import { agents, findAll, readSteps, type RecordedTranscript, toEvents } from '../recorded.js';
 
 const SUBAGENT_FILE = /[\\/](?:subagents[\\/]|agent-\w+\.jsonl|chats[\\/][^\\/]+[\\/])/;
 const MARKUP = /^\s*(?:<\/?[a-z]+[-_][\w-]+[ >]|::[a-z-]+\{)|\[REDACTED]/m;

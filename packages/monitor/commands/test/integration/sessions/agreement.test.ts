@@ -111,11 +111,11 @@ async function start() {
     const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
     const { stdout } = await aep.run(['show', String(sessionId)], { env });
     for (const fact of facts) {
-      expect(markdown.split('\n## ')[0]?.replace(/\\(.)/g, '$1')).toContain(fact);
+      expect(markdown!.split('\n## ')[0]?.replace(/\\(.)/g, '$1')).toContain(fact);
       expect(stdout.split('\n\n')[0]).toContain(fact);
     }
     const diffs =
-      markdown
+      markdown!
         .split('\n## Changes\n')[1]
         ?.split(/^`+diff$/m)
         .slice(1) ?? [];

@@ -3,9 +3,9 @@ import { WHOLE_TEXT_CHARS } from '@aepkit/api/client';
 import type { AddRoute } from '@aepkit/api/server';
 import { RouteError } from '@aepkit/utils/http';
 
-import { findTarget } from '../turn-rows.js';
 import type { CatalogReader } from '../sessions/catalog.js';
 import { viewRows } from '../sessions/rows.js';
+import { findTarget } from '../turn-rows.js';
 import { requireContentRight, unknownCall, unknownSession } from '../views.js';
 import { createChangesReader, editRoutes } from './edit-routes.js';
 import { changesTodos, type Entry, listCalls } from './entries.js';

@@ -1,7 +1,7 @@
 // The guard on real repositories, with the real hook route, at the default capture level.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, open as openFile, readFile, realpath, symlink, writeFile } from 'node:fs/promises';
+import fs, { mkdir, realpath, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
@@ -12,17 +12,14 @@ import {
   TICKET_HEADER,
   TICKET_TYPE,
 } from '@aepkit/hook-client/protocol';
-import { DATA_FOLDER } from '@aepkit/storage';
-import { needs, skipUnless } from '@aepkit/testkit/system';
-import { HISTORY } from '@aepkit/storage';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+import { needs, replaceBuiltins, skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { recordHandoff } from '../../../src/handoff/link.js';
 import { SESSIONS } from '../../../src/session/sessions.js';
 import { freshHome } from '../../fakes.js';
 import { startLive } from '../../support.js';
-
-vi.mock('node:fs/promises', { spy: true });
 
 skipUnless(spawnSync('git', ['--version']).status === 0, 'install git');
 
@@ -157,6 +154,8 @@ it('holds every way to take a changed file, and no command that cannot', async (
 });
 
 it('never opens the index, objects or ignore patterns, which an agent can craft to crash it', async () => {
+  const readers = { open: vi.fn(fs.open), readFile: vi.fn(fs.readFile) };
+  replaceBuiltins(fs, readers);
   const { mine, other, top, git, write } = await start();
   git('init', 'sub');
   // In version 4, each name extends the one before, so a small file unfolds to gigabytes.
@@ -168,9 +167,7 @@ it('never opens the index, objects or ignore patterns, which an agent can craft 
   await other.edit('src/cart.ts');
 
   expect(await mine.findHeld('git -C sub add .', 'git stash')).toHaveLength(2);
-  const opened = [openFile, readFile].flatMap((read) =>
-    vi.mocked(read).mock.calls.map(([path]) => path),
-  );
+  const opened = Object.values(readers).flatMap((read) => read.mock.calls.map(([path]) => path));
   expect(opened).toContain(join(top, '.git/HEAD'));
   expect(opened).not.toContainEqual(expect.stringMatching(/\.git(?:ignore|.index|.objects|.info)/));
 });
