@@ -101,7 +101,7 @@ function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
         }
         // At the capture level `metadata`, the label is the id.
         return id === 'deny' && isPlan ? null : (
-          <Button key={id} onClick={choose}>
+          <Button key={id} data-option={id} onClick={choose}>
             {id === 'deny' ? 'Deny' : visible(label)}
           </Button>
         );

@@ -118,6 +118,9 @@ it('the row of a limit opens a handoff that is shown in full and sent as shown',
   expect(await accessibilityIssues(page, 'dialog')).toEqual([]);
   await page.setViewportSize({ width: 320, height: 700 });
   await expect.poll(() => handoff.evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
+  await handoff.fill('A long handoff\n'.repeat(80).trim());
+  await page.locator('dialog').evaluate((dialog) => dialog.scrollTo(0, 0));
+  expect((await page.locator('dialog [data-primary]').boundingBox())?.y).toBeLessThan(700);
 
   await handoff.press('Control+Enter');
   await expect.poll(() => starts).toMatchObject([{ prompt: await handoff.inputValue() }]);

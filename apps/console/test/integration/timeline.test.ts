@@ -79,7 +79,7 @@ it('the page shows kind, duration and repetition of calls if only names and numb
 }) => {
   await collector.import(withoutText(createSampleWork(), 'a1'));
   await open(`/s/${await collector.idOf('bare-a1')}`);
-  await link(page, /Bash.*Failed.*same as.*40s/).waitFor();
+  await link(page, /Bash.*Failed.*Rerun.*40s/).waitFor();
   const rows = await calls(page).getByRole('link').allInnerTexts();
   expect(rows.filter((row) => !/^\d\d:\d\d:\d\d\s+[A-Z]\w+\s.*\ds$/s.test(row.trim()))).toEqual([]);
   expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);

@@ -50,7 +50,7 @@ function SampleRow(props: SampleRowProps) {
         <p class="title">{props.title}</p>
         <p class="summary">{props.children}</p>
       </div>
-      {props.agent !== undefined && <Agent agent={props.agent} isDecorative />}
+      {props.agent !== undefined && <Agent agent={props.agent} />}
     </div>
   );
 }

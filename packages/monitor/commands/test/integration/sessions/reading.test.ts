@@ -79,6 +79,19 @@ it('status says who works, why an ended session failed, and what is new until yo
   expect((await aep('status', '--seen')).stdout).toMatch(/^Working\n.*\n$/);
 });
 
+it("status shows the agent's last message, as the page does", async () => {
+  const events = eventsOf('asking', new Date().toISOString(), {
+    'run.started': { prompt: 'Upgrade' },
+    'run.finished': { summary: '**Which** version?' },
+  });
+  await fetch(`${collector.url}/events`, {
+    method: 'POST',
+    body: events.join('\n'),
+    headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' },
+  });
+  await expect.poll(async () => (await aep('status')).stdout).toContain('Done · Which version?');
+});
+
 it('sessions lists the latest work first, also if the past arrived later', async () => {
   expect(await json('sessions', '--limit', '2')).toMatchObject([
     { session: WORKING },

@@ -397,3 +397,16 @@ it('the answer to a guardrail is a word, not the id of its option', async () => 
   const { items } = await api.call(CONVERSATION, { sessionId });
   expect(items.at(-1)).toMatchObject({ kind: 'question', questions: [{ answer: 'Continued' }] });
 });
+
+it("a turn's duration leaves out the time that it waited for a person", async () => {
+  const { sessionId, add } = await startSession('waited');
+  const id = '01ARZ3NDEKTSV4RRFFQ69G5FAW';
+  await add(
+    ['attention.requested', { kind: 'permission', prompt: 'make' }, { id, ...second(10) }],
+    ['attention.resolved', { resolution: 'answered' }, { subject: id, cause: id, ...second(110) }],
+    ['run.finished', {}, second(130)],
+  );
+  const { items } = await api.call(CONVERSATION, { sessionId });
+  const wholeMs = START + 130_000 - (items[0]?.time ?? 0);
+  expect(items.at(-1)).toMatchObject({ kind: 'end', ms: wholeMs - 100_000 });
+});
