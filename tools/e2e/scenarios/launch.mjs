@@ -375,6 +375,7 @@ export const scenarios = [
       changeClaudeSettings(t, ({ permissions }) =>
         Object.assign(permissions, { defaultMode: 'plan' }),
       );
+      changeClaudeState(t, { hasSeenAutoDefaultNudge: true });
       const account = join(t.home, '.claude-work');
       cpSync(join(t.home, '.claude'), account, { recursive: true });
       cpSync(join(t.home, '.claude.json'), join(account, '.claude.json'));
