@@ -11,14 +11,14 @@ import { ROOT, specifier } from '../src/workspace.js';
 // Budgets in KB with gzip. They catch accidents, such as a library that an import pulls in. If code
 // grows for a good reason, raise its number.
 const FILES = [
-  { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 115 },
+  { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 120 },
 ];
 const BROWSER_ENTRY = 60;
 /** An adapter includes the rules of redaction, and writes diffs. */
 const ADAPTER_ENTRY = 85;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
   // Loads every adapter on demand, and this test bundles them all.
-  '@aepkit/adapters': 125,
+  '@aepkit/adapters': 130,
   '@aepkit/emitter': 80,
 };
 

@@ -6,6 +6,7 @@ import { quoteWord } from '@aepkit/utils';
 
 import { AGENTS } from './list.js';
 import { readAgentFile } from './observe.js';
+import { accountVariables, findSessionAccount } from './transcripts.js';
 
 /** The parts of a session that {@link resumeCommand} needs. */
 export interface ResumedSession {
@@ -38,8 +39,6 @@ export async function resumeCommand({
   if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
   const settings = (await AGENTS.get(agent)?.())?.hookSettings;
   if (settings?.resumeCommand === undefined || !isPlainId(session)) return undefined;
-  // It's loaded late, because hooks import this package too.
-  const { accountVariables, findSessionAccount } = await import('./transcripts.js');
   const account = sender === OWNER ? await findSessionAccount(agent, session) : undefined;
   const prefix = Object.entries(accountVariables(settings, account)).map(toPrefix).join('');
   const attach = settings.attachCommand?.(session, (name) =>

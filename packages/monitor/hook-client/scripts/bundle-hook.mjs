@@ -43,10 +43,12 @@ async function bundleHook() {
   // The list in `@aepkit/adapters` imports each agent's transcript reader, which the hook command
   // never uses.
   const withoutTranscripts = replacing(/^\.\/[\w-]+\/transcript\.js$/, '');
+  // Nor does it start agents.
+  const withoutStartup = replacing(/^\.\/startup\.js$/, 'exports.startup = undefined;');
   const slowPart = await build({
     ...OPTIONS,
     entryPoints: ['src/hook-record.ts'],
-    plugins: [withoutTranscripts],
+    plugins: [withoutTranscripts, withoutStartup],
     metafile: true,
     write: false,
   });

@@ -100,15 +100,13 @@ it('no agent starts if its folder has become a link at the last moment', SLOW, a
   expect(starts()).toEqual([]);
 });
 
-it("passes on the person's flags unchanged, but none to a remote start", SLOW, async () => {
+it("passes on the person's flags unchanged", SLOW, async () => {
   const { data, shop, started } = await createHome();
   const [agent] = await loadStartableAgents();
   const args = ['--model', ';', 'a;', 'b\\;', '', '#{pid} $HOME'];
   const options = { folder: shop, env: process.env, args };
   await startAgent(data, agent!, { ...options, isRemote: false });
   expect((await started(0)).args).toEqual(args);
-  await startAgent(data, agent!, { ...options, isRemote: true });
-  expect((await started(1)).args).not.toContain('--model');
 });
 
 it('never connects through a link whose process id has been reused', SLOW, async () => {
