@@ -163,7 +163,6 @@ it('an agent gets only its project, and no session that came without a key', asy
 it("insights cover only the agent's project, and lead to its sessions", async () => {
   const { text, data } = await call('get_insights', {});
   expect(data).toMatchObject({
-    secondsInCommands: 2,
     slowestCommands: [{ name: 'make in-shop', medianSeconds: 2 }],
   });
   const finding = /"finding":"(c\w+)"/.exec(text)?.[1];

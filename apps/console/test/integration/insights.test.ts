@@ -13,7 +13,7 @@ it('without a history, Insights says so', async ({ open, page }) => {
   await heading(page, 'Not enough history yet').waitFor();
 });
 
-it('a recurring failure names its cause, and leads to the sessions that it counts', async ({
+it('a recurring failure names its cause, and leads to its calls and their sessions', async ({
   collector,
   open,
   page,
@@ -26,6 +26,14 @@ it('a recurring failure names its cause, and leads to the sessions that it count
     expect.arrayContaining(['payments-api', '5']),
   );
   await link(row, 'npm run e2e').click();
+  await role(page, 'table', 'Failed calls').getByRole('link').first().click();
+  await page.waitForURL(/\/s\/\d+\?call=\d+/);
+  await page
+    .getByText(/ECONNREFUSED/)
+    .first()
+    .waitFor();
+  await page.goBack();
+  await link(page, 'List the 5 sessions').click();
   await page.getByText('5 sessions in 1 project').waitFor();
   await page.getByText('npm run e2e failed').waitFor();
 });

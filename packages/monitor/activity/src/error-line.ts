@@ -10,7 +10,8 @@ const FRAME =
 const NOISE = [
   // Tests that have passed, commands that a script echoes, source code and stack frames.
   /^(?:[✓✔√>$]|ok\b|PASS\b|\(pass\)|--- PASS|=== RUN|\d+ ?\||at |File "|Traceback|(?:throw|raise|except|catch) )|(?:\.\.\. ok|PASSED)\b/,
-  /^(?:\S+ )?\W{0,3}(?:warn(?:ing)?|note|hint|help|info|debug)\b|Warning: /i,
+  /^(?:\S+ )?\W{0,3}(?:warn(?:ing)?|note|hint|help|info|debug)\b(?!\] Code style)|Warning: /i,
+  /^\W*(?:0 (?:fail|error)\w*|(?:ℹ )?fail 0)$|[,;] 0 fail(?:ed|ures)\b/,
   // Tools that only pass on the failure of another.
   /^npm (?:ERR!|error) ?(?:$|code |errno |path |command |syscall |Lifecycle |workspace |location |A complete log|Failed at)|ELIFECYCLE|^error Command failed|^g?make(?:\[\d+\])?: \*\*\* \[|^error: (?:test failed|script ".*" exited|could not compile|aborting due|\|-$)/i,
   /^[\W_]*(?:FAILURES|ERRORS|failures|failing tests|Failed Tests \d+|Failed examples)?[\W_]*$/,
@@ -23,14 +24,17 @@ const SIGNS = [
   /^(?:E {2,}\S|(?:[\w.$:]{0,80}(?:Error|Exception)(?: \[\w+\])?|error(?:\[\w+\])?|ERROR|fatal|FATAL|panic): \S)|\berror (?:TS|CS)\d+|\d: (?:fatal )?error\b|^\d+:\d+ +error /,
   /^assertion .*failed|^Failed asserting|^expect\(|^[Ee]xpected\b|^\S+\.go:\d+(?::\d+)?: |^npm (?:ERR!|error) /,
   /^(?:[✖✕✗✘×●]|not ok\b|--- FAIL|#\s+Failed test)|\*\*\*Failed|panicked at/,
-  /\b(?:error|fatal|cannot|can't|could not|unable to|denied|not found|no such|invalid|timed out|rejected|CONFLICT)\b/i,
+  /\b(?:error|fatal|cannot|can't|could not|unable to|denied|not found|no such|invalid|timed out|rejected|CONFLICT|not permitted|expired|unauthorized|not logged in|style issues)\b/i,
   /\bfail(?:ed|ure|s)?\b/i,
 ];
 /** These announce the details on the next line. */
 const CONTINUES = /:$|^[Ee]xpected: /;
 
+const SENTENCE = /^\S+(?: +\S+){2}/;
+
 /**
- * Returns the line that states the error, or else the last one. Null if there is only an exit code.
+ * Returns the line that states the error. Without one, it's the sentence that introduces a list, or
+ * the only line. Otherwise null: the last line of an output could be anything.
  *
  * @param isCommand false for the error of another tool, which begins with what matters
  */
@@ -52,7 +56,9 @@ export function findErrorLine(output: readonly string[], isCommand: boolean): st
     if (line === undefined) continue;
     return shorten(CONTINUES.test(line) ? `${line} ${telling[at + 1] ?? ''}` : line);
   }
-  return shorten(telling.at(-1));
+  return shorten(
+    telling.find((line) => SENTENCE.test(line) && (line.endsWith(':') || telling.length === 1)),
+  );
 }
 
 function shorten(line: string | undefined): string | null {

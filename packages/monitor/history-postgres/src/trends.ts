@@ -42,7 +42,7 @@ const USAGE = `
 const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${number('settledAt')} AS "settledAt", ${number('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
   FROM aepkit.facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
 
-const NOTABLE_CALLS = `SELECT session AS "sessionId", data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${number('ms')} AS ms,
+const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${number('turn')} AS turn, data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${number('ms')} AS ms,
     CASE WHEN data ->> 'outcome' = 'failed' THEN data ->> 'text' END AS text, (data ->> 'text' IS NOT NULL)::int AS "hasInput",
     data ->> 'outcome' AS outcome, data ->> 'errorLine' AS "errorLine", ${number('exitCode')} AS "exitCode"
   FROM aepkit.facts WHERE kind = 'calls' AND ${IN_STEP}

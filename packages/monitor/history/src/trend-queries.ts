@@ -56,7 +56,16 @@ export interface NotableCall extends SessionOfPeriod, Readonly<Pick<Call, Notabl
 }
 
 type NotableColumn =
-  'tool' | 'command' | 'text' | 'startedAt' | 'ms' | 'outcome' | 'errorLine' | 'exitCode';
+  | 'number'
+  | 'turn'
+  | 'tool'
+  | 'command'
+  | 'text'
+  | 'startedAt'
+  | 'ms'
+  | 'outcome'
+  | 'errorLine'
+  | 'exitCode';
 
 /** All calls of one tool. */
 export interface ToolTotals {
@@ -116,7 +125,7 @@ const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS 
     ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
   FROM turns WHERE sessionId = :sessionId AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
 
-const NOTABLE_CALLS = `SELECT tool, command, iif(outcome = 'failed', text, NULL) AS text, text IS NOT NULL AS hasInput, startedAt, ms, outcome, errorLine, exitCode
+const NOTABLE_CALLS = `SELECT number, turn, tool, command, iif(outcome = 'failed', text, NULL) AS text, text IS NOT NULL AS hasInput, startedAt, ms, outcome, errorLine, exitCode
   FROM calls WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND +startedAt >= :since AND +startedAt < :until
     AND (command IS NOT NULL OR outcome = 'failed' OR text IS NULL)`;
 

@@ -9,7 +9,7 @@ import { classes, formatCost, visible } from '../../ui/format.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
 import { Chart } from './chart.js';
-import { Section, Table, toSessions } from './section.js';
+import { Section, Table, toSessions, useMoreRows } from './section.js';
 
 const GROUPINGS = {
   project: { label: 'Project', table: 'byProject' },
@@ -34,7 +34,12 @@ export function CostSection({ data }: { data: Insights }) {
   const { days, previous, byProject } = data.cost;
   const hasProjects = byProject.rows.some(({ project }) => project !== null);
   const grouping = hasProjects ? readChoice('by', ['project', 'model', 'branch']) : 'model';
-  const rows = toRows(data.cost, grouping);
+  const { rows: named, others } = data.cost[GROUPINGS[grouping].table];
+  const [shown, more] = useMoreRows(data, 'cost', others?.groups ?? 0);
+  // The chart still has the further rows as one series, so they share its colour.
+  const rows = toRows(shown.cost, grouping).map((row, index) =>
+    index < named.length ? row : { ...row, color: undefined, isPale: false },
+  );
   const highest = Math.max(...rows.map(({ cost }) => cost.usd ?? 0));
   const choices = Object.entries(GROUPINGS).map(([id, { label }]) => [id, label] as const);
   const control = hasProjects && (
@@ -57,7 +62,7 @@ export function CostSection({ data }: { data: Insights }) {
           <Chart
             label="Cost by day"
             days={days}
-            series={rows}
+            series={toRows(data.cost, grouping)}
             format={formatCost}
             formatTick={(usd) => `$${Number(usd.toFixed(2))}`}
             average={previous?.usd ? previous.usd / days.length : undefined}
@@ -66,34 +71,37 @@ export function CostSection({ data }: { data: Insights }) {
             }
           />
         )}
-        <Table
-          label={`Cost by ${grouping}`}
-          rows={rows}
-          href={({ finding, name, sessions }) =>
-            sessions === 0 ? undefined : toSessions(data, { finding, about: `Cost of ${name}` })
-          }
-          columns={[
-            {
-              title: GROUPINGS[grouping].label,
-              cell: ({ name, color, isPale }) => (
-                <span class={classes('project', isPale && 'pale')} data-color={color}>
-                  <span class="cut">{name}</span>
-                </span>
-              ),
-            },
-            {
-              title: 'Share',
-              kind: 'bar',
-              cell: ({ cost, color, isPale }) => (
-                <span class={classes('series', isPale && 'pale')} data-color={color}>
-                  <Meter percent={(100 * (cost.usd ?? 0)) / (highest || 1)} />
-                </span>
-              ),
-            },
-            { title: 'Cost', cell: ({ cost }) => formatCost(cost) },
-            ...(previous === null ? [] : comparison),
-          ]}
-        />
+        <div>
+          <Table
+            label={`Cost by ${grouping}`}
+            rows={rows}
+            href={({ finding, name, sessions }) =>
+              sessions === 0 ? undefined : toSessions(data, { finding, about: `Cost of ${name}` })
+            }
+            columns={[
+              {
+                title: GROUPINGS[grouping].label,
+                cell: ({ name, color, isPale }) => (
+                  <span class={classes('project', isPale && 'pale')} data-color={color}>
+                    <span class="cut">{name}</span>
+                  </span>
+                ),
+              },
+              {
+                title: 'Share',
+                kind: 'bar',
+                cell: ({ cost, color, isPale }) => (
+                  <span class={classes('series', isPale && 'pale')} data-color={color}>
+                    <Meter percent={(100 * (cost.usd ?? 0)) / (highest || 1)} />
+                  </span>
+                ),
+              },
+              { title: 'Cost', cell: ({ cost }) => formatCost(cost) },
+              ...(previous === null ? [] : comparison),
+            ]}
+          />
+          {more}
+        </div>
       </div>
     </Section>
   );

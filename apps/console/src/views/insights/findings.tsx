@@ -3,6 +3,8 @@ import type { FailureFinding, Insights } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
 import { minute } from '../../data/live.js';
+import { address, readQuery, sessionHref, setQuery } from '../../shell/route.js';
+import { Dialog } from '../../ui/dialog.js';
 import {
   formatAgo,
   formatCallDuration,
@@ -12,10 +14,11 @@ import {
   HOUR_MS,
   nameTool,
   visible,
+  withQuery,
 } from '../../ui/format.js';
 import { ProjectLabel, projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
-import { Section, Table, toSessions } from './section.js';
+import { Section, Table, toSessions, useMoreRows } from './section.js';
 
 const ACTION_VERBS = { command: '', edit: 'Edit ', read: 'Read ', tool: '' };
 
@@ -23,8 +26,18 @@ function nameFailure({ action, name }: FailureFinding): string {
   return action === 'tool' ? nameTool(name ?? '') : visible(name ?? '');
 }
 
+function countHidden({ groups, rows }: { groups: number; rows: readonly unknown[] }): number {
+  return groups - rows.length;
+}
+
+function toFailure({ finding }: FailureFinding): string {
+  return withQuery(`insights${address.value.search}`, { failure: finding });
+}
+
 export function Failures({ data }: { data: Insights }) {
-  const { rows, failedCalls } = data.failures;
+  const [shown, more] = useMoreRows(data, 'failures', countHidden(data.failures));
+  const { rows, failedCalls } = shown.failures;
+  const opened = rows.find((row) => row.finding === readQuery('failure'));
   const covered = rows.reduce((sum, row) => sum + row.failures, 0);
   const finding = (
     <>
@@ -42,9 +55,7 @@ export function Failures({ data }: { data: Insights }) {
         class="failures"
         rows={rows}
         title={({ error }) => visible(error ?? '')}
-        href={(row) =>
-          toSessions(data, { finding: row.finding, about: `${nameFailure(row)} failed` })
-        }
+        href={toFailure}
         columns={[
           {
             title: 'What failed',
@@ -64,7 +75,7 @@ export function Failures({ data }: { data: Insights }) {
           {
             title: 'Mostly in',
             kind: 'text',
-            cell: ({ project }) => <ProjectLabel path={project} />,
+            cell: ({ project }) => project !== null && <ProjectLabel path={project} />,
           },
           { title: 'Failures', cell: (row) => formatNumber(row.failures) },
           { title: 'Sessions', kind: 'extra', cell: (row) => formatNumber(row.sessions) },
@@ -75,17 +86,53 @@ export function Failures({ data }: { data: Insights }) {
           },
         ]}
       />
+      {more}
+      {opened && <FailedCalls data={data} row={opened} />}
     </Section>
   );
 }
 
+function FailedCalls({ data, row }: { data: Insights; row: FailureFinding }) {
+  const { finding, error, calls, failures, sessions } = row;
+  const about = `${ACTION_VERBS[row.action]}${nameFailure(row)} failed`;
+  return (
+    <Dialog title={about} class="failed-calls" onClose={() => setQuery({ failure: null })}>
+      {error !== null && <code class="bad">{visible(error)}</code>}
+      <Table
+        label="Failed calls"
+        rows={calls}
+        href={({ sessionId, call }) => sessionHref(sessionId, { call })}
+        columns={[
+          {
+            title: 'Call',
+            cell: ({ text, sessionTitle }) => (
+              <>
+                <code class="cut">{visible(text ?? nameFailure(row))}</code>
+                <span class="cut dim">{visible(sessionTitle ?? '')}</span>
+              </>
+            ),
+          },
+          { title: 'When', cell: ({ time }) => formatAgo(time, minute.value) },
+        ]}
+      />
+      <p class="dim">
+        {calls.length < failures && `The latest ${calls.length} of ${formatNumber(failures)}. `}
+        <a class="address" href={toSessions(data, { finding, about })}>
+          List the {formatCount(sessions, 'session')}
+        </a>
+      </p>
+    </Dialog>
+  );
+}
+
 export function Commands({ data }: { data: Insights }) {
-  const { rows, totalMs } = data.commands;
-  const { name = '', totalMs: longest = 0 } = rows[0] ?? {};
+  const [shown, more] = useMoreRows(data, 'commands', countHidden(data.commands));
+  const { rows } = shown.commands;
+  const { name = '', runs = 0, medianMs = 0, totalMs: longest = 0 } = rows[0] ?? {};
   const finding = (
     <>
-      <b>{visible(name ?? '')}</b> took {Math.round((100 * longest) / totalMs)}% of the{' '}
-      {formatDuration(totalMs)} spent in commands.
+      <b>{visible(name ?? '')}</b> ran {formatNumber(runs)} times, and typically took{' '}
+      {formatCallDuration(medianMs)}.
     </>
   );
   return (
@@ -101,17 +148,19 @@ export function Commands({ data }: { data: Insights }) {
             kind: 'bar',
             cell: (row) => <Meter percent={(100 * row.totalMs) / longest} />,
           },
-          { title: 'Total', cell: (row) => formatDuration(row.totalMs) },
+          { title: 'Est. total', cell: (row) => formatDuration(row.totalMs) },
           { title: 'Typical', cell: (row) => formatCallDuration(row.medianMs) },
           { title: 'Runs', kind: 'extra', cell: (row) => formatNumber(row.runs) },
         ]}
       />
+      {more}
     </Section>
   );
 }
 
 export function CacheMisses({ data }: { data: Insights }) {
-  const { rows, extraUsd, unpricedReplies, replies } = data.cacheMisses;
+  const [shown, more] = useMoreRows(data, 'cache', countHidden(data.cacheMisses));
+  const { rows, extraUsd, unpricedReplies, replies } = shown.cacheMisses;
   const highest = Math.max(...rows.map((row) => row.extraUsd));
   const finding = (
     <>
@@ -153,6 +202,7 @@ export function CacheMisses({ data }: { data: Insights }) {
           },
         ]}
       />
+      {more}
     </Section>
   );
 }

@@ -3,10 +3,15 @@ import type { Insights } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 import { useId } from 'preact/hooks';
 
+import { useLoad } from '../../data/load.js';
+import { readQuery, setQuery } from '../../shell/route.js';
+import { Button } from '../../ui/button.js';
 import { classes, type QueryChanges, withQuery } from '../../ui/format.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
-import { readFilter } from '../sessions/filter.js';
+import { readFilter, ZONE } from '../sessions/filter.js';
+
+const MAX_ROWS = 100;
 
 /** Returns the link to the sessions that a row or bar counts. */
 export function toSessions(
@@ -15,6 +20,29 @@ export function toSessions(
 ): string {
   const { project, agent, person } = readFilter();
   return withQuery('sessions', { project, agent, person, since: since || null, until, ...more });
+}
+
+/**
+ * Returns the report to take a section's rows from, and the button that shows the rest of them.
+ *
+ * @param hidden the number of rows that `data` lacks
+ */
+export function useMoreRows(data: Insights, section: string, hidden: number) {
+  const isOpen = hidden > 0 && readQuery('more') === section;
+  const { project, agent, person } = readFilter();
+  const { since, until } = data;
+  const input = { project, agent, person, since, until, zone: ZONE, limit: MAX_ROWS };
+  const all = useLoad('GET /api/insights', isOpen ? input : undefined);
+  const button = hidden > 0 && (
+    <Button
+      variant="ghost"
+      aria-expanded={isOpen}
+      onClick={() => setQuery({ more: isOpen ? null : section })}
+    >
+      {isOpen ? 'Show fewer' : 'Show more'}
+    </Button>
+  );
+  return [isOpen && !all.isStale ? (all.data ?? data) : data, button] as const;
 }
 
 interface SectionProps {

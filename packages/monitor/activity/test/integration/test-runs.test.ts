@@ -412,7 +412,8 @@ it.each([
     'warning: unused `error`\nerror[E0425]: no `x`\nerror: could not compile `shop`',
     'error[E0425]: no `x`',
   ],
-  ['building\noops\nmake: *** [Makefile:2: all] Error 1', 'oops'],
+  ['building\noops\nmake: *** [Makefile:2: all] Error 1', null],
+  ['Start Docker first\nmake: *** [Makefile:2: all] Error 1', 'Start Docker first'],
   ['', null],
 ])('the error of %j is %j', (output, errorLine) => {
   expect(play(run('./build', output, 1)).calls).toMatchObject([{ errorLine }]);

@@ -44,12 +44,46 @@ export function insightLines(insights: Insights, { width, isFiltered, filter }: 
   }
 
   const { failures, commands, cost } = insights;
-  const example = failures.rows[0] ?? commands.rows[0] ?? cost.byModel.rows[0];
-  const link = `To list a row's sessions: aep sessions --finding ${example?.finding} ${filter}`;
-  const footer = example === undefined ? notes : [...notes, paint.dim(escapeText(link))];
+  const [failure] = failures.rows;
+  const example = failure ?? commands.rows[0] ?? cost.byModel.rows[0];
+  const links = [
+    failure && `To list the calls that failed: aep insights --finding ${failure.finding}`,
+    example && `To list a row's sessions: aep sessions --finding ${example.finding}`,
+  ].flatMap((link) => (link === undefined ? [] : paint.dim(escapeText(`${link} ${filter}`))));
+  const footer = [...notes, ...links];
   return [[paint.dim(formatPeriod(insights))], ...sections, footer]
     .filter((lines) => lines.length > 0)
     .flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
+}
+
+/** Returns the latest calls of a recurring failure. */
+export function failedCallLines(finding: FailureFinding, width: number): string[] {
+  const { calls, failures, error } = finding;
+  const [latest] = calls;
+  const columns: Column<(typeof calls)[number]>[] = [
+    figure('SESSION', ({ sessionId }) => String(sessionId)),
+    figure('TURN', ({ turn }) => String(turn ?? '')),
+    { heading: 'WHEN', text: ({ time }) => formatDay(time) },
+    { heading: 'TITLE', text: ({ sessionTitle }) => oneLine(sessionTitle ?? ''), maxWidth: 40 },
+    { heading: 'CALL', text: ({ text }) => oneLine(text ?? ''), maxWidth: 80 },
+  ];
+  const squeezes: Squeeze[] = [
+    ['CALL', 30],
+    ['TITLE', 14],
+    ['CALL', 14],
+  ];
+  const { heading, lines } = layOut(calls, columns, { width, squeezes });
+  const part = calls.length < failures ? `These are the latest ${calls.length}. ` : '';
+  return [
+    paint.bold(`${nameFailure(finding)} failed ${count(failures)} times`),
+    ...(error === null ? [] : [paint.red(oneLine(error))]),
+    '',
+    heading,
+    ...lines,
+    paint.dim(
+      `${part}To read one: aep show ${latest?.sessionId}${latest?.turn ? ` --turn ${latest.turn}` : ''}`,
+    ),
+  ];
 }
 
 function failureLines({ failures: { rows, groups, failedCalls } }: Insights, width: number) {
@@ -87,24 +121,24 @@ function nameFailure({ action, name, otherNames }: FailureFinding): string {
 }
 
 function nameError({ error, otherErrors }: FailureFinding): string {
-  return `${oneLine(error ?? 'no error message')}${otherErrors > 0 ? ` +${otherErrors}` : ''}`;
+  return error === null ? '' : `${oneLine(error)}${otherErrors > 0 ? ` +${otherErrors}` : ''}`;
 }
 
-function commandLines({ commands: { rows, totalMs } }: Insights, width: number): string[] {
+function commandLines({ commands: { rows, groups } }: Insights, width: number): string[] {
   const [top] = rows;
   if (top === undefined) return [];
-  const share = Math.round((100 * top.totalMs) / totalMs);
   const columns: Column<typeof top>[] = [
     { heading: 'COMMAND', text: ({ name }) => oneLine(name ?? ''), maxWidth: 50 },
     bar((row) => row.totalMs / top.totalMs),
-    figure('TOTAL', (row) => formatTotal(row.totalMs)),
+    figure('EST. TOTAL', (row) => formatTotal(row.totalMs)),
     figure('TYPICAL', ({ medianMs }) => formatCallDuration(medianMs)),
     figure('RUNS', ({ runs }) => count(runs)),
   ];
   return [
     paint.bold('Slowest commands'),
-    `${oneLine(top.name ?? '')} took ${share}% of the ${formatTotal(totalMs)} spent in commands.`,
+    `${oneLine(top.name ?? '')} ran ${count(top.runs)} times, and typically took ${formatCallDuration(top.medianMs)}.`,
     ...table(rows, columns, { width, squeezes: shrink('COMMAND') }),
+    ...more(groups - rows.length),
   ];
 }
 
@@ -222,6 +256,7 @@ function cacheLines({ cacheMisses }: Insights, width: number): string[] {
       ? `You sent ${subject} after the prompt cache had expired.`
       : `${subject} sent after the prompt cache had expired cost ${amount} extra.`,
     ...table(rows, columns, { width, squeezes: shrink('PROJECT') }),
+    ...more(cacheMisses.groups - rows.length),
   ];
 }
 

@@ -42,12 +42,21 @@ it('insights name each cause, and end with a command that lists its sessions', a
   const text = await run('insights --project shop');
   expect(text).toContain('One error accounts for 3 of 3 failed tool calls.');
   expect(text).toMatch(/npm run e2e +Error: \\u202edatabase is down .* shop +3 +3/);
-  expect(text).toMatch(/^npm run e2e took 100% of the .* spent in commands\.$/m);
+  expect(text).toContain('npm run e2e ran 3 times, and typically took 1m 30s.');
   expect(text).toContain('$3.00, up 200% from $1.00.');
   expect(text).not.toMatch(/Cache misses|Time waiting/);
 
   const listed = await run(/aep (sessions --finding .*--project shop)/.exec(text)?.[1] ?? '');
   expect(listed.match(/shop\d/g)?.sort()).toEqual(['shop1', 'shop2', 'shop3']);
+});
+
+it('insights lead from a failure to its calls, and from there to the turn', async () => {
+  const calls = await run(/aep (insights --finding .*)/.exec(await run('insights'))?.[1] ?? '');
+  expect(calls.match(/Task of shop\d +cd web && npm run e2e/g)).toHaveLength(3);
+  expect(await run(/aep (show .*)/.exec(calls)?.[1] ?? '')).toContain('database is down');
+
+  const { code, stderr } = await aep.run(['insights', '--finding', 'f0000000']);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('no recurring failure has this id')]);
 });
 
 it('sessions refuses a finding that is no id, and says where to get one', async () => {

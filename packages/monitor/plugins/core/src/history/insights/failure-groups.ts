@@ -6,9 +6,9 @@ import { VARIABLE } from './error-patterns.js';
 import { entryOf, median, type Pace } from './groups.js';
 
 /** A failed call that could be a habit. */
-export interface Failure {
-  readonly sessionId: number;
-  readonly time: number;
+export interface Failure extends Omit<FailureFinding['calls'][number], 'sessionTitle'> {
+  /** Slips count only if they keep happening to the same file. */
+  readonly isSlip: boolean;
   readonly project: string | null;
   readonly action: FailureFinding['action'];
   /** The command, the file, or else the tool. */
@@ -23,6 +23,8 @@ export interface FailureGroup {
   /** One for each of the groups that were merged into it, the largest first. */
   readonly keys: readonly string[];
   readonly failures: readonly Failure[];
+  /** Whether they were grouped by their error, and not by their file or command. */
+  readonly hasOneError?: true;
 }
 
 const MIN_FAILURES = 3;
@@ -51,7 +53,9 @@ export async function groupFailures(
 ): Promise<FailureGroup[]> {
   const files = groupByFile(failures);
   await pace();
-  const withError = without(failures, files).filter(({ pattern }) => pattern !== '');
+  const withError = without(failures, files).filter(
+    ({ pattern, isSlip }) => pattern !== '' && !isSlip,
+  );
   const variants = await mergeVariants(groupBy(withError, errorKey), pace);
   const errors = mergeAcrossNames(variants).filter(isRecurring);
   await pace();
@@ -78,7 +82,7 @@ function errorKey({ action, name, pattern }: Failure): string {
   return JSON.stringify([action, name, pattern]);
 }
 
-/** If edits fail evenly across many files, the cause is the error, not the file. */
+/** If edits fail evenly across many files, none of them is the cause. */
 function groupByFile(failures: readonly Failure[]): FailureGroup[] {
   return (['edit', 'read'] as const).flatMap((wanted) => {
     const files = groupBy(
@@ -154,6 +158,7 @@ function groupBy(failures: readonly Failure[], toKey: (each: Failure) => string)
 function merge(groups: readonly FailureGroup[]): FailureGroup {
   const sorted = groups.toSorted(bySize);
   return {
+    hasOneError: true,
     keys: sorted.flatMap(({ keys }) => keys),
     failures: sorted.flatMap(({ failures }) => failures),
   };

@@ -1,41 +1,16 @@
-import {
-  findToolAction,
-  guessProject,
-  isNegativeAnswer,
-  resolvePath,
-  shortenPaths,
-} from '@aepkit/activity';
+import { findToolAction, guessProject, resolvePath, shortenPaths } from '@aepkit/activity';
 import type { FailureFinding, Insights } from '@aepkit/api';
 import { withTilde } from '@aepkit/config/folders';
 import type { NotableCall } from '@aepkit/history';
 
 import { findMissingProgram, toPattern } from './error-patterns.js';
 import { type Failure, type FailureGroup, groupFailures, mostCommon } from './failure-groups.js';
+import { isOrdinary, isSlip } from './ordinary-work.js';
 import type { Place, Report } from './report.js';
 
-/** How test runners and assertion libraries say that a test has failed. */
-const FAILED_TEST = new RegExp(
-  [
-    String.raw`\bassert(?:ion|ing|\b)|ERR_ASSERTION|\bexpect\(|Expectation|ComparisonFailure`,
-    String.raw`^\W*(?:expected|received|actual|left|right)\b[^:]{0,12}:|\bgot\b.*\bwant`,
-    String.raw`\bexpected\b.*\b(?:to (?:be|equal|deeply|have|match|contain)|but was)\b`,
-    String.raw`\bsnapshots?\b.*\b(?:mismatch|fail)|^Error: +(?:Not equal|Should )`,
-  ].join('|'),
-  'i',
-);
-/** A line that only names a failed test or counts them. It gives a cause only with an error. */
-const TEST_RESULT =
-  /^\W*(?:FAIL(?:ED|URES?)?\b|not ok\b)|^[●✕✖✗×]|\b\d+ (?:\w+ )?fail(?:ed|ing|ures?)\b/;
-/** Installers and build tools begin their errors with the same marks and words as test runners. */
-const RUNS_TESTS =
-  /test|spec|check|verify|e2e|jest|mocha|unit|cypress|\b(?:ava|tap|tox|nox|bats)\b/i;
-const NAMED_ERROR = /\w(?:Error|Exception)\b|\bE[A-Z]{5,}\b/;
-/** The agent reports these as errors, but a person, a rule or another call has stopped the call. */
-const NOT_RUN =
-  /\b(?:interrupted|cancell?ed|aborted|rejected|denied) by (?:the )?user|\buser (?:doesn't want|rejected|denied|declined|cancell?ed)|sibling tool call|cancell?ed: parallel tool call/i;
 /** Logs begin with one, which would push the error out of a narrow column. */
 const TIMESTAMP = /^\[?\d[\dTZ:.,/+ -]{6,34}[\dZ]\]? (?=\S)/;
-const EXIT_ON_CTRL_C = 130;
+const LISTED_CALLS = 20;
 
 /** Finds the failures that keep coming back. */
 export class RecurringFailures {
@@ -71,32 +46,17 @@ export class RecurringFailures {
 
 /** Returns undefined for ordinary work, and for a call whose text wasn't stored. */
 function toFailure(call: NotableCall, { project, worktree }: Place): Failure | undefined {
-  const { sessionId, startedAt: time, text, errorLine } = call;
+  const { sessionId, turn, number, startedAt: time, text, errorLine } = call;
   if ((text ?? errorLine) === null) return undefined;
+  const common = { sessionId, turn, call: number, time, text, project, isSlip: isSlip(call) };
   const missing = errorLine === null ? undefined : findMissingProgram(errorLine);
   if (missing !== undefined) {
     const line = `command not found: ${missing}`;
-    return { sessionId, time, project, action: 'command', name: missing, line, pattern: missing };
+    return { ...common, action: 'command', name: missing, line, pattern: missing };
   }
   if (isOrdinary(call)) return undefined;
   const line = errorLine === null ? null : shortenPaths(errorLine.replace(TIMESTAMP, ''), worktree);
-  return {
-    sessionId,
-    time,
-    project,
-    ...nameCall(call, worktree),
-    line,
-    pattern: toPattern(line ?? ''),
-  };
-}
-
-function isOrdinary({ command, text, errorLine, exitCode }: NotableCall): boolean {
-  const line = errorLine ?? '';
-  if (exitCode === EXIT_ON_CTRL_C || NOT_RUN.test(line)) return true;
-  if (command === null) return false;
-  if (FAILED_TEST.test(line)) return true;
-  if (RUNS_TESTS.test(command) && TEST_RESULT.test(line) && !NAMED_ERROR.test(line)) return true;
-  return isNegativeAnswer(text ?? '', { exitCode, errorLine });
+  return { ...common, ...nameCall(call, worktree), line, pattern: toPattern(line ?? '') };
 }
 
 function nameCall(call: NotableCall, worktree: string | null): Pick<Failure, 'action' | 'name'> {
@@ -118,20 +78,42 @@ function nameFile(path: string, worktree: string | null): string {
   return shortenPaths(path, nested.worktree === nested.project ? worktree : nested.worktree);
 }
 
-function viewGroup({ keys, failures }: FailureGroup, report: Report): FailureFinding {
-  const names = failures.map(({ name }) => name);
+function viewGroup({ keys, failures, hasOneError }: FailureGroup, report: Report): FailureFinding {
+  const isMajority = ({ length }: readonly Failure[]): boolean => length > failures.length / 2;
+  const ofProject = keepMostCommon(failures, 'project');
+  const [typical] = (['pattern', 'name', 'line'] as const).reduce(
+    keepMostCommon,
+    isMajority(ofProject) ? ofProject : failures,
+  );
+  const { action = 'tool', name = null, line = null, project = null } = typical ?? {};
+  const alike = failures.filter(({ pattern }) => pattern === typical?.pattern);
   const patterns = failures.map(({ pattern }) => pattern).filter((pattern) => pattern !== '');
-  const pattern = mostCommon(patterns).value;
-  const lines = failures.filter((each) => each.pattern === pattern).map(({ line }) => line);
+  const latest = failures.toSorted((a, b) => b.time - a.time).slice(0, LISTED_CALLS);
   return {
     ...report.link('failure', keys, new Set(failures.map(({ sessionId }) => sessionId))),
-    action: failures[0]?.action ?? 'tool',
-    name: mostCommon(names).value ?? null,
-    otherNames: new Set(names).size - 1,
-    error: mostCommon(lines).value ?? null,
+    action,
+    name,
+    otherNames: new Set(failures.map((each) => each.name)).size - 1,
+    error: hasOneError || isMajority(alike) ? line : null,
     otherErrors: Math.max(0, new Set(patterns).size - 1),
-    ...report.nameProject(mostCommon(failures.map(({ project }) => project)).value ?? null),
+    ...report.nameProject(isMajority(ofProject) ? project : null),
     failures: failures.length,
-    lastAt: failures.reduce((last, { time }) => Math.max(last, time), 0),
+    lastAt: latest[0]?.time ?? 0,
+    calls: latest.map(({ sessionId, turn, call, time, text }) => {
+      const { title: sessionTitle, worktree } = report.placeOf(sessionId);
+      return {
+        sessionId,
+        sessionTitle,
+        turn,
+        call,
+        time,
+        text: text && shortenPaths(text, worktree),
+      };
+    }),
   };
+}
+
+function keepMostCommon(failures: readonly Failure[], key: keyof Failure): readonly Failure[] {
+  const { value } = mostCommon(failures.map((failure) => failure[key]));
+  return failures.filter((failure) => failure[key] === value);
 }

@@ -6,8 +6,8 @@ import type { Pace } from './groups.js';
 export const SECTION_LETTERS = { failure: 'f', command: 'c', cost: 'u', cache: 'm', wait: 'w' };
 type Section = keyof typeof SECTION_LETTERS;
 
-/** Where a session works. */
-export type Place = Pick<Entry, 'project' | 'worktree'>;
+/** Where a session works, and its title. */
+export type Place = Pick<Entry, 'project' | 'worktree' | 'title'>;
 
 /** What every section of the insights works with. */
 export interface Report {

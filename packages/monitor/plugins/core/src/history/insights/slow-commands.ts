@@ -2,18 +2,24 @@ import { isInstant } from '@aepkit/activity';
 import type { Insights } from '@aepkit/api';
 import type { NotableCall } from '@aepkit/history';
 
-import { entryOf, median, sum } from './groups.js';
+import { entryOf, median } from './groups.js';
 import type { Report } from './report.js';
 
 /** If an instant command took longer, that was a wait for permission that no Event recorded. */
 const MAX_INSTANT_MS = 5000;
+/** With fewer runs, the median could be such a wait. */
+const MIN_RUNS = 3;
+const MIN_MEDIAN_MS = 1000;
 
 interface Runs {
   readonly durations: number[];
   readonly sessionIds: Set<number>;
 }
 
-/** Finds the commands that take the most time. `Call.ms` already leaves out waits for a person. */
+/**
+ * Finds the commands that take the most time. Transcripts don't record waits for permission, and a
+ * laptop can sleep in mid-command, so each run counts as a typical one.
+ */
 export class SlowCommands {
   readonly #runs = new Map<string, Runs>();
 
@@ -29,17 +35,16 @@ export class SlowCommands {
   }
 
   view(report: Report): Insights['commands'] {
-    const all = Array.from(this.#runs, ([name, runs]) => {
-      return { name, ...runs, totalMs: sum(runs.durations) };
-    }).filter(({ totalMs }) => totalMs > 0);
+    const all = Array.from(this.#runs, ([name, { durations, sessionIds }]) => {
+      const medianMs = median(durations) ?? 0;
+      const runs = durations.length;
+      return { name, sessionIds, medianMs, runs, totalMs: runs * medianMs };
+    }).filter(({ runs, medianMs }) => runs >= MIN_RUNS && medianMs >= MIN_MEDIAN_MS);
     all.sort((a, b) => b.totalMs - a.totalMs);
-    const rows = all.slice(0, report.limit).map(({ name, totalMs, durations, sessionIds }) => ({
-      ...report.link('command', [name], sessionIds),
-      name,
-      totalMs,
-      medianMs: median(durations) ?? 0,
-      runs: durations.length,
+    const rows = all.slice(0, report.limit).map(({ sessionIds, ...row }) => ({
+      ...report.link('command', [row.name], sessionIds),
+      ...row,
     }));
-    return { totalMs: sum(all.map(({ totalMs }) => totalMs)), groups: all.length, rows };
+    return { groups: all.length, rows };
   }
 }

@@ -109,7 +109,7 @@ it('a command with ever new errors is a finding only if it fails most of the tim
     new Session().fail('terraform apply', error).fail('make', error.toUpperCase().slice(0, 12)),
   );
   sessions.push(...times(4, (session) => session.run('make')));
-  expect(await findFailures(sessions)).toEqual([expect.stringMatching(/^terraform apply: .* ×3$/)]);
+  expect(await findFailures(sessions)).toEqual(['terraform apply: null ×3']);
 });
 
 it('a file is the same across worktrees and agents, but not across projects', async () => {
@@ -124,7 +124,74 @@ it('a file is the same across worktrees and agents, but not across projects', as
   ).toEqual(['src/a.ts: Stale ×4']);
 });
 
-it('edits that fail evenly across many files are one finding about their error', async () => {
-  const sessions = times(18, (session, index) => session.edit(`${index % 6}.ts`, 'Read it first'));
-  expect(await findFailures(sessions)).toEqual([expect.stringMatching(/ \+5: Read it first ×18$/)]);
+it.each(['Edit', 'edit', 'replace', 'editor', 'StrReplace', 'replace_string_in_file', 'read_file'])(
+  'slips with %s across many files are ordinary work, but a cause in the environment is not',
+  async (tool) => {
+    const fail = (error: string) =>
+      times(18, (session, index) =>
+        session.call(tool, { file_path: `${index % 6}.ts` }, { error }),
+      );
+    expect(await findFailures([...fail('It is not there'), ...fail('EROFS: read-only')])).toEqual([
+      expect.stringMatching(/ \+5: EROFS: read-only ×18$/),
+    ]);
+  },
+);
+
+it('compiler errors, probes and the misuse of a tool are ordinary work', async () => {
+  const sessions = times(3, (session) =>
+    session
+      .fail('npm run build', "src/a.ts(3,1): error TS2304: Cannot find name 'x'.")
+      .fail('cargo check', 'error[E0308]: mismatched types')
+      .fail('go build', '# shop\n./cart.go:7:2: undefined: total')
+      .fail('make', "cart.c:3:1: error: expected ';'")
+      .fail('mvn compile', '[ERROR] /shop/Cart.java:[3,9] cannot find symbol')
+      .fail('mypy .', 'cart.py:3: error: Incompatible types')
+      .fail('npx eslint', "  3:7  error  'x' is never used  no-unused-vars")
+      .fail('ls a.lock', "ls: cannot access 'a.lock': No such file or directory", { code: 2 })
+      .fail('cd web && npm ci', '(eval):cd:1: no such file or directory: web')
+      .edit('README.md', 'File has not been read yet. Read it first before writing to it.')
+      .call('Grep', { pattern: 'x' }, { error: 'Path does not exist: lib' })
+      .call('TaskOutput', { task_id: 'b1' }, { error: 'No such tool available: TaskOutput' })
+      .fail('npm run migrate', 'error: Missing DATABASE_URL'),
+  );
+  expect(await findFailures(sessions)).toEqual(['npm run migrate: error: Missing DATABASE_URL ×3']);
+});
+
+it.each([
+  ['These paths are ignored:\ncmd/shop\nhint: Use -f to add them.', 'These paths are ignored:'],
+  [
+    '[warn] a.ts\n[warn] Code style issues found. Run Prettier.\nhusky - pre-commit script failed',
+    '[warn] Code style issues found. Run Prettier.',
+  ],
+  ['src\ndocs', null],
+  ['3 pass\n0 fail', null],
+])('a finding quotes the output %j as %j', async (output, line) => {
+  const sessions = times(3, (session) => session.fail('git commit', output));
+  expect(await findFailures(sessions)).toEqual([`git commit: ${line} ×3`]);
+});
+
+it('a finding names a project only if that has the majority, and then a command from there', async () => {
+  await using collector = await startHistory();
+  const fail = (project: string, command: string) =>
+    new Session({ project }).run('ls').fail(command, 'Error: no token');
+  const readRows = async () => (await readInsights(collector)).failures.rows;
+  await store(collector, [fail('~/blog', 'publish'), fail('~/docs', 'publish')]);
+  await store(collector, [fail('~/shop', 'seed-a'), fail('~/shop', 'seed-b')]);
+  const calls = Array.from({ length: 4 }, () => ({ turn: 1, call: 2 }));
+  expect(await readRows()).toMatchObject([{ project: null, name: 'publish', calls }]);
+
+  await store(collector, [fail('~/shop', 'seed-c')]);
+  const name = expect.stringMatching(/^seed/) as string;
+  expect(await readRows()).toMatchObject([{ project: '~/shop', name }]);
+});
+
+it('a permission prompt that was left overnight makes no slow command', async () => {
+  await using collector = await startHistory();
+  const night = 14 * 3_600_000;
+  const sessions = times(3, (session) => session.run('find .', 2000).run('docker build .', 90_000));
+  await store(collector, [...sessions, new Session().run('find .', night).run('tree', night)]);
+  expect((await readInsights(collector)).commands.rows).toMatchObject([
+    { name: 'docker build', totalMs: 270_000 },
+    { name: 'find', totalMs: 8000 },
+  ]);
 });

@@ -157,7 +157,7 @@ it('time spent waiting for a person counts as a wait, and not for the command', 
   const { commands, waiting } = await readInsights(collector);
   expect(commands.rows[0]).toMatchObject({
     name: 'make',
-    totalMs: 13_000,
+    totalMs: 9000,
     medianMs: 3000,
     runs: 3,
   });
@@ -184,7 +184,9 @@ it('sessions without text still have a cost, and the findings that need more are
 it('a caller without a key learns no command, error, project or branch', async () => {
   await using collector = await startHistory({ prices });
   const sessions = [1, 2, 3].map(() =>
-    new Session({ branch: 'secret' }).fail('secret', 'Error: secret').respond(dollars(1)),
+    new Session({ branch: 'secret' })
+      .fail('secret', 'Error: secret', { ms: MINUTE })
+      .respond(dollars(1)),
   );
   await store(collector, sessions);
   const { failures, commands, cost, incomplete } = await readInsights(collector);
@@ -206,10 +208,10 @@ it('a caller without a key learns no command, error, project or branch', async (
 it('a wait for permission that no Event has recorded does not make `touch` the slowest command', async () => {
   await using collector = await startHistory();
   const session = new Session({ at: START });
-  session.run('touch .env', 9 * MINUTE);
-  session.run('touch .env', 20);
-  session.run('docker build .', MINUTE);
+  for (const waitMs of [9 * MINUTE, 5 * MINUTE, 20]) {
+    session.run('touch .env', waitMs).run('docker build .', MINUTE);
+  }
   await store(collector, [session]);
   const { commands } = await readInsights(collector, PERIOD);
-  expect(commands.rows).toMatchObject([{ name: 'docker build' }, { name: 'touch', totalMs: 20 }]);
+  expect(commands.rows).toMatchObject([{ name: 'docker build' }]);
 });
