@@ -82,6 +82,8 @@ export interface SessionActivity extends Tokens, Work {
   label: string | null;
   /** The first prompt that names a task, as a title. */
   firstPrompt: { readonly text: string; readonly time: number } | null;
+  /** The periods whose turns a person has taken back. Only present after a rewind. */
+  rewinds?: { readonly since: number; readonly until: number }[];
   /** How the latest turn has ended. Null while it's open, and before the first one. */
   outcome: Outcome | null;
   model: string | null;

@@ -21,8 +21,9 @@ import { classifyError, endedInError, toSessionOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
 import { setBranch, setFolder, setProject } from './project.js';
 import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
+import { addRewind } from './rewinds.js';
 import type { Call, Edit, Turn } from './rows.js';
-import { setLabel } from './title.js';
+import { noteWork, renewTitle, setLabel } from './title.js';
 import {
   continueTurn,
   endOpenTurns,
@@ -92,6 +93,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   for (const change of changes.values()) {
     noteLastCommand(activity, change);
     noteChangedFiles(activity, change);
+    noteWork(activity, change);
   }
   // The session's folders decide what is a scratch file.
   if (type === 'session.started' || type === 'session.project') outdateCounts(activity, null);
@@ -173,6 +175,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['session.named', (step) => setLabel(step, stringAt(step.data, 'name'))],
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
   ['session.handoff', takeOver],
+  ['session.rewound', rewind],
   ['session.busy', startOtherWork],
   ['session.idle', endOtherWork],
   ['session.compacted', addCompaction],
@@ -213,6 +216,11 @@ function setModel({ activity, time }: Step, model: string | null): void {
 
 function takeOver({ activity, event }: Step): void {
   if (event.subject !== undefined) activity.continues ??= event.subject;
+}
+
+function rewind(step: Step): void {
+  addRewind(step);
+  renewTitle(step.activity);
 }
 
 function startOtherWork({ activity, time }: Step): void {

@@ -125,3 +125,4 @@ export type {
   Work,
 } from './rows.js';
 export type { VendorData, VendorName } from './vendor-events.js';
+export { isTakenBack } from './rewinds.js';

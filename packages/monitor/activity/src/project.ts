@@ -12,6 +12,14 @@ const MAX_FOLDERS = 20;
  */
 const NESTED_WORKTREE =
   /^(?<project>.+?)(?:[\\/]\.[\w-]+[\\/]|[\\/]?\.)worktrees[\\/][^\\/]+(?=[\\/]|$)/;
+/**
+ * Where agents keep the worktrees of all repositories: `conductor/workspaces/shop/lima`,
+ * `.cursor/worktrees/shop/1a2b`, and for Codex `.codex/worktrees/1a2b/shop`.
+ */
+const SHARED_WORKTREES = [
+  /^(.*[\\/](?:conductor[\\/]workspaces|\.cursor[\\/]worktrees|\.claude-worktrees))([\\/][^\\/]+)[\\/][^\\/]+/,
+  /^(.*[\\/]\.codex[\\/]worktrees)[\\/][^\\/]+([\\/][^\\/]+)/,
+];
 /** A home folder isn't the repository of the worktrees that agents keep in it. */
 const HOME = /^(?:~|\/root|(?:[A-Za-z]:)?[\\/](?:home|Users)[\\/][^\\/]+)(?:[\\/]\..*)?$/;
 
@@ -27,6 +35,10 @@ export function guessProject(folder: string): Checkout {
   const project = match?.groups?.project;
   if (match !== null && project !== undefined && !HOME.test(project)) {
     return { project, worktree: match[0] };
+  }
+  for (const place of SHARED_WORKTREES) {
+    const [worktree, parent, name] = place.exec(folder) ?? [];
+    if (worktree !== undefined) return { project: `${parent}${name}`, worktree };
   }
   const plain = folder.replace(/(?<=[^:])[\\/]$/, '');
   return { project: plain, worktree: plain };

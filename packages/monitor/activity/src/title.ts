@@ -1,7 +1,8 @@
 // A session has one title, and every view gets it from `findTitle`.
 import { cutText } from '@aepkit/utils';
 
-import type { SessionActivity, Step } from './activity.js';
+import type { Change, SessionActivity, Step } from './activity.js';
+import { isTakenBack } from './rewinds.js';
 
 const MAX_TITLE_CHARS = 80;
 /** An id this short, such as `nightly`, is a name that its sender has chosen. */
@@ -22,6 +23,13 @@ const FILLER = new Set(
 );
 /** `/review 12` and `!ls` are for the agent's program. `/src/app.ts is broken` is a prompt. */
 const COMMAND = /^(?:\/[\w:-]+(?:\s|$)|!(?!\[))/;
+/** The model answers these commands too, but they only look after the conversation. */
+const HOUSEKEEPING = /^\/(?:compact|compress|summarize|clear|new|resume|model)(?:\s|$)/;
+/** How Claude Code and Codex hand an approved plan to their model. */
+const PLAN_INTRODUCTION =
+  /^(?:(?:please )?implement (?:the following|this|the) plan(?::|\.?$)|A previous agent produced the plan below.*)\s*/i;
+const PLAN_LABEL =
+  /^#+ +(?:(?:implementation )?plan|context|summary|overview|goal)(?::| [-–—]|$) */gim;
 /** What programs put in the place of a prompt, or of an attachment. */
 const PLACEHOLDER =
   /\[(?:Request interrupted|Image|Pasted|REDACTED|OMITTED)[^\]\n]{0,200}\]|!\[[^\]\n]{0,200}\]\([^)\n]{0,500}\)/gi;
@@ -56,22 +64,52 @@ export function findTitle(
 /** Takes the name that an agent gives to a session. Some just repeat a prompt, whatever it is. */
 export function setLabel({ activity }: Step, name: string | null): void {
   const words = findOwnWords(name ?? '').replace(/\s+/g, ' ');
-  const isEcho = COMMAND.test(words) || (/\p{L}{2}/u.test(words) && !namesTask(words));
+  const isEcho =
+    COMMAND.test(words) ||
+    PLAN_INTRODUCTION.test(words) ||
+    (/\p{L}{2}/u.test(words) && !namesTask(words));
   if (words !== '' && !isEcho) activity.label = words;
 }
 
 /** Takes a person's prompt if it's the earliest that names a task. Imports can add earlier ones. */
-export function notePrompt({ activity, time }: Step, prompt: string | undefined): void {
+export function notePrompt(
+  { activity, time }: Pick<Step, 'activity' | 'time'>,
+  prompt: string | undefined,
+  hasWorked = false,
+): void {
   if (prompt === undefined || time >= (activity.firstPrompt?.time ?? Infinity)) return;
-  const text = toTitle(prompt);
+  const text = isTakenBack(activity, time) ? undefined : toTitle(prompt, hasWorked);
   if (text !== undefined) activity.firstPrompt = { text, time };
 }
 
-function toTitle(prompt: string): string | undefined {
+/** A slash command becomes a prompt once a row shows that it has set the model to work. */
+export function noteWork(activity: SessionActivity, { kind, row }: Change): void {
+  if (kind !== 'call' && (kind !== 'message' || row.kind === 'compaction')) return;
+  const turn = activity.recentTurns.find(({ number }) => number === row.turn);
+  if (turn?.prompt?.startsWith('/'))
+    notePrompt({ activity, time: turn.startedAt }, turn.prompt, true);
+}
+
+/** Replaces a title whose turn was taken back. The next prompt can be known before the rewind. */
+export function renewTitle(activity: SessionActivity): void {
+  const { firstPrompt, label, recentTurns, notice } = activity;
+  if (firstPrompt === null || !isTakenBack(activity, firstPrompt.time)) return;
+  if (label === firstPrompt.text) activity.label = null;
+  activity.firstPrompt = null;
+  for (const { number, startedAt: time, prompt, calls, answer } of recentTurns) {
+    if (number === notice?.turn) continue;
+    notePrompt({ activity, time }, prompt ?? undefined, calls > 0 || answer !== null);
+  }
+}
+
+function toTitle(prompt: string, hasWorked: boolean): string | undefined {
   const words = findOwnWords(prompt.slice(0, MAX_PROMPT_CHARS));
-  if (COMMAND.test(words) || GENERATED.test(words)) return undefined;
+  const isTaskCommand = hasWorked && words.startsWith('/') && !HOUSEKEEPING.test(words);
+  if ((COMMAND.test(words) && !isTaskCommand) || GENERATED.test(words)) return undefined;
 
   const lines = words
+    .replace(PLAN_INTRODUCTION, '')
+    .replace(PLAN_LABEL, '')
     .replace(PLACEHOLDER, '')
     .replace(/^```[^]*?(?:^```|$(?![^]))/gm, '')
     // A sentence can go on in the next line.

@@ -34,6 +34,8 @@ export interface VendorData {
   'session.named': { readonly name: string };
   /** The session has taken over from another one with a handoff. The subject is that session. */
   'session.handoff': NoData;
+  /** A person has taken back the turns that started in this period, in ms since 1970. */
+  'session.rewound': { readonly since: number; readonly until: number };
   /** The agent works outside of any turn, as on a shell command that a person has typed. */
   'session.busy': NoData;
   /** That work has ended without leading to a turn. */
@@ -93,6 +95,7 @@ export const VENDOR_NAMES = Object.keys({
   'session.model': true,
   'session.named': true,
   'session.handoff': true,
+  'session.rewound': true,
   'session.busy': true,
   'session.idle': true,
   'run.prompt': true,

@@ -129,3 +129,41 @@ it('an import that adds an earlier prompt changes the title', () => {
   ]);
   expect(findTitle(activity, 7)).toBe('Fix the cart');
 });
+
+it.for<Given>([['tool.requested'], ['run.finished', { summary: 'Done.' }]])(
+  'a slash command is the title once %s shows that the model works on it',
+  (work) => {
+    const titleOf = (text: string) =>
+      findTitle(activityOf(prompt(text), work, prompt('Commit')), 7);
+    const commands = [
+      '/morning-briefing',
+      '/team:implement @docs/coupons.md 2',
+      '/skill:tidy the cart',
+    ];
+    expect(commands.map(titleOf)).toEqual(commands);
+    expect(['/compact', '! ls'].map(titleOf)).toEqual(['Commit', 'Commit']);
+  },
+);
+
+it.each([
+  'Implement the following plan:\n\n# Round totals\n\n## Context\n\nThey are off.',
+  'Implement the following plan:\n\n# Plan: Round totals',
+  'Implement the following plan:\n\n# Plan\n\n## Context\n\nRound totals',
+  'PLEASE IMPLEMENT THIS PLAN:\n# Round totals',
+])('the plan %j is named after its heading', (text) => {
+  const echo: Given = ['x.codex.session.named', { name: text }];
+  expect(findTitle(activityOf(prompt(text), echo), 7)).toBe('Round totals');
+});
+
+it.each([0, 1, 2])(
+  'a turn that was taken back gives no title, with the rewind at index %i',
+  (index) => {
+    const event = writer();
+    const turns = [
+      event('run.started', { run: 'a', at: 1, data: { prompt: 'Delete the cart' } }),
+      event('run.started', { run: 'b', at: 60, data: { prompt: 'Fix the cart' } }),
+    ];
+    const rewind = event('x.a.session.rewound', { data: { since: START, until: START + 30_000 } });
+    expect(findTitle(read(turns.toSpliced(index, 0, rewind)).activity, 7)).toBe('Fix the cart');
+  },
+);

@@ -29,7 +29,13 @@ it.each([
   ['~/shop/.worktrees/fix', '~/shop', '~/shop/.worktrees/fix'],
   ['~/shop.worktrees/fix', '~/shop', '~/shop.worktrees/fix'],
   ['C:\\shop\\.qwen\\worktrees\\a', 'C:\\shop', 'C:\\shop\\.qwen\\worktrees\\a'],
-  ['~/.codex/worktrees/ab/shop', '~/.codex/worktrees/ab/shop', '~/.codex/worktrees/ab/shop'],
+  ['~/.codex/worktrees/ab/shop', '~/.codex/worktrees/shop', '~/.codex/worktrees/ab/shop'],
+  [
+    '~/conductor/workspaces/shop/lima/src',
+    '~/conductor/workspaces/shop',
+    '~/conductor/workspaces/shop/lima',
+  ],
+  ['~/.cursor/worktrees/shop/ab', '~/.cursor/worktrees/shop', '~/.cursor/worktrees/shop/ab'],
   ['/home/al/.worktrees/shop', '/home/al/.worktrees/shop', '/home/al/.worktrees/shop'],
   ['~/code/worktrees/fix', '~/code/worktrees/fix', '~/code/worktrees/fix'],
 ])('the path %s suggests the project %s', (folder, expected, worktree) => {

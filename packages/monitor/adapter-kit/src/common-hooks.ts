@@ -11,6 +11,7 @@ import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';
 import { mapMessage } from './messages.js';
 import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
+import { rewindEvent } from './rewinds.js';
 import { stopEvent } from './run-events.js';
 import { usageEvent } from './tokens.js';
 import { nameEvent } from './transcript.js';
@@ -28,6 +29,7 @@ export type CommonHook =
   | 'Stop'
   | 'StopFailure'
   | 'Interrupt'
+  | 'Rewind'
   | 'BackgroundNotice'
   | 'EarlierAnswer'
   | 'Message'
@@ -81,6 +83,8 @@ export function commonSpec(agent: string): CommonSpec {
         endsCalls: true,
       }),
       Interrupt: () => ({ type: 'run.cancelled', data: {} }),
+      Rewind: (call) =>
+        rewindEvent(agent, { since: call.count('since') ?? 0, until: call.count('until') ?? 0 }),
       BackgroundNotice: (call) => noticeEvent(call.text('summary')),
       EarlierAnswer: (call) => ({
         ...vendorEvent(agent, 'run.answer', { summary: call.text('last_assistant_message') }),

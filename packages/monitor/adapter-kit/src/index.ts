@@ -149,3 +149,4 @@ export type {
   ServerPrompts,
 } from './agent-server.js';
 export type { PausePoint, Steering } from './steering.js';
+export { type Rewind, rewindEvent, TurnStarts } from './rewinds.js';

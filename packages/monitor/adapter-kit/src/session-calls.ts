@@ -4,6 +4,7 @@ import { BoundedMap } from '@aepkit/utils';
 import type { CommonHook } from './common-hooks.js';
 import { type AgentMessage, hasText } from './messages.js';
 import { findNotice } from './prompts.js';
+import { type Rewind, TurnStarts } from './rewinds.js';
 import type { ResponseTokens } from './tokens.js';
 import { type TranscriptStep, transcriptStep } from './transcript.js';
 
@@ -28,6 +29,7 @@ export class SessionCalls {
   readonly #session: string;
   readonly #send: (step: TranscriptStep) => void;
   readonly #calls = new BoundedMap<Members>(MAX_OPEN_CALLS);
+  readonly #starts = new TurnStarts();
   #time = 0;
   #subagent: string | undefined;
   #turn: string | undefined;
@@ -280,11 +282,26 @@ export class SessionCalls {
     this.report('SessionName', { name }, name);
   }
 
+  /** Reports that a person has taken back a turn and all after it. Ignores any other id. */
+  takeBack(turn: string | undefined): void {
+    this.#reportRewind(this.#starts.takeBack(turn, this.#time));
+  }
+
+  /** Call it before each prompt if the lines form a tree. See {@link TurnStarts.branch}. */
+  branch(parent: unknown): void {
+    this.#reportRewind(this.#starts.branch(parent, this.#time));
+  }
+
+  #reportRewind(rewind: Rewind | undefined): void {
+    if (rewind !== undefined) this.report('Rewind', rewind, String(rewind.since));
+  }
+
   #startTurn(id: string, hook: CommonHook, members: Members): void {
     if (this.#subagent !== undefined) return;
     this.endTurn();
     this.#turn = id;
     this.#prompt = id;
+    this.#starts.add(this.#time, id);
     this.#endId = '';
     this.#notice = undefined;
     this.#isCalling = false;

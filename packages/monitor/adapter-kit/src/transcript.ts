@@ -161,6 +161,11 @@ export interface TranscriptStep {
    */
   readonly copyOf?: string | undefined;
   /**
+   * For a rewind that begins a new file: the earlier file, whose name ends in `id`, and the byte
+   * offset from which its lines were taken back. `completeSteps` turns that into the Event.
+   */
+  readonly rewoundFrom?: { readonly folder: string; readonly id: string; readonly offset: number };
+  /**
    * Tokens that the agent's own totals have beyond the answers in this file. They include those of
    * subagents, so the step has no Events until `completeSteps` of `@aepkit/agents` takes these off.
    */

@@ -1,6 +1,8 @@
 // An agent can state totals that include requests without a line of their own, such as compactions.
 // They also include its subagents, whose answers are in other files.
 import {
+  ownTime,
+  rewindEvent,
   readUsageEvent,
   type ResponseTokens,
   TokenSums,
@@ -8,7 +10,7 @@ import {
   type TranscriptStep,
   usageEvent,
 } from '@aepkit/adapter-kit';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, tryParseJson } from '@aepkit/utils';
 
 import { readTranscript } from './transcript-lines.js';
 import { findSubagentTranscripts, type Transcript, TRANSCRIPT_FORMATS } from './transcripts.js';
@@ -28,7 +30,8 @@ const MAX_SUBAGENTS = 50;
 /**
  * Turns the `surplus` of steps into Events, without the tokens that the transcripts of subagents
  * have. If one of these is unreadable, the surplus is left out. Drops a step with `copyOf` if the
- * transcript of that subagent has it. Other steps stay as they are.
+ * transcript of that subagent has it. Looks up when the turns of `rewoundFrom` began. Other steps
+ * stay as they are.
  *
  * @param reader the reader of `file` that has made the steps
  */
@@ -37,12 +40,13 @@ export async function completeSteps(
   reader: TranscriptReader,
   steps: readonly TranscriptStep[],
 ): Promise<readonly TranscriptStep[]> {
-  if (steps.every(({ surplus, copyOf }) => (surplus ?? copyOf) === undefined)) return steps;
+  if (steps.every((step) => (step.surplus ?? step.copyOf ?? step.rewoundFrom) === undefined))
+    return steps;
   const completed: TranscriptStep[] = [];
   for (const { surplus, copyOf, ...step } of steps) {
     if (copyOf !== undefined && (await findOwnSteps(file, reader, copyOf)).has(step.id)) continue;
     if (surplus === undefined) {
-      completed.push(step);
+      completed.push(...(await completeRewind(file, step).catch(() => [])));
       continue;
     }
     const period = { since: surplus.since, until: step.time + LATE_MS };
@@ -52,6 +56,25 @@ export async function completeSteps(
     if (models.length > 0) completed.push({ ...step, events: [usageEvent(file.agent, ...models)] });
   }
   return completed;
+}
+
+async function completeRewind(
+  file: TranscriptFile,
+  { rewoundFrom, ...step }: TranscriptStep,
+): Promise<readonly TranscriptStep[]> {
+  if (rewoundFrom === undefined) return [step];
+  const { folder, id, offset } = rewoundFrom;
+  const [earlier] = await findSubagentTranscripts(file, { folder, ids: [`${id}.jsonl`] });
+  // A compressed file can only be read from its beginning.
+  if (earlier?.path.endsWith('.jsonl') !== true) return [];
+  for await (const {
+    lines: [line],
+  } of readTranscript(earlier.path, offset)) {
+    if (line === undefined) continue;
+    const rewind = { since: ownTime(tryParseJson(line)), until: step.time };
+    return rewind.since > 0 ? [{ ...step, events: [rewindEvent(file.agent, rewind)] }] : [];
+  }
+  return [];
 }
 
 async function findOwnSteps(

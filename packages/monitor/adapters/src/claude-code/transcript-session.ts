@@ -20,6 +20,8 @@ import {
   transcriptStep,
   unannouncedPromptEvent,
   withExit,
+  rewindEvent,
+  TurnStarts,
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
@@ -99,6 +101,7 @@ export class TranscriptSession {
   /** Number of answers that were left out as copies. */
   copies = 0;
   readonly #session: string;
+  readonly #starts = new TurnStarts();
   #isStarted = false;
   #branch: string | undefined;
   #model: string | undefined;
@@ -298,7 +301,18 @@ export class TranscriptSession {
     const steps = user.kind === 'queued' ? this.#startTurn() : this.end();
     this.#isCopy = false;
     this.#prompt = { ...next, isEarly: user.kind === 'queued' && this.#isTurnOpen };
-    return steps;
+    return [...steps, ...this.#reportRewind(line, next)];
+  }
+
+  /** In older versions, a prompt without a parent need not mean that the conversation restarts. */
+  #reportRewind({ parentUuid }: JsonObject, prompt: Prompt): readonly TranscriptStep[] {
+    const { uuid, time, isNamed } = prompt;
+    const rewind =
+      parentUuid === null && !isNamed ? undefined : this.#starts.branch(parentUuid, time);
+    if (rewind === undefined || !this.#isStarted) return [];
+    return [
+      this.#step('Rewind', { id: `rewind ${uuid}`, time, event: rewindEvent(AGENT, rewind) }),
+    ];
   }
 
   /** The lines after a command show whether the model will answer it. */

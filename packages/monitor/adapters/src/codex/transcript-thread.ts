@@ -12,6 +12,7 @@ import {
   nameEvent,
   objects,
   own,
+  ownCount,
   ownString,
   projectEvent,
   type StepParts,
@@ -20,6 +21,8 @@ import {
   type TranscriptTurn,
   unannouncedPromptEvent,
   vendorType,
+  rewindEvent,
+  TurnStarts,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
@@ -80,6 +83,7 @@ export class Thread implements Caller {
   readonly #header: ThreadHeader;
   readonly #session: string;
   readonly #calls = new ToolCalls(this);
+  readonly #starts = new TurnStarts();
   readonly #tokens: TokenCounter;
   /** The subagents that work now. Only the tools of the namespace `collaboration` tell. */
   readonly #working = new BoundedMap<true>(MAX_SUBAGENTS);
@@ -193,6 +197,8 @@ export class Thread implements Caller {
       case 'turn_started':
         this.#turn = { isOpen: true, since: time, run: ownString(event, 'turn_id') };
         return this.#startTurn(event);
+      case 'thread_rolled_back':
+        return this.#rollBack(ownCount(event, 'num_turns'), time);
       case 'thread_goal_updated':
         this.#goal = ownString(own(event, 'goal'), 'objective');
         return [];
@@ -217,6 +223,13 @@ export class Thread implements Caller {
       default:
         return [];
     }
+  }
+
+  #rollBack(prompts: number, time: number): readonly TranscriptStep[] {
+    const rewind = this.#starts.takeBackLast(prompts, time);
+    if (rewind === undefined) return [];
+    const id = `rewind ${this.#session} ${time}`;
+    return [this.step('Rewind', { id, time, event: rewindEvent(AGENT, rewind) })];
   }
 
   /** The start of a session has the first model. No hook reports `/model`. */
@@ -340,6 +353,7 @@ export class Thread implements Caller {
     const prompt = toPlainPrompt(text);
     // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
     if (this.subagent !== undefined) return [];
+    if (prompt !== undefined) this.#starts.add(time);
     if (this.#isTurnOpen && this.#isNamed) {
       return [...this.#keepAnswer(), ...this.#addPrompt(prompt, time)];
     }

@@ -25,6 +25,8 @@ import { Thread } from './transcript-thread.js';
 
 /** The name of a file ends with the id of its thread. */
 const THREAD_OF_FILE = /rollout-[\dT-]{19}-([\da-f-]{36})\.jsonl(?:\.zst)?$/;
+/** After a rewind, a thread continues in a file with a second id. */
+const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
 
 /**
  * The transcripts of Codex: a file for each session, and one for each subagent.
@@ -40,7 +42,7 @@ export const transcript: TranscriptFormat = {
   // No hook reports that a call was denied or could not start, or that a turn for a goal starts.
   missedHooks: ['Stop', 'Interrupt', 'PermissionReply', 'CallStatus', 'UnannouncedPrompt'],
   rewoundFiles: (session) => ({ folder: '../../..', ids: [`${session}_`] }),
-  createReader: (path = '') => new Reader(THREAD_OF_FILE.exec(path)?.[1]),
+  createReader: (path = '') => new Reader(path),
 };
 
 /** The thread that the lines are about. */
@@ -58,12 +60,14 @@ class Reader implements TranscriptReader {
   version: string | undefined;
   isDetour = false;
   copies = 0;
+  readonly #path: string;
   readonly #threadOfFile: string | undefined;
   readonly #parseLegacy = createLegacyParser();
   #open: OpenThread | undefined;
 
-  constructor(threadOfFile: string | undefined) {
-    this.#threadOfFile = threadOfFile;
+  constructor(path: string) {
+    this.#path = path;
+    this.#threadOfFile = THREAD_OF_FILE.exec(path)?.[1];
   }
 
   /** The turns of a subagent are not those of its session. */
@@ -137,7 +141,16 @@ class Reader implements TranscriptReader {
     }
     const steps = this.end();
     this.#openThread(id, payload, time);
-    return steps;
+    return [...steps, ...this.#reportRewind(own(payload, 'history_base'), time)];
+  }
+
+  /** A fork has a base too, but leaves its original as it is. Without one, no turn is left. */
+  #reportRewind(base: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    if (this.#open === undefined || !REWOUND_FILE.test(this.#path)) return [];
+    const { id: session, thread } = this.#open;
+    const id = ownString(base, 'thread_id') ?? session;
+    const rewoundFrom = { folder: '../../..', id, offset: ownCount(base, 'end_byte_offset') };
+    return [{ ...thread.step('Rewind', { id: `rewind ${session} ${time}`, time }), rewoundFrom }];
   }
 
   #openThread(id: string, meta: JsonValue | undefined, time: number): void {

@@ -22,6 +22,8 @@ import {
   type TranscriptStep,
   transcriptStep,
   usageEvent,
+  rewindEvent,
+  TurnStarts,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
@@ -98,6 +100,7 @@ class Reader implements TranscriptReader {
   /** The summary of the session. If it comes before the first prompt, it waits for that. */
   #title: string | undefined;
   #time = 0;
+  readonly #starts = new TurnStarts();
   /** Records that were read, by id. `counted`: its tokens were reported, too. */
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
@@ -116,9 +119,20 @@ class Reader implements TranscriptReader {
     if (typeof line.sessionId === 'string') return this.#readHeader(line, line.sessionId);
     if (this.#session === undefined) return undefined;
     if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
+    if (typeof line.$rewindTo === 'string') return this.#takeBack(line.$rewindTo);
     // A line with an operator such as `$set` changes the session. Resuming writes all messages
     // again in this way.
     return this.#readChanges(line.$set);
+  }
+
+  /** The line has no time of its own. */
+  #takeBack(record: string): readonly TranscriptStep[] {
+    const time = this.#time;
+    const rewind = this.#starts.takeBack(record, time + 1);
+    if (rewind === undefined) return [];
+    return [
+      this.#step('Rewind', { id: `rewind ${record}`, time, event: rewindEvent(AGENT, rewind) }),
+    ];
   }
 
   #readChanges(changes: JsonValue | undefined): readonly TranscriptStep[] {
@@ -225,6 +239,7 @@ class Reader implements TranscriptReader {
 
   #startTurn(id: string, time: number, prompt?: string): readonly TranscriptStep[] {
     const steps = [...this.end()];
+    this.#starts.add(time, id);
     if (this.#run === undefined) {
       steps.push(
         this.#step('SessionStart', {

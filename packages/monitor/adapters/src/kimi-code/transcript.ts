@@ -25,6 +25,8 @@ import {
   vendorEvent,
   wholeFile,
   withDiffs,
+  rewindEvent,
+  TurnStarts,
 } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
@@ -64,6 +66,7 @@ class WireReader implements TranscriptReader {
   turn: TranscriptTurn | undefined;
   version: string | undefined;
   readonly #session: string | undefined;
+  readonly #starts = new TurnStarts();
   readonly #steps: TranscriptStep[] = [];
   /** Name, id and input of each open call, as the members of a hook call. */
   readonly #calls = new BoundedMap<object>(MAX_ITEMS);
@@ -105,6 +108,11 @@ class WireReader implements TranscriptReader {
     'full_compaction.cancel': () => this.#noteOtherWork(false),
     'full_compaction.complete': () => this.#noteOtherWork(false),
     'context.apply_compaction': () => this.#add('PostCompact', { id: String(this.#time) }),
+    'context.undone': (line) => {
+      const rewind = this.#starts.takeBack(JSON.stringify(own(line, 'fromTurnId')), this.#time);
+      if (rewind)
+        this.#add('Rewind', { id: String(this.#time), event: rewindEvent(AGENT, rewind) });
+    },
     'llm.request': (line) => this.#noteModel(line),
     // `step.end` and `agent.message.appended` repeat these tokens.
     'usage.record': (line) =>
@@ -161,6 +169,7 @@ class WireReader implements TranscriptReader {
     this.#prompt = ownString(line, 'promptId') ?? `turn-${this.#time}`;
     this.#isWorking = true;
     this.#isCancelled = false;
+    this.#starts.add(this.#time, JSON.stringify(own(line, 'turnId')));
     this.turn = { isOpen: true, since: this.#time };
 
     const prompt = readInput(line);

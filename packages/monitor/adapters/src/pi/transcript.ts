@@ -43,6 +43,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
     return true;
   }
   if (type === 'session_info') calls.at(time).named(ownString(line, 'name') ?? '');
+  if (own(own(line, 'message'), 'role') === 'user') calls.at(time).branch(own(line, 'parentId'));
   if (type === 'message') readEntry(calls.at(time), own(line, 'message'));
   // The time serves as an id, so that two compactions after the same prompt both count.
   if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));

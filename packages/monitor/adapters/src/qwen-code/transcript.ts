@@ -51,6 +51,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
   calls.at(ownTime(line));
   switch (ownString(line, 'type')) {
     case 'user':
+      calls.branch(own(line, 'parentUuid'));
       readUser(calls, id, line);
       return true;
     case 'assistant':
@@ -62,6 +63,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       }
       return true;
     case 'system':
+      if (own(line, 'subtype') === 'rewind') calls.branch(own(line, 'parentUuid'));
       calls.named(ownString(own(line, 'systemPayload'), 'customTitle') ?? '');
       readRequest(calls, id, own(own(line, 'systemPayload'), 'uiEvent'));
       return true;

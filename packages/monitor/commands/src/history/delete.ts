@@ -100,7 +100,7 @@ async function selectSessions(
   if (ids.length === 0) {
     const filter = await toSessionFilter(history, defined({ project, folder }));
     // The list has every session that was active in a period, also those that reach beyond it.
-    const active = await history.sessions({ ...filter, since, until: before });
+    const active = await history.sessions({ ...filter, since, until: before, withEmpty: true });
     found.push(
       ...active.filter(
         ({ startedAt, lastAt }) =>

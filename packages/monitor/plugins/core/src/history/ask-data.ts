@@ -1,6 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import { listTokens } from '@aepkit/access/token-store';
 import { type AddRoute, createRouteHandler, routePattern } from '@aepkit/api/server';
+import { ADAPTERS } from '@aepkit/adapters';
 import { createApp } from '@aepkit/endpoint';
 import { mapHistoryError } from '@aepkit/storage';
 import { tokenFile } from '@aepkit/storage/data-folder';
@@ -43,7 +44,7 @@ export async function askData(
   const prices = createPrices(ownPrices);
   const history: CatalogReader = {
     ...store,
-    catalog: new SessionCatalog(store, prices),
+    catalog: new SessionCatalog(store, prices, ADAPTERS),
     // No collector rebuilds the older sessions in the background.
     caughtUp: (part) => store.caughtUp(part === 'recent' ? 'rows' : part),
   };

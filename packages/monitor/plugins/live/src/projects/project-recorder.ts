@@ -150,7 +150,8 @@ export class ProjectRecorder {
     const folder = findFirstFolder(activity);
     if (folder === undefined || project === null || worktree === null) return;
     // Once a worktree has its repository, a later use of the same path says nothing about it.
-    const isSettled = project !== worktree && project !== guessProject(worktree).project;
+    const guesses = [worktree, guessProject(worktree).project, nameAfterRemote(worktree, remote)];
+    const isSettled = !guesses.includes(project);
     if (isLocalPath(project)) {
       this.#known.add({ project, worktree: isSettled ? worktree : project });
     }
@@ -171,7 +172,7 @@ export class ProjectRecorder {
       await this.#store(session, { project, worktree, ...(isRecorded ? { recorded: true } : {}) });
     } else if (this.#lost.size < MAX_SESSIONS) {
       const name = { agent: session.agent, session: session.session };
-      const around = await findAround(folder, find);
+      const around = await findAround({ folder, remote: activity.remote }, find);
       this.#lost.set(sessionId, { name, folder, remote: activity.remote, around });
     }
   }
@@ -264,13 +265,29 @@ function findFirstFolder({ earlierFolders, folder }: SessionActivity): string | 
   return first !== null && isLocalPath(first) ? expandPath(first) : undefined;
 }
 
-/** Returns the repository above a missing folder, or the one that its path names. */
-async function findAround(folder: string, find: FindProject): Promise<Checkout | undefined> {
+/** Returns the repository above a missing folder, or the one that its path or its remote names. */
+async function findAround(
+  { folder, remote }: LostFolder,
+  find: FindProject,
+): Promise<Checkout | undefined> {
   const guess = guessProject(folder);
   const found = await find(guess.project);
-  if (found?.gitDir === undefined) return undefined;
   const isWorktree = guess.worktree !== guess.project;
-  return { project: found.project, worktree: isWorktree ? guess.worktree : found.worktree };
+  if (found?.gitDir !== undefined) {
+    return { project: found.project, worktree: isWorktree ? guess.worktree : found.worktree };
+  }
+  if (isWorktree || remote === null) return undefined;
+  // A folder that exists may be another repository of the same name.
+  const project = nameAfterRemote(guess.worktree, remote);
+  return (await find(project))?.exists === false ? { ...guess, project } : undefined;
+}
+
+/** With the remote `acme/shop`, both `~/code/fix` and `~/code/shop/src` give `~/code/shop`. */
+function nameAfterRemote(folder: string, remote: string | null): string {
+  const name = /\/(\w[\w.-]*)$/.exec(remote ?? '')?.[1];
+  if (name === undefined) return folder;
+  const parts = folder.split(/([\\/])/);
+  return [...parts.slice(0, parts.lastIndexOf(name)), name].join('');
 }
 
 /** Returns whether an Event with a finding would change an activity. */

@@ -49,6 +49,7 @@ const UNREPORTED = new Set<VendorName | undefined>([
   'session.branch',
   'session.model',
   'session.named',
+  'session.rewound',
 ]);
 
 /**

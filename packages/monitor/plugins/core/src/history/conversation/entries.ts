@@ -1,5 +1,5 @@
 // Folds the rows of a session into entries: the items of its conversation, still without texts.
-import { findToolAction } from '@aepkit/activity';
+import { findToolAction, isTakenBack } from '@aepkit/activity';
 import type { StoredRow } from '@aepkit/history';
 
 import type { CallRow, SessionRows, TurnRow } from './session-rows.js';
@@ -31,7 +31,7 @@ export interface CallsEntry extends Place {
 /** An item of a conversation, as the rows that it consists of. */
 export type Entry =
   | CallsEntry
-  | (Place & { readonly kind: 'start' | 'end'; readonly row: TurnRow })
+  | (Place & { readonly kind: 'start' | 'taken-back' | 'end'; readonly row: TurnRow })
   | (Place & { readonly kind: 'message'; readonly row: MessageRow })
   | (Place & { readonly kind: 'commit'; readonly row: CommitRow })
   | (Place & { readonly kind: 'request'; readonly row: RequestRow });
@@ -62,6 +62,7 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const folder = new TurnFolder(turn, info);
+    if (turn && isTakenBack(rows.activity, turn.startedAt)) folder.markTakenBack(turn);
     // The sort is stable. So at the same time, a text comes before its call.
     const moments = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
     for (const moment of moments) folder.add(moment);
@@ -114,6 +115,11 @@ class TurnFolder {
       row: turn,
       ...this.#place('turn', turn.number, turn.startedAt),
     });
+  }
+
+  markTakenBack(row: TurnRow): void {
+    const kind = 'taken-back';
+    this.#entries.push({ kind, row, ...this.#place(kind, row.number, row.startedAt) });
   }
 
   add(moment: Moment): void {

@@ -46,11 +46,16 @@ export async function readRecap(
   requireContentRight(caller);
   const session = await createSessionOpener(history)(sessionId, caller);
   const { activity } = session.rows;
-  const entries = session.entries.filter(
-    (entry) =>
-      entry.kind === 'start' ||
-      (entry.kind === 'message' && ['prompt', 'text'].includes(entry.row.kind)),
+  const takenBack = session.entries.flatMap(({ kind, turn }) =>
+    kind === 'taken-back' ? turn : [],
   );
+  const entries = session.entries
+    .filter(({ turn }) => !takenBack.includes(turn))
+    .filter(
+      (entry) =>
+        entry.kind === 'start' ||
+        (entry.kind === 'message' && ['prompt', 'text'].includes(entry.row.kind)),
+    );
 
   const opening = await readSpoken(session, entries.slice(0, MAX_ENTRIES));
   const prompts = opening.filter(({ kind }) => kind === 'prompt');

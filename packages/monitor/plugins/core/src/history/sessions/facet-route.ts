@@ -26,6 +26,7 @@ export function facetRoute(
     const tests = {
       ...toTests(filter, caller),
       finding: await testFinding(history, prices, filter, caller),
+      listed: ({ isEmpty }: Entry) => !isEmpty,
     };
     const findDate = cacheDates(new Calendar(zone));
     const people = readPeople();

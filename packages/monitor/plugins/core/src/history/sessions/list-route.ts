@@ -74,8 +74,10 @@ async function findEntries(
   if (title !== undefined) requireContentRight(caller);
   const words = title === undefined ? undefined : parseWords(title);
   const isCounted = await testFinding(history, prices, query, caller);
+  const listsEmpty = query.withEmpty === true || ids !== undefined || prefix !== '';
   const entries = (await selectSessions(history, query, caller)).filter(
     (entry) =>
+      (listsEmpty || !entry.isEmpty) &&
       entry.session.startsWith(prefix) &&
       ids?.includes(entry.sessionId) !== false &&
       isCounted(entry) &&

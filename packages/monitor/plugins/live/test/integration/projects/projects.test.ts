@@ -201,6 +201,22 @@ it('old sessions find their repository, even if their folder is gone', async () 
   expect((await live.stored()).filter(({ session }) => session === 'main')).toHaveLength(2);
 });
 
+it('removed worktrees share the project that they name, until their repository turns up', async () => {
+  const hint = { remote: 'git.example/acme/shop' };
+  const cases: [cwd: string, project: string, past?: Past][] = [
+    ['~/conductor/workspaces/shop/lima', '~/conductor/workspaces/shop'],
+    ['~/conductor/workspaces/shop/oslo', '~/conductor/workspaces/shop', { hint }],
+    ['~/old/fix', '~/old/shop', { hint }],
+    ['~/old/shop/src', '~/old/shop', { hint }],
+  ];
+  await using live = await startLive();
+  for (const [cwd, , past] of cases) await storePast(live, cwd, cwd, past);
+  for (const [cwd, project] of cases) await expectPlace(live, cwd, `${project} ${cwd} inferred`);
+
+  await storePast(live, 'main', '~/shop');
+  for (const [cwd] of cases) await expectPlace(live, cwd, `~/shop ${cwd} inferred`);
+});
+
 it('nothing is inferred from an ambiguous name, or for the paths of someone else', async () => {
   await write({ 'acme/web/.git/HEAD': '', 'globex/web/.git/HEAD': '' });
   await using live = await startLive();
@@ -221,6 +237,7 @@ it('nothing is inferred from an ambiguous name, or for the paths of someone else
   await expectPlace(live, 'last', '~/shop ~/unpruned inferred');
 
   for (const [index, [cwd]] of sessions.entries()) {
-    expect(await placeOf(live, `s${index}`)).toBe(`${cwd} ${cwd} inferred`);
+    const project = cwd.replace(/(?<=worktrees)\/\w+/, '');
+    expect(await placeOf(live, `s${index}`)).toBe(`${project} ${cwd} inferred`);
   }
 });

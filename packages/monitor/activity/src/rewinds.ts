@@ -1,0 +1,18 @@
+// A person can rewind a conversation. The turns that this takes back keep their rows and their
+// cost. They're known by their time, because an import can bring them after the rewind.
+import { numberAt, type SessionActivity, type Step } from './activity.js';
+
+const MAX_REWINDS = 50;
+
+/** Handles `x.*.session.rewound`. */
+export function addRewind({ activity, data }: Step): void {
+  const since = numberAt(data, 'since');
+  const until = numberAt(data, 'until');
+  if (since === null || until === null) return;
+  activity.rewinds = [...(activity.rewinds ?? []), { since, until }].slice(-MAX_REWINDS);
+}
+
+/** Returns whether a person has taken back the turn that started at a time, as with `/rewind`. */
+export function isTakenBack({ rewinds = [] }: SessionActivity, startedAt: number): boolean {
+  return rewinds.some(({ since, until }) => since <= startedAt && startedAt < until);
+}
