@@ -134,6 +134,10 @@ export interface SessionActivity extends Tokens, Work {
   callWaits: { readonly call: number; readonly ms: number }[];
   /** Latest calls that ended, but whose agent cannot say whether they failed. */
   unclearCalls: UnclearCall[];
+  /** Latest commands that may have outlasted their call. */
+  background: BackgroundCommand[];
+  /** Open calls that ask for the output of such a command. `of` is the number of its call. */
+  polls: (Pick<Call, 'startEvent' | 'callId'> & { readonly of: number | null })[];
   /** Requests that the agent has not closed, oldest first. Their outcome is `open` or `sent`. */
   openRequests: Request[];
   /** Inputs of the latest calls, oldest first. */
@@ -157,6 +161,18 @@ export interface LastResponse extends Pick<Usage, 'time' | 'model' | 'inputToken
 
 /** A call that has ended, but may turn out to have failed. It names its `Call` row. */
 type UnclearCall = [callId: string, number: number, turn: number | null, errorLine: string | null];
+
+/** A command whose output and exit status may come after the end of its call. */
+export interface BackgroundCommand {
+  readonly call: Call;
+  /** The agent's id of the running command. Null if the call's own id has to do. */
+  readonly task: string | null;
+  exitCode: number | null;
+  /** The line to quote if it fails. */
+  errorLine: string | null;
+  /** Whether its output is known up to its end. */
+  isComplete: boolean;
+}
 
 /** Place of an Event in the order of its session. */
 export type EventOrder = readonly [epoch: number, seq: number, id: string];
@@ -222,10 +238,19 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     awaitedDiffs: [],
     callWaits: [],
     unclearCalls: [],
+    background: [],
+    polls: [],
     openRequests: [],
     recentInputs: [],
     lastCommand: null,
-    ledger: { commands: [], files: [], testRuns: [], committedAt: 0, uncountedFrom: null },
+    ledger: {
+      commands: [],
+      files: [],
+      testRuns: [],
+      committingCalls: [],
+      committedAt: 0,
+      uncountedFrom: null,
+    },
   };
 }
 

@@ -10,6 +10,7 @@ import {
   type Step,
   stringAt,
 } from './activity.js';
+import { endTask } from './background.js';
 import { correctCall, endCall, startCall } from './calls.js';
 import { limitTime, rewindClock } from './clock.js';
 import { noteLastCommand } from './commands.js';
@@ -198,6 +199,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['tool.denied', (step) => endCall(step, 'denied')],
   ['tool.unfinished', (step) => endCall(step, 'unfinished')],
   ['tool.status', correctCall],
+  ['tool.exited', endTask],
   ['tool.diffs', correctEdits],
   ['progress.status', setPhase],
   ['attention.requested', ask],

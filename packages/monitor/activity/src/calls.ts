@@ -1,6 +1,7 @@
 // Keeps track of the uses of tools. A `Step` has the Event that is being added, and the `activity`
 // that it changes: the state of its session.
 import { numberAt, type Step, stringAt } from './activity.js';
+import { endPoll, followCommand, forgetCommand, startPoll } from './background.js';
 import { describeInput } from './call-details.js';
 import { setDuration } from './call-time.js';
 import { findExitCode, readOutput } from './command-output.js';
@@ -27,6 +28,7 @@ const MAX_UNCLEAR_ERRORS = 10;
 
 /** Handles `tool.requested`. */
 export function startCall(step: Step): void {
+  if (startPoll(step)) return;
   const call = addCall(step, step.time);
   call.startEvent = step.event.id;
   // An import can add a call after the end of its turn. It no longer runs, but its end may follow.
@@ -46,8 +48,13 @@ export function endCall(
   step: Step,
   outcome: 'completed' | 'failed' | 'denied' | 'unfinished',
 ): void {
+  const open = findOpenCall(step) ?? findUnfinishedCommand(step);
+  if (endPoll(step) && open === undefined) return;
+  followCommand(step, closeCall(step, open, outcome));
+}
+
+function closeCall(step: Step, open: Call | undefined, outcome: Call['outcome']): Call {
   const { activity, event, data, time } = step;
-  const open = findOpenCall(step);
   const statedMs = numberAt(data, 'duration_ms');
   // If the start of a call is missing, its end creates the row.
   const call = open ?? addCall(step, time - (statedMs ?? 0));
@@ -59,7 +66,7 @@ export function endCall(
   const before = call.outcome;
   call.outcome = chooseOutcome(before, reported);
   // The call stays open, because its real end may still come.
-  if (outcome === 'unfinished') return;
+  if (outcome === 'unfinished') return call;
 
   activity.openCalls = activity.openCalls.filter((other) => other !== call);
   call.endedAt = time;
@@ -72,9 +79,10 @@ export function endCall(
   if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
   // A status has counted this failure already.
-  if (before === 'failed') return;
+  if (before === 'failed') return call;
   if (status === 'unknown') rememberUnclear(step, call, errorLine);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
+  return call;
 }
 
 /** Returns the outcome of a call after its end. A denial or a status can have set it before. */
@@ -105,6 +113,13 @@ function findOpenCall({ activity: { openCalls }, event, data }: Step): Call | un
   const id = stringAt(data, 'tool', 'call_id');
   if (caused !== undefined || id === null) return caused;
   return openCalls.findLast(({ callId }) => callId === id);
+}
+
+/** A command can end in a later turn, when its call is no longer open. */
+function findUnfinishedCommand({ activity, data }: Step): Call | undefined {
+  const id = stringAt(data, 'tool', 'call_id') ?? '';
+  const calls = activity.background.map(({ call }) => call);
+  return calls.findLast(({ callId, outcome }) => callId === id && outcome === 'unfinished');
 }
 
 /** Returns the line that has the error, if the call has failed or may turn out to have. */
@@ -177,6 +192,7 @@ function settleCall(step: Step, call: Call, status: string | null): void {
   if (status !== 'success' && status !== 'error') return;
   call.outcome = status === 'error' ? 'failed' : 'completed';
   call.endedAt = step.time;
+  forgetCommand(step.activity, call.number);
   endCommand(step, call, () => []);
   step.changed({ kind: 'call', row: call });
   if (status === 'error') addToTotal(step, call.turn, 'failedCalls', 1);
@@ -189,6 +205,7 @@ function clarifyCall(step: Step, status: 'success' | 'error'): void {
   if (found === undefined) return;
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
   const [_callId, number, turn, errorLine] = found;
+  forgetCommand(activity, number);
   const verdict = judgeCommand(step, number, status === 'error' ? 'failure' : status);
   if (status === 'error' || verdict?.removed !== undefined) outdateCounts(activity, turn);
   if (status === 'success') {
@@ -237,6 +254,7 @@ function addCall(step: Step, startedAt: number): Call {
     resultDigest: null,
     sameInputAs: repeats?.firstCall ?? null,
     timesSeen: repeats?.timesSeen ?? 1,
+    outputEvents: null,
     startEvent: null,
     endEvent: null,
   };

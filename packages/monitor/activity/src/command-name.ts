@@ -120,3 +120,9 @@ function skipOptions(words: readonly string[]): readonly string[] {
 export function isInstant(name: string): boolean {
   return INSTANT.test(name);
 }
+
+/** Returns whether a command is one of the small tools of a shell, such as `cat` or `grep`. */
+export function isUtility(words: readonly string[]): boolean {
+  const name = nameWords(words);
+  return QUICK.test(name) || QUESTION.test(name);
+}

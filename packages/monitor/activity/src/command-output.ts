@@ -3,6 +3,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 import { memberAt, numberAt } from './activity.js';
+import { CUT_MARK } from './cut-output.js';
 import { findResult, findResultText } from './payloads.js';
 
 /** Of a longer output, only the beginning and the end are read. Summaries are at the end. */
@@ -22,12 +23,14 @@ export function readOutput(data: JsonValue | undefined): string[] {
     ownString(memberAt(data, 'error'), 'message'),
     ownString(result, 'output') ?? findResultText(result),
     ownString(result, 'stderr'),
+    // Claude Code has moved the rest to a file.
+    ownString(result, 'persistedOutputPath') && CUT_MARK,
   ]
     .filter((part) => part !== undefined && part !== '')
     .join('\n');
   const read =
     text.length > MAX_CHARS
-      ? `${text.slice(0, MAX_CHARS / 2)}\n${text.slice(-MAX_CHARS / 2)}`
+      ? `${text.slice(0, MAX_CHARS / 2)}\n${CUT_MARK}\n${text.slice(-MAX_CHARS / 2)}`
       : text;
   return read
     .replace(COLOR, '')
@@ -47,7 +50,7 @@ const BACKGROUND_MEMBERS = [
 ];
 /** The same, in the words of Codex, Copilot CLI, Gemini CLI, Claude Code and Kimi Code. */
 const STILL_RUNS =
-  /^(?:Process running with session ID|<command (?:with|started in) |Command (?:moved to|(?:is )?running in) (?:the )?background|Command did not complete within|Background (?:command|shell|task) started)/i;
+  /^(?:Process running with session ID|<command (?:with|started in) |Command (?:moved to|(?:is )?running in) (?:the )?(?:background|terminal with ID)|Command did not complete within|Background (?:command|shell|task) started|task_id: bash-|Foreground command .* promoted to background)/i;
 
 /** Whether the input or the result of a call says that it ends before its command does. */
 export function isDetached(value: JsonValue | undefined, output: readonly string[] = []): boolean {

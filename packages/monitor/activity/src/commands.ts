@@ -3,23 +3,33 @@
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, quoteWord } from '@aepkit/utils';
 
-import { type Change, memberAt, type SessionActivity, type Step, stringAt } from './activity.js';
+import {
+  type BackgroundCommand,
+  type Change,
+  type LastCommand,
+  memberAt,
+  numberAt,
+  type SessionActivity,
+  type Step,
+  stringAt,
+} from './activity.js';
 import { nameCommand } from './command-name.js';
 import { isDetached, readOutput } from './command-output.js';
+import type { CommandReport } from './command-reports.js';
 import { listCommits } from './commits.js';
 import { type GitAction, planGit } from './git-commands.js';
-import { findQuietCommits, judgeGit, readGitOutput } from './git-results.js';
+import { findQuietCommits, joinGitOutputs, judgeGit, readGitOutput } from './git-results.js';
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
 import type { Call } from './rows.js';
 import { parseShell, type ShellCommand } from './shell.js';
-import { type Exit, judgeTests, planTests, readTestOutput } from './test-runs.js';
+import { type Exit, joinTestOutputs, judgeTests, planTests, readTestOutput } from './test-runs.js';
 import { findToolAction } from './tools.js';
 import { addVerdict } from './work.js';
 
 const MAX_OPEN_COMMANDS = 10;
 /** The shell couldn't start the program, or it was stopped by `timeout` or a signal. */
-const CUT_SHORT = new Set([124, 126, 127, 129, 130, 137, 141, 143]);
+const CUT_SHORT = new Set([-1, 124, 126, 127, 129, 130, 137, 141, 143, 144]);
 
 /** Returns the command line in the input of a call that runs one. */
 export function findCommandLine(input: JsonValue | undefined): string | undefined {
@@ -84,6 +94,8 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
   const output = getOutput();
   command.ended = {
     time: step.time,
+    // A transcript has the start of a call before it's that call's turn to run.
+    startedAt: step.time - Math.min(call.ms ?? 0, numberAt(step.data, 'duration_ms') ?? 0),
     call: call.number,
     turn: call.turn,
     tests: command.tests && readTestOutput(output),
@@ -93,9 +105,44 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
   const exit = runsOn ? 'unknown' : findExit(step, call);
   Object.assign(call, judgeCommand(step, call.number, exit));
   // After a status from a transcript, the call stays open: a hook may still bring its output.
-  if (!activity.openCalls.includes(call) && stringAt(step.data, 'status') !== 'unknown') {
+  if (
+    !runsOn &&
+    !activity.openCalls.includes(call) &&
+    stringAt(step.data, 'status') !== 'unknown'
+  ) {
     activity.ledger.commands = activity.ledger.commands.filter((open) => open !== command);
   }
+}
+
+/** Takes later news of a command, and returns what it changes in the row of its call. */
+export function continueCommand(
+  step: Step,
+  { call, task, exitCode, isComplete }: BackgroundCommand,
+  output: readonly string[] | undefined,
+  has: CommandReport['has'],
+): Partial<Call> | undefined {
+  const command = step.activity.ledger.commands.find((open) => open.call === call.number);
+  if (command === undefined) return undefined;
+  const { ended } = command;
+  const earlier = has === 'all' && output !== undefined ? undefined : ended;
+  const read = readTestOutput(output ?? []);
+  const tests = {
+    ...read,
+    isPartial: read.isPartial || has === undefined || (exitCode !== null && !isComplete),
+  };
+  const git = readGitOutput(command.git, output ?? []);
+  command.ended = {
+    ...(ended ?? { time: step.time, call: call.number, turn: call.turn }),
+    startedAt: ended === undefined || task === null ? call.startedAt : ended.startedAt,
+    tests: earlier?.tests ? joinTestOutputs(earlier.tests, tests) : tests,
+    git: earlier ? joinGitOutputs(earlier.git, git) : git,
+  };
+  return judgeCommand(step, call.number, toExit(exitCode));
+}
+
+export function toExit(code: number | null): Exit {
+  if (code === null || CUT_SHORT.has(code)) return 'unknown';
+  return code === 0 ? 'success' : 'failure';
 }
 
 function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exit {
@@ -103,7 +150,7 @@ function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exi
   if (outcome === 'failed') {
     // Without a code, the tool itself has failed, as with a timeout.
     if (exitCode === null) return event.type === 'tool.failed' ? 'unknown' : 'failure';
-    return CUT_SHORT.has(exitCode) ? 'unknown' : 'failure';
+    return toExit(exitCode || 1);
   }
   // VS Code reports every command of its terminal as a success.
   const isSuccess = (status ?? 'success') === 'success' && tool !== 'run_in_terminal';
@@ -138,21 +185,17 @@ export function judgeCommand(step: Step, call: number, exit: Exit): Partial<Call
 /** Keeps `lastCommand` of an activity up to date with a row that has changed. */
 export function noteLastCommand(activity: SessionActivity, { kind, row }: Change): void {
   const last = activity.lastCommand;
-  if (kind === 'correction' && row.number === last?.number) Object.assign(last, row);
+  if (kind === 'correction' && row.number === last?.number) {
+    activity.lastCommand = toLastCommand({ ...last, ...row });
+  }
   if (kind !== 'call' || row.subagent !== null || findToolAction(row.tool) !== 'command') return;
   if (last !== null && row.number !== last.number && row.startedAt < last.startedAt) return;
   if (last !== null && row.number < last.number && row.startedAt === last.startedAt) return;
+  activity.lastCommand = toLastCommand(row);
+}
+
+function toLastCommand(row: LastCommand): LastCommand {
   const { number, turn, text, startedAt, outcome, errorLine, tests, testsPassed, testsFailed } =
     row;
-  activity.lastCommand = {
-    number,
-    turn,
-    text,
-    startedAt,
-    outcome,
-    errorLine,
-    tests,
-    testsPassed,
-    testsFailed,
-  };
+  return { number, turn, text, startedAt, outcome, errorLine, tests, testsPassed, testsFailed };
 }

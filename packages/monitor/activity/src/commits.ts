@@ -7,6 +7,7 @@ import { findToolAction } from './tools.js';
 
 /** Maximum number of pull requests from one call. */
 const MAX_PER_CALL = 100;
+const MAX_CALLS = 10;
 
 const COMMITS = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
 const CREATES_REQUEST = /\b(?:gh\s+pr|glab\s+mr)\s+create\b/;
@@ -40,6 +41,10 @@ export function listCommits(
   { call, time }: Omit<Moment, 'turn'>,
   found: readonly Found[],
 ): void {
+  const { ledger } = activity;
+  if (found.length > 0) {
+    ledger.committingCalls = [...ledger.committingCalls, call].slice(-MAX_CALLS);
+  }
   for (const commit of found) {
     activity.commits += 1;
     changed({

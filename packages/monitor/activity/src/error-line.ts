@@ -5,7 +5,7 @@ const MAX_CHARS = 300;
 
 /** What agents put around an output. Qwen Code repeats the command, and labels its error. */
 const FRAME =
-  /^(?:Exit code|Process (?:exited|Group)|Command(?::| exited| failed with exit)|Chunk ID|Wall time|Original token count|Directory:|Signal:|Background PIDs|Error: \(none\)|\((?:empty|no output)\)$|<\/?\w+>$)/i;
+  /^(?:Exit code|Process (?:exited|Group)|Command(?::| exited| failed with exit)|Chunk ID|Wall time|Original token count|Directory:|Signal:|Background PIDs|Error: \(none\)|\[output truncated\]|\((?:empty|no output)\)$|<\/?\w+>$)/i;
 /** Lines that can have the word "error" without stating one. */
 const NOISE = [
   // Tests that have passed, commands that a script echoes, source code and stack frames.

@@ -49,6 +49,16 @@ export function readGitOutput(actions: readonly GitAction[], output: readonly st
   };
 }
 
+/** Returns what two consecutive parts of an output say together. */
+export function joinGitOutputs(a: GitOutput, b: GitOutput): GitOutput {
+  return {
+    announced: [...a.announced, ...b.announced].slice(0, MAX_COMMITS),
+    logged: b.logged.length > 0 ? b.logged : a.logged,
+    hasError: a.hasError || b.hasError,
+    isClean: a.isClean || b.isClean,
+  };
+}
+
 /** Returns the actions that have taken effect. */
 export function judgeGit(
   actions: readonly GitAction[],

@@ -126,3 +126,4 @@ export type {
 } from './rows.js';
 export type { VendorData, VendorName } from './vendor-events.js';
 export { isTakenBack } from './rewinds.js';
+export { joinOutput } from './command-reports.js';

@@ -5,6 +5,11 @@ import type { GitOutput } from './git-results.js';
 import type { TestResult } from './rows.js';
 import type { Exit, TestOutput, TestPlan } from './test-runs.js';
 
+/** When a command has ended, and from when on it has missed any edits. */
+export interface CommandMoment extends Moment {
+  readonly startedAt: number;
+}
+
 /** A command line that runs tests or Git, while its call is open or its exit status unknown. */
 interface OpenCommand {
   readonly call: number;
@@ -16,7 +21,7 @@ interface OpenCommand {
   /** Whether its quiet commits have their rows. */
   hasListedCommits?: boolean;
   /** Set once its call has ended. */
-  ended?: Moment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
+  ended?: CommandMoment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
 }
 
 /** Each list has a limit, which the README states. */
@@ -24,7 +29,9 @@ export interface Ledger {
   commands: OpenCommand[];
   files: ChangedFile[];
   /** The last test run of each turn. */
-  testRuns: (TestResult & Moment)[];
+  testRuns: (TestResult & CommandMoment)[];
+  /** The numbers of the latest calls that have `Commit` rows. */
+  committingCalls: number[];
   /** Time of the latest commit, for earlier edits that arrive after it. */
   committedAt: number;
   /** The first turn whose changes need a recount. Null if all counts are up to date. */

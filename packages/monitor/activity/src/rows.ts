@@ -37,8 +37,8 @@ export const NO_TESTS: Readonly<TestResult> = { tests: null, testsPassed: null, 
 /** What came of a turn or a session. It needs the capture level `redacted` or `full`. */
 export interface Work extends Omit<TestResult, 'tests'> {
   /**
-   * Result of the last test run. `stale`: a file has changed since. Null if there was none, or if
-   * its result is unclear.
+   * Result of the last test run. `stale`: a file other than a document has changed since. Null if
+   * there was none, or if its result is unclear.
    */
   tests: TestResult['tests'] | 'stale';
   /** The net changes, as of the last run of a `ChangeCounter`. */
@@ -132,6 +132,11 @@ export interface Call extends TestResult {
   readonly sameInputAs: number | null;
   /** How many calls had this input, from `sameInputAs` to this one. */
   readonly timesSeen: number;
+  /**
+   * For a command that has outlasted its call: a JSON list of the ids of the Events with its
+   * output. `joinOutput` makes one text of their data.
+   */
+  outputEvents: string | null;
   startEvent: string | null;
   endEvent: string | null;
 }

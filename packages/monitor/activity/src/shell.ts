@@ -15,6 +15,8 @@ export interface ShellCommand {
   readonly isConditional: boolean;
   /** Whether the line can only succeed if this command has. A pipe, `;`, `||` or `&` hides that. */
   readonly setsStatus: boolean;
+  /** With `&`, the line can end before this command does. */
+  readonly isInBackground?: true;
   /** The `( )` and `bash -c` around it, such as `4/9/`. A `cd` inside one ends with it. */
   readonly subshell?: string;
   /** Its first here-document, which may be inside a `$(…)`. */
@@ -66,6 +68,10 @@ export function parseShell(line: string): ShellCommand[] {
 }
 
 const hide = (command: ShellCommand): ShellCommand => ({ ...command, setsStatus: false });
+const detach = (command: ShellCommand): ShellCommand => ({
+  ...hide(command),
+  isInBackground: true,
+});
 
 const SPACE = /(?:[ \t\r]|\\\r?\n)*(?:#.*)?/y;
 const OPERATOR = /&&|\|\||\|&?|;;?|&(?!>)|\n/y;
@@ -102,7 +108,7 @@ class Parser {
       if (this.#take(CLOSING) !== null) break;
       const next = this.#take(OPERATOR)?.[0];
       if (next === '\n') this.#skipHereDocuments();
-      if (next === '&') commands = commands.map(hide);
+      if (next === '&') commands = commands.map(detach);
       // A line can break after an operator.
       if (next !== undefined && (next !== '\n' || operator === '')) operator = next;
       if (next !== undefined || this.#at >= this.#text.length) continue;

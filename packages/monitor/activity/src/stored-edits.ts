@@ -5,6 +5,7 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { cutText, defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
+import { findPolledTask } from './command-reports.js';
 import { EDIT_MEMBERS, findFileDiffs, findPatch, findPath, readSharedDiffs } from './file-diffs.js';
 import { countLines, type FileDiff, formatHunks } from './patches.js';
 import { findResultText } from './payloads.js';
@@ -86,7 +87,7 @@ export function toStoredResult(
   // The patch in a shell command stays in the command, unless it has to go.
   const isEdit = action === 'edit' || (isSecret && findPatch(input) !== undefined);
   if (!isEdit) {
-    const isOmitted = result !== undefined && (isSecret || action === 'read');
+    const isOmitted = result !== undefined && (isSecret || readsFile(tool, input));
     return isOmitted ? OMITTED_FILE : withStoredShellDiffs(tool, input, result);
   }
 
@@ -98,6 +99,11 @@ export function toStoredResult(
     ...(line !== '' && { message: cutText(line, MAX_MESSAGE_CHARS) }),
     diffs: withoutSecretLines(shareDiffs(findFileDiffs(tool, input, result))),
   };
+}
+
+/** The output of a background command counts as that, even if the agent reads it from a file. */
+function readsFile(tool: string, input: JsonValue): boolean {
+  return findToolAction(tool) === 'read' && findPolledTask(tool, input) === undefined;
 }
 
 /** The agent's own list has the lines of files such as `.env`, so it goes whatever its form is. */

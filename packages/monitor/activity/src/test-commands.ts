@@ -1,4 +1,5 @@
 // Recognizes the commands that run tests.
+import { isUtility } from './command-name.js';
 import { skipFlags, unwrap } from './shell-wrappers.js';
 
 /**
@@ -47,13 +48,27 @@ const MAX_WORDS = 40;
 /** Returns whether a command runs tests. Its words are those of a `ShellCommand`. */
 export function runsTests(all: readonly string[]): RunsTests {
   const words = all.slice(0, MAX_WORDS);
+  const found = checkProgram(words);
+  return found === 'no' && !isUtility(words) && wrapsTests(words) ? 'possibly' : found;
+}
+
+/** Whether an unknown program is given a test command, as in `doppler run -- bun test`. */
+function wrapsTests(words: readonly string[]): boolean {
+  return words.slice(1).some((word, index) => {
+    // Elsewhere, a runner's name may be that of a package or a container.
+    const isMention = RUNNERS.test(word) && index > 0 && words[index] !== '--';
+    return !isMention && checkProgram(unwrap(words.slice(index + 1))) === 'surely';
+  });
+}
+
+function checkProgram(words: readonly string[]): RunsTests {
   const [program = '', ...rest] = words;
   const line = `${words.join(' ')} `;
   if (rest.some((word) => NO_RUN.test(word)) || NO_RUN_LINE.test(line)) return 'no';
   if (RUNNERS.test(program) || WITH_SUBCOMMAND.test(line)) return 'surely';
   if (PACKAGE_MANAGERS.test(program)) return checkScript(program, rest);
   if (TASK_RUNNERS.test(program)) return checkTasks(program, rest);
-  if (INTERPRETERS.test(program)) return runsTests(unwrap(skipFlags(rest)));
+  if (INTERPRETERS.test(program)) return checkProgram(unwrap(skipFlags(rest)));
   return isPossible(program, rest) ? 'possibly' : 'no';
 }
 
@@ -69,11 +84,11 @@ function isPossible(program: string, rest: readonly string[]): boolean {
 function checkScript(manager: string, args: readonly string[]): RunsTests {
   const [first = '', ...rest] = skipFlags(args, MANAGER_FLAGS);
   if (first === 'workspace') return checkScript(manager, rest.slice(1));
-  if (first === 'exec') return runsTests(unwrap(skipFlags(rest)));
+  if (first === 'exec') return checkProgram(unwrap(skipFlags(rest)));
   const isRun = first === 'run' || first === 'run-script';
   const words = isRun ? skipFlags(rest, MANAGER_FLAGS) : [first, ...rest];
   // `pnpm vitest` runs a program, and `npm run jest` a script that is named after one.
-  const asProgram = PACKAGE_MANAGERS.test(words[0] ?? '') ? 'no' : runsTests(words);
+  const asProgram = PACKAGE_MANAGERS.test(words[0] ?? '') ? 'no' : checkProgram(words);
   if (asProgram !== 'no') return asProgram;
   // Without `run`, these are the manager's own subcommands.
   return !isRun && /^(?:install|ci)$/.test(first) ? 'no' : checkTask(words[0] ?? '');

@@ -1,9 +1,11 @@
 // Decides whether a test run has passed: by its exit status if the command line doesn't hide that,
-// and else by its output. When neither settles it, there is no result.
+// and else by its output. When neither settles it, there is no result. Part of an output can prove
+// a failure, but not a pass.
+import { isCut } from './cut-output.js';
 import { NO_TESTS, type TestResult } from './rows.js';
 import { isIncidental, type ShellCommand } from './shell.js';
 import { runsTests } from './test-commands.js';
-import { findTestSummary, type TestSummary } from './test-summary.js';
+import { addSummaries, findTestSummary, type TestSummary } from './test-summary.js';
 
 /** How a command line has ended. `unknown` if the agent doesn't say, or if it was cut short. */
 export type Exit = 'success' | 'failure' | 'unknown';
@@ -17,6 +19,8 @@ export interface TestPlan {
   readonly showsFailure: boolean;
   /** How much of the output gets through its pipes. */
   readonly output: 'all' | 'end' | 'some';
+  /** If only `head` or `tail` filters it: the number of lines that they let through. */
+  readonly maxLines: number;
 }
 
 /** What the output of a test run says. */
@@ -26,6 +30,9 @@ export interface TestOutput {
   readonly hasNotRun: boolean;
   /** Something around the runner has failed, such as another package or a check of coverage. */
   readonly hasOtherFailure: boolean;
+  /** A part of it is missing, or still to come. */
+  readonly isPartial: boolean;
+  readonly lines: number;
 }
 
 const NOT_RUN =
@@ -33,6 +40,10 @@ const NOT_RUN =
 const NO_TEST_FILES = /\[no test(?: files|s to run)\]$/;
 const OTHER_FAILURE =
   /ELIFECYCLE|^npm (?:ERR!|error) |^error(?: Command failed|: (?:test failed|could not compile))|^g?make\S*: \*\*\*|BUILD FAIL|run failed: |(?:does not meet|not met).*threshold|threshold.* not met|Required test coverage .* not reached|KeyboardInterrupt|^Terminated$/;
+/** Without a pipe, these may read a log of the run. */
+const FILTERS = ['head', 'tail', 'grep', 'egrep', 'rg', 'sed', 'awk'];
+/** Agents drop blank lines at both ends of an output. */
+const TRIMMED_LINES = 3;
 
 /** Returns the plan of a command line. Undefined if it runs no tests. */
 export function planTests(commands: readonly ShellCommand[]): TestPlan | undefined {
@@ -41,10 +52,6 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
   const tests = runners.length > 0 ? runners : candidates;
   if (tests.length === 0) return undefined;
 
-  const filters = commands.filter(
-    (command) => command.isPiped && !tests.includes(command) && !runs(command, 'tee', 'cat'),
-  );
-  const whenFiltered = filters.every((command) => runs(command, 'tail')) ? 'end' : 'some';
   const canFail = commands.filter(
     (command) => command.setsStatus && !isIncidental(command) && !runs(command, 'tee', 'tail'),
   );
@@ -52,8 +59,33 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
     runners: runners.length,
     showsSuccess: tests.every(({ setsStatus }) => setsStatus),
     showsFailure: canFail.length > 0 && canFail.every((command) => tests.includes(command)),
-    output: filters.length === 0 ? 'all' : whenFiltered,
+    ...describeFilters(commands, tests),
   };
+}
+
+function describeFilters(
+  commands: readonly ShellCommand[],
+  tests: readonly ShellCommand[],
+): Pick<TestPlan, 'output' | 'maxLines'> {
+  if (tests.some(({ isInBackground }) => isInBackground)) return { output: 'some', maxLines: 0 };
+  const after = commands.slice(commands.findIndex((command) => tests.includes(command)));
+  const filters = after
+    .filter((command) => (command.isPiped || runs(command, ...FILTERS)) && !tests.includes(command))
+    .filter((command) => !runs(command, 'tee', 'cat') && !dropsOnlyNoise(command));
+  const [only, ...more] = filters;
+  if (only === undefined) return { output: 'all', maxLines: 0 };
+  const limit = /^(?:head|tail) -(?:n ?)?(\d+)$/.exec(only.words.join(' '))?.[1] ?? 0;
+  return {
+    output: filters.every((command) => runs(command, 'tail')) ? 'end' : 'some',
+    maxLines: more.length === 0 && only === after.at(-1) ? Number(limit) : 0,
+  };
+}
+
+function dropsOnlyNoise({ words }: ShellCommand): boolean {
+  const line = words.join(' ');
+  return (
+    /^(?:e?grep|rg) (?:-[EFi] )?-[EFi]*v[EFi]* /.test(line) && !/fail|err|not ok| -m/i.test(line)
+  );
 }
 
 function runs({ words: [program = ''] }: ShellCommand, ...programs: readonly string[]): boolean {
@@ -68,6 +100,20 @@ export function readTestOutput(output: readonly string[]): TestOutput {
     summary,
     hasNotRun: isEmpty || (summary === undefined && (says(NOT_RUN) || says(NO_TEST_FILES))),
     hasOtherFailure: says(OTHER_FAILURE),
+    isPartial: isCut(output),
+    lines: output.length,
+  };
+}
+
+/** Returns what two consecutive parts of an output say together. */
+export function joinTestOutputs(a: TestOutput, b: TestOutput): TestOutput {
+  const hasRun = [a, b].some(({ summary, hasNotRun }) => summary !== undefined && !hasNotRun);
+  return {
+    summary: a.summary && b.summary ? addSummaries(a.summary, b.summary) : (a.summary ?? b.summary),
+    hasNotRun: !hasRun && (a.hasNotRun || b.hasNotRun),
+    hasOtherFailure: a.hasOtherFailure || b.hasOtherFailure,
+    isPartial: a.isPartial || b.isPartial,
+    lines: a.lines + b.lines,
   };
 }
 
@@ -82,9 +128,7 @@ export function judgeTests(plan: TestPlan, output: TestOutput, exit: Exit): Test
   const hasCounts =
     summary !== undefined &&
     (tests === 'passed' || (summary.failed ?? 0) > 0) &&
-    (plan.output === 'all' ||
-      summary.spread === 'line' ||
-      (summary.spread === 'lines' && plan.output === 'end'));
+    hasAllSummaries(plan, output);
   return hasCounts
     ? { tests, testsPassed: summary.passed, testsFailed: summary.failed }
     : { ...NO_TESTS, tests };
@@ -99,5 +143,11 @@ function decide(plan: TestPlan, output: TestOutput, exit: Exit): TestResult['tes
   if (exit === 'failure' && plan.showsFailure && plan.runners > 0) return 'failed';
 
   if (summary === undefined || summary.count < plan.runners || hasOtherFailure) return null;
-  return summary.spread !== 'line' && plan.output === 'some' ? null : 'passed';
+  return exit === 'success' && hasAllSummaries(plan, output) ? 'passed' : null;
+}
+
+function hasAllSummaries(plan: TestPlan, { summary, isPartial, lines }: TestOutput): boolean {
+  if (isPartial) return false;
+  if (plan.output === 'all' || lines + TRIMMED_LINES < plan.maxLines) return true;
+  return plan.output === 'end' && summary?.spread !== 'suites';
 }

@@ -101,6 +101,18 @@ export function findTestSummary(output: readonly string[]): TestSummary | undefi
   };
 }
 
+export function addSummaries(a: TestSummary, b: TestSummary): TestSummary {
+  const add = (name: 'passed' | 'failed'): number | null =>
+    a[name] === null || b[name] === null ? null : a[name] + b[name];
+  return {
+    ...(a.spread === 'line' ? b : a),
+    passed: add('passed'),
+    failed: add('failed'),
+    hasFailures: a.hasFailures || b.hasFailures,
+    count: a.count + b.count,
+  };
+}
+
 type Line = Pick<TestSummary, 'passed' | 'failed' | 'spread'>;
 
 function readLine(line: string, before: string): Line[] {

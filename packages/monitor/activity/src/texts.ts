@@ -45,6 +45,7 @@ const MEMBERS: Readonly<
   'run.error': ['error', ['error', 'message']],
   'tool.requested': ['command', ['args'], ['args_redacted']],
   'tool.completed': ['output', ['result'], ['result_redacted']],
+  'tool.exited': ['output', ['result']],
   'tool.failed': ['error', ['error', 'message']],
   'tool.status': ['answer', ['reason']],
   'attention.requested': ['question', ['prompt']],

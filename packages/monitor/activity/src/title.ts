@@ -85,9 +85,10 @@ export function notePrompt(
 /** A slash command becomes a prompt once a row shows that it has set the model to work. */
 export function noteWork(activity: SessionActivity, { kind, row }: Change): void {
   if (kind !== 'call' && (kind !== 'message' || row.kind === 'compaction')) return;
-  const turn = activity.recentTurns.find(({ number }) => number === row.turn);
-  if (turn?.prompt?.startsWith('/'))
+  const turn = activity.recentTurns.findLast(({ number }) => number === (row.turn ?? number));
+  if (turn?.prompt?.startsWith('/')) {
     notePrompt({ activity, time: turn.startedAt }, turn.prompt, true);
+  }
 }
 
 /** Replaces a title whose turn was taken back. The next prompt can be known before the rewind. */

@@ -80,6 +80,8 @@ export interface VendorData {
   'tool.unfinished': { readonly tool: Tool };
   /** The outcome of a call that hooks left out: `success`, `error` or `denied`. */
   'tool.status': { readonly tool: Tool; readonly status: string; readonly reason?: Text };
+  /** A command has ended after its call. `task` is the id of the command, or of that call. */
+  'tool.exited': { readonly task: string; readonly exit_code: number; readonly result?: Text };
   /** What a call did to its files, where hooks only had its input. */
   'tool.diffs': { readonly tool: Tool; readonly diffs: readonly JsonObject[] };
 }
@@ -108,6 +110,7 @@ export const VENDOR_NAMES = Object.keys({
   'message.replied': true,
   'tool.unfinished': true,
   'tool.status': true,
+  'tool.exited': true,
   'tool.diffs': true,
 } satisfies Record<VendorName, true>) as readonly VendorName[];
 

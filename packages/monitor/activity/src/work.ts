@@ -9,12 +9,17 @@ import {
   stateAfterGit,
 } from './changed-files.js';
 import type { GitAction } from './git-commands.js';
+import type { CommandMoment } from './ledger.js';
 import { isScratch } from './net-changes.js';
 import { isWithin } from './paths.js';
 import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 
 const MAX_FILES = 200;
 const MAX_TEST_RUNS = 30;
+
+/** Editing these leaves a test result valid. Other `.txt` files can be inputs of a build. */
+const DOCUMENT =
+  /\.(?:md|markdown|rst|adoc)$|(?:^|[\\/])(?:README|CHANGELOG|LICEN[CS]E)(?:\.txt)?$/i;
 
 /** Adds the edits of a call that has completed. */
 export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void {
@@ -50,7 +55,7 @@ function forgetFile(files: ChangedFile[]): void {
 /** Adds what a command line has done. A second verdict on the same call replaces the first. */
 export function addVerdict(
   step: Step,
-  moment: Moment,
+  moment: CommandMoment,
   { tests, git }: { readonly tests: TestResult | undefined; readonly git: readonly GitAction[] },
 ): void {
   const { activity } = step;
@@ -99,11 +104,14 @@ function sumUp({ activity, changed }: Step, turn: Turn | undefined): void {
 function update(
   work: Work,
   files: readonly ChangedFile[],
-  run: (TestResult & Moment) | undefined,
+  run: (TestResult & CommandMoment) | undefined,
 ): void {
   if (run === undefined) return;
 
-  const isStale = run.tests !== null && files.some((file) => compareMoments(file, run) > 0);
+  const start = { ...run, time: run.startedAt };
+  const isUntested = (file: ChangedFile): boolean =>
+    file.call !== run.call && compareMoments(file, start) > 0 && !DOCUMENT.test(file.path);
+  const isStale = run.tests !== null && files.some(isUntested);
   work.tests = isStale ? 'stale' : run.tests;
   work.testsPassed = isStale ? null : run.testsPassed;
   work.testsFailed = isStale ? null : run.testsFailed;

@@ -5,6 +5,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import type { Obstacle, Rule } from '@aepkit/preview';
 
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
+import { exitEvent } from './command-exit.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';
@@ -37,6 +38,7 @@ export type CommonHook =
   | 'PreToolUse'
   | 'PostToolUse'
   | 'PostToolUseFailure'
+  | 'CommandExit'
   | 'PermissionReply'
   | 'SubagentStart'
   | 'SubagentStop';
@@ -103,6 +105,12 @@ export function commonSpec(agent: string): CommonSpec {
         tool: commonTool(call),
         data: { error: { message: call.text('error') }, duration_ms: call.count('duration_ms') },
       }),
+      CommandExit: (call) =>
+        exitEvent(agent, {
+          task: call.required('task'),
+          exit_code: Number(call.value('exit_code') ?? -1),
+          result: call.text('result'),
+        }),
       PermissionReply: (call) =>
         permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny', {
           reason: call.text('reason'),

@@ -22,6 +22,7 @@ import { defined, own, ownString } from '@aepkit/utils';
 
 import { withoutFiles, writesSecretFile } from './file-contents.js';
 import { answerMarks } from './forms.js';
+import { isToken } from './hook-call.js';
 import type { Proposal } from './preview/proposal.js';
 import type { SessionRedactor } from './session-secrets.js';
 
@@ -266,6 +267,7 @@ function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerO
   const level = ceilingOf(options.ceilings, type);
   if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
   if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
+  if (vendorName(type) === 'tool.exited') return lowerExit(input, level, options);
   return isContent === true
     ? lowerContent(data, level, options)
     : lowerPayload(input, level, options);
@@ -393,6 +395,19 @@ export function lowerDiffs({ data }: LowerInput, capture: Capture, options: Lowe
   return diffs === undefined
     ? { capture: lowered.capture }
     : { capture: lowered.capture, data: defined({ tool: lowered.data?.tool, diffs }) };
+}
+
+/** Like {@link lowerDiffs}, for `x.*.tool.exited`. Its task and its exit code are metadata. */
+export function lowerExit({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
+  const type = 'tool.completed';
+  const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
+  const { task, exit_code } = data;
+  if (level === 'none' || !isToken(task) || typeof exit_code !== 'number')
+    return { capture: 'none' };
+  const call = defined({ tool: { name: 'shell' }, result: data.result });
+  const lowered = lowerPayload({ type, data: call }, level, options);
+  const result = lowered.data?.result ?? lowered.data?.result_redacted;
+  return { capture: lowered.capture, data: defined({ task, exit_code, result }) };
 }
 
 function withoutUndefined(value: unknown): unknown {

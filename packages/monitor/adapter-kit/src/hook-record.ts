@@ -13,6 +13,7 @@ import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
   lowerContent,
   lowerDiffs,
+  lowerExit,
   type LowerInput,
   lowerMessage,
   type LowerOptions,
@@ -224,6 +225,7 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   if (level === 'none') return { capture: level };
   if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
   if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
+  if (vendorName(type) === 'tool.exited') return lowerExit(input, level, options);
   if (level === capture && level !== 'redacted') return { capture, data };
   // A vendor type has no schema that says which members are content. So above `metadata`, all of
   // them count as content.

@@ -150,3 +150,4 @@ export type {
 } from './agent-server.js';
 export type { PausePoint, Steering } from './steering.js';
 export { type Rewind, rewindEvent, TurnStarts } from './rewinds.js';
+export { type CommandExit, exitEvent, findTaskExit, toCommandExit } from './command-exit.js';

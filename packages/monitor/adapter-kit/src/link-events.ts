@@ -25,7 +25,11 @@ import { BACKGROUND, CRASHED, UNANNOUNCED } from './run-events.js';
 /** A prompt that an agent carries into a new session is up to this much older than its start. */
 const FIRST_PROMPT_LEAD_MS = 10_000;
 /** Without their content, Events of these types say nothing. */
-const ONLY_CONTENT = new Set<VendorName | undefined>(['message.replied', 'tool.diffs']);
+const ONLY_CONTENT = new Set<VendorName | undefined>([
+  'message.replied',
+  'tool.diffs',
+  'tool.exited',
+]);
 
 /**
  * Makes the Events of a hook call: links them to what is open in the session, and closes what they

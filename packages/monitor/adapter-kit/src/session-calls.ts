@@ -1,6 +1,7 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
+import type { CommandExit } from './command-exit.js';
 import type { CommonHook } from './common-hooks.js';
 import { type AgentMessage, hasText } from './messages.js';
 import { findNotice } from './prompts.js';
@@ -265,6 +266,11 @@ export class SessionCalls {
     this.#calls.delete(id ?? '');
     // Moves the time of the ending forward, so that a cancelled turn ends with its last call.
     if (this.#ending?.hook === 'Interrupt' && this.#said === undefined) this.unfinished();
+  }
+
+  /** Reports the end of a command that has outlasted its call, if there is one. */
+  exited(id: string, exit: CommandExit | undefined): void {
+    if (exit !== undefined) this.report('CommandExit', exit, id);
   }
 
   /** Reports the tokens and the cost of one response of a model, if it has any. */

@@ -2,9 +2,9 @@
 // They also include its subagents, whose answers are in other files.
 import {
   ownTime,
-  rewindEvent,
   readUsageEvent,
   type ResponseTokens,
+  rewindEvent,
   TokenSums,
   type TranscriptReader,
   type TranscriptStep,
@@ -40,8 +40,9 @@ export async function completeSteps(
   reader: TranscriptReader,
   steps: readonly TranscriptStep[],
 ): Promise<readonly TranscriptStep[]> {
-  if (steps.every((step) => (step.surplus ?? step.copyOf ?? step.rewoundFrom) === undefined))
+  if (steps.every((step) => (step.surplus ?? step.copyOf ?? step.rewoundFrom) === undefined)) {
     return steps;
+  }
   const completed: TranscriptStep[] = [];
   for (const { surplus, copyOf, ...step } of steps) {
     if (copyOf !== undefined && (await findOwnSteps(file, reader, copyOf)).has(step.id)) continue;

@@ -74,7 +74,7 @@ describe.each([
   it('settles a run whose exit status is hidden', () => {
     const { calls } = play(
       run(`${command} || true`, failed),
-      run(`${command} 2>&1 | tail -40`, passed),
+      run(`${command} 2>&1 | tail -50`, passed),
     );
     expect(calls[0]?.errorLine).toBe(errorLine);
     // Bats prints no summary.
@@ -156,13 +156,12 @@ it.each([
 
 it.each([
   'npm test | tail -5',
-  'npm test 2>&1 | grep -c ok',
+  'npm test 2>&1 | grep -v "no test files"',
+  'npm test | head -100',
   'npm test || echo failed',
   'npm run build || npm test',
   'npm test; echo done',
   'npm test\nls',
-  'npm test &',
-  'nohup npm test > log 2>&1 & sleep 5',
   '(npm test; true)',
   '(npm test) | cat',
   `bash -c 'npm test | tail'`,
@@ -182,6 +181,8 @@ it.each([
   'grep -rn "pytest" .',
   'cat jest.config.js',
   'which pytest',
+  'grep pytest old.log',
+  'docker logs jest',
   'command -v pytest',
   'test -f a.txt',
   'npm install -D vitest',
@@ -213,6 +214,8 @@ it.each([
   'npm run test:types',
   'docker compose run web pytest',
   'tox',
+  'doppler run --config ci -- bun test cart.test.ts',
+  './with-env.sh pytest',
 ])('%j is a test run only if it prints a summary', (command) => {
   expect(testsOf(run('npm test'), run(command, 'oops', 1))).toBe('passed');
   expect(testsOf(run(command, FAILED, 1))).toBe('1 failed');
@@ -221,7 +224,7 @@ it.each([
 it('a failure of a chain is that of its tests only if the output says so', () => {
   expect(testsOf(run('npm run build && npm test', 'error TS2322', 2))).toBeUndefined();
   expect(testsOf(run('npm run build && npm test', FAILED, 1))).toBe('1 failed');
-  expect(testsOf(run('npm test && npm run lint', PASSED, 1))).toBe('3 passed');
+  expect(testsOf(run('npm test && npm run lint', PASSED, 1))).toBeUndefined();
   expect(testsOf(run('npm run build && npm test'))).toBe('passed');
 });
 
@@ -268,6 +271,53 @@ it.each([
   ],
 ])('%s has no result', (_name, action) => {
   expect(testsOf(run('npm test'), action)).toBeUndefined();
+});
+
+it.each<[string, (output: string) => Action]>([
+  ['a filter', (output) => run('npm test | grep Tests', output)],
+  ['an inverted filter', (output) => run('npm test | grep -v failed', output)],
+  ['head', (output) => run('npm test | head -9', output)],
+  ['a look at a log', (output) => run('npm test > log; head log', output)],
+  ['&', (output) => run('npm test > log & sleep 5; cat log', output)],
+  ['a failure', (output) => run('bun run verify', output, 1)],
+  ['a timeout', (output) => run('timeout 9 npm test', output, 124)],
+  [
+    'a missing status',
+    (result) =>
+      call('Bash', { command: 'npm test' }, 'tool.completed', { status: 'unknown', result }),
+  ],
+  [
+    'a file with the rest',
+    (stdout) =>
+      call('Bash', { command: 'npm test; ls' }, 'tool.completed', {
+        result: { stdout, persistedOutputPath: '/a' },
+      }),
+  ],
+  ...[
+    '... [49000 characters truncated] ...',
+    '…812 tokens truncated…',
+    '...output truncated...',
+    'Output too large. Showing first 8,000 and last 32,000 characters.',
+    '[Showing lines 501-2500 of 2500. Full output: /tmp/a.log]',
+    'cart: runn…',
+    'a line\n'.repeat(10_000),
+  ].map((cut): [string, (output: string) => Action] => [
+    JSON.stringify(cut.slice(0, 30)),
+    (output) => run('npm test || true', `${output}\n${cut}`),
+  ]),
+])('an output that is partial because of %s proves a failure, but no pass', (_why, runTests) => {
+  expect(play(runTests(FAILED)).activity.tests).toBe('failed');
+  expect(play(runTests(PASSED)).activity.tests).toBeNull();
+});
+
+it('the last suites of a run say nothing about the first', () => {
+  expect(testsOf(run('go test ./... | tail -1', outputOf('go', 'passed')))).toBeUndefined();
+});
+
+it('an edit of a document keeps the result, and any other makes it stale', () => {
+  const files = ['CHANGELOG.md', 'docs/a.rst', 'LICENSE', 'requirements.txt', 'docs/conf.py'];
+  const results = files.map((file) => play(run('npm test', FAILED, 1), edit(file)).activity.tests);
+  expect(results).toEqual(['failed', 'failed', 'failed', 'stale', 'stale']);
 });
 
 it('a file that fails to load fails the run, without counts', () => {

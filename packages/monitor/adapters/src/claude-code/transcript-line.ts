@@ -33,6 +33,16 @@ export function findSubagentId(line: JsonObject): string | undefined {
   return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'subagent') : undefined;
 }
 
+/** Returns what a prompt follows. Two prompts that follow the same thing show a rewind. */
+export function findParent({ parentUuid, promptId, turnPosition }: JsonObject): unknown {
+  // After a rewind of the first turn, only the position starts again.
+  if (own(turnPosition, 'turnIndex') === 1 && own(turnPosition, 'promptIndex') === 1) {
+    return 'start';
+  }
+  // Older versions can lose the parent without any rewind.
+  return promptId === undefined ? (parentUuid ?? undefined) : parentUuid;
+}
+
 /** A prompt or a command of a person. */
 export interface UserInput {
   /**

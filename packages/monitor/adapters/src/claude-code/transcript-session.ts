@@ -2,6 +2,8 @@ import {
   addedPromptEvent,
   type AgentMessage,
   branchEvent,
+  exitEvent,
+  findTaskExit,
   firstString,
   hasText,
   type HookEvent,
@@ -14,14 +16,14 @@ import {
   ownCount,
   ownString,
   permissionAnswer,
+  rewindEvent,
   type StepParts,
   type ToolCall,
   type TranscriptStep,
   transcriptStep,
+  TurnStarts,
   unannouncedPromptEvent,
   withExit,
-  rewindEvent,
-  TurnStarts,
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
@@ -31,6 +33,7 @@ import {
   findAddedPrompt,
   findInputError,
   findLineDenial,
+  findParent,
   findSubagentId,
   parseUserLine,
   type UserInput,
@@ -101,7 +104,9 @@ export class TranscriptSession {
   /** Number of answers that were left out as copies. */
   copies = 0;
   readonly #session: string;
-  readonly #starts = new TurnStarts();
+  #starts = new TurnStarts();
+  /** Whether lines name their parents. Otherwise every prompt would look like a new beginning. */
+  #isTree = false;
   #isStarted = false;
   #branch: string | undefined;
   #model: string | undefined;
@@ -157,6 +162,7 @@ export class TranscriptSession {
   /** Returns undefined for a line of an unknown form. */
   read(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
     this.#time = Math.max(this.#time, time);
+    this.#isTree ||= typeof line.parentUuid === 'string';
     const plan = this.#closedPlan;
     if (plan !== undefined && line.type === 'user' && parseUserLine(line) === 'interrupted') {
       const steps = this.#interrupt(time);
@@ -183,7 +189,7 @@ export class TranscriptSession {
     if (type === 'system') return this.#readSystem(line, time);
     if (type === 'attachment') return this.#readAttachment(line, time);
     if (type === 'progress') return this.#readProgress(line.data, time);
-    if (type === 'queue-operation') return this.#reportMessage(findReport(line, time), time);
+    if (type === 'queue-operation') return this.#readQueue(line, time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
     if (type === 'assistant') return this.#readResponse(line, message, time);
     if (type !== 'user') return undefined;
@@ -240,6 +246,22 @@ export class TranscriptSession {
     return prompt !== undefined && isUnannounced(prompt) ? [this.#reportPrompt(prompt)] : [];
   }
 
+  #readQueue(line: JsonObject, time: number): readonly TranscriptStep[] {
+    const notice = line.operation === 'enqueue' ? ownString(line, 'content') : undefined;
+    return [
+      ...this.#reportMessage(findReport(line, time), time),
+      ...this.#reportExit(notice, time),
+    ];
+  }
+
+  /** A notice is in the queue and then in a prompt, but some versions write only one of these. */
+  #reportExit(notice: string | undefined, time: number): readonly TranscriptStep[] {
+    const exit = this.#isStarted ? findTaskExit(notice ?? '') : undefined;
+    if (exit === undefined) return [];
+    const id = `exit ${this.#session} ${exit.task}`;
+    return [this.#step('CommandExit', { id, time, event: exitEvent(AGENT, exit) })];
+  }
+
   #readAttachment(line: JsonObject, time: number): readonly TranscriptStep[] {
     const text = findAddedPrompt(line);
     if (text === undefined || this.#isCopy || this.#run === undefined) return [];
@@ -262,6 +284,8 @@ export class TranscriptSession {
       this.#tokens.markAsFork();
       return [];
     }
+    // No rewind reaches back beyond a compaction.
+    this.#starts = new TurnStarts();
     const members = { trigger: firstString(line.compactMetadata, 'trigger') };
     return [this.#step('PostCompact', { id: `compact ${ownString(line, 'uuid')}`, time, members })];
   }
@@ -301,15 +325,12 @@ export class TranscriptSession {
     const steps = user.kind === 'queued' ? this.#startTurn() : this.end();
     this.#isCopy = false;
     this.#prompt = { ...next, isEarly: user.kind === 'queued' && this.#isTurnOpen };
-    return [...steps, ...this.#reportRewind(line, next)];
+    return [...steps, ...this.#reportRewind(line, next), ...this.#reportExit(next.prompt, time)];
   }
 
-  /** In older versions, a prompt without a parent need not mean that the conversation restarts. */
-  #reportRewind({ parentUuid }: JsonObject, prompt: Prompt): readonly TranscriptStep[] {
-    const { uuid, time, isNamed } = prompt;
-    const rewind =
-      parentUuid === null && !isNamed ? undefined : this.#starts.branch(parentUuid, time);
-    if (rewind === undefined || !this.#isStarted) return [];
+  #reportRewind(line: JsonObject, { uuid, time }: Prompt): readonly TranscriptStep[] {
+    const rewind = this.#starts.branch(findParent(line), time);
+    if (rewind === undefined || !this.#isStarted || !this.#isTree) return [];
     return [
       this.#step('Rewind', { id: `rewind ${uuid}`, time, event: rewindEvent(AGENT, rewind) }),
     ];

@@ -1,6 +1,7 @@
 // Follows the tool calls in a Codex transcript, from their start to their result.
 import {
   diffsEvent,
+  exitEvent,
   type FileDiff,
   type HookEvent,
   own,
@@ -8,6 +9,7 @@ import {
   ownString,
   permissionAnswer,
   type StepParts,
+  toCommandExit,
   type ToolCall,
   type TranscriptStep,
   vendorType,
@@ -23,6 +25,7 @@ import {
   isRejection,
   parseOutcome,
   parseStatus,
+  parseWallTime,
   type ToolUse,
 } from './transcript-line.js';
 import { Scripts, type UnrecordedCall } from './transcript-scripts.js';
@@ -33,6 +36,8 @@ const MAX_OPEN = 1000;
 const INNER_CALL = 'exec-';
 
 const TESTS_OR_COMMITS = /\bgit\b.{0,200}\bcommit\b|[Tt]est|spec|e2e|unit|verify/;
+/** Every test runner's summary has one of these words. */
+const VERDICT = /\b(?:pass|passed|passing|ok|failed|failures)\b/i;
 
 /** The thread that makes the calls. */
 export interface Caller {
@@ -96,21 +101,34 @@ export class ToolCalls {
     const id = ownString(item, 'id') ?? '';
     const outcome = { ...parseOutcome(item), diffs: readDiffs(item) };
     const inner = id.startsWith(INNER_CALL) ? parseItem(item) : undefined;
-    if (inner === undefined) return this.#noteOutcome(id, outcome, time);
+    if (inner === undefined) {
+      const exit = this.#unclear.has(id) ? this.#reportExit(item, time) : [];
+      return [...exit, ...this.#noteOutcome(id, outcome, time)];
+    }
 
     const { status = 'unknown', ms, diffs } = outcome;
+    const mayBePolled = this.scripts.isPolling;
     const isAwaited = this.scripts.noteItem(inner.call, status);
     const call = withId(id, inner.call);
     const stated = ownCount(event, 'started_at_ms');
     const startedAt = stated > 0 ? Math.min(time, stated) : time - (ms ?? 0);
+    const end = this.#reportEnd(call, { status, ms, diffs, output: inner.output }, time);
     return [
       this.#reportStart(call, Math.max(0, startedAt)),
-      ...this.#reportEnd(call, { status, ms, diffs, output: inner.output }, time),
-      // No hook reports the end of a command that has outlasted its script, or Esc.
-      ...(status === 'success' && !isAwaited && !hasOutcome(call.tool)
-        ? [this.#reportStatus(call, status, time)]
-        : []),
+      ...end.slice(0, 1),
+      // This has to come before the status, after which a call takes no more news.
+      ...(mayBePolled || !isAwaited ? this.#reportExit(item, time) : []),
+      ...end.slice(1),
     ];
+  }
+
+  /** Of a command that outlasts its first wait, hooks have only the last part, or no end at all. */
+  #reportExit(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const output = ownString(item, 'aggregated_output');
+    const exit = toCommandExit(own(item, 'id'), own(item, 'exit_code'), output);
+    if (exit === undefined || own(item, 'status') === 'declined') return [];
+    const id = `exit ${this.#name(exit.task)}`;
+    return [this.#caller.step('CommandExit', { id, time, event: exitEvent(AGENT, exit) })];
   }
 
   /** Reports the result of an open call, or what the end of a script shows. */
@@ -123,7 +141,11 @@ export class ToolCalls {
     this.#open.delete(id);
     const status = isRejection(output) ? 'declined' : (use.ended?.status ?? parseStatus(output));
     if (status === 'unknown' && use.name === 'Bash') this.#unclear.set(id, true);
-    return this.#reportEnd(withId(id, use), { ...use.ended, status, output }, time);
+    return this.#reportEnd(
+      withId(id, use),
+      { ms: parseWallTime(output), ...use.ended, status, output },
+      time,
+    );
   }
 
   /**
@@ -174,7 +196,7 @@ export class ToolCalls {
     });
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
     // the failure needs a step of its own. So do line numbers, and the lines of a deleted file.
-    const isNews = status === 'error' || (status === 'success' && hasOutcome(tool));
+    const isNews = status === 'error' || (status === 'success' && hasOutcome(tool, output));
     const steps = isNews ? [result, this.#reportStatus(call, status, time)] : [result];
     if (diffs.every(({ change }) => change === 'added')) return steps;
     const event = diffsEvent(AGENT, { name: tool.name, call_id: call.key }, diffs);
@@ -210,8 +232,10 @@ export class ToolCalls {
 }
 
 /** Whether a command may run tests or commit. Only then is its success worth an Event. */
-function hasOutcome({ call, input }: ToolCall): boolean {
-  return call !== undefined && TESTS_OR_COMMITS.test(ownString(input, 'command') ?? '');
+function hasOutcome({ call, input, name }: ToolCall, output: JsonValue): boolean {
+  if (call === undefined) return false;
+  if (name === 'Bash' && typeof output === 'string' && VERDICT.test(output)) return true;
+  return TESTS_OR_COMMITS.test(ownString(input, 'command') ?? '');
 }
 
 function withId(id: string, { name, input }: ToolUse): Call {

@@ -114,6 +114,13 @@ export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' 
   return Number(code) === 0 ? 'success' : 'error';
 }
 
+/** Returns how long a command ran, in milliseconds and without a wait for permission. */
+export function parseWallTime(output: JsonValue): number | undefined {
+  const stated =
+    typeof output === 'string' && /^(?:.*\n)?Wall time: (\d{1,9}(?:\.\d+)?) s/.exec(output);
+  return stated ? Math.round(Number(stated[1]) * 1000) : undefined;
+}
+
 /** How Codex tells the model that a person, a hook or its own review has refused a call. */
 const REJECTION =
   /^(?:\w+ failed: CreateProcess \{ message: "Rejected\(|(?:Command|Tool call) blocked by PreToolUse hook)/;

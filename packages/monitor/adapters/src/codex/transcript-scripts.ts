@@ -41,6 +41,11 @@ export class Scripts {
   /** By the id of the call that waits for the output, or by `cell {id}` while none does. */
   readonly #running = new BoundedMap<Script>(MAX_SCRIPTS);
 
+  /** Whether a running script asks a command for more of its output. */
+  get isPolling(): boolean {
+    return [...this.#running.values()].some(({ source }) => source.includes('write_stdin'));
+  }
+
   /** Returns whether a call starts a script, or waits for one that has outlasted its call. */
   take(id: string, { name, input }: ToolUse, time: number): boolean {
     if (name === 'exec' && typeof input === 'string') {

@@ -15,14 +15,14 @@ import {
   ownCount,
   ownString,
   projectEvent,
+  rewindEvent,
   type StepParts,
   type TranscriptStep,
   transcriptStep,
   type TranscriptTurn,
+  TurnStarts,
   unannouncedPromptEvent,
   vendorType,
-  rewindEvent,
-  TurnStarts,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';

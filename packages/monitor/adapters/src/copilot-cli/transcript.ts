@@ -8,6 +8,7 @@ import {
   type SessionCalls,
   type SessionHeader,
   sessionReader,
+  toCommandExit,
   type TranscriptFormat,
   withDiffs,
 } from '@aepkit/adapter-kit';
@@ -117,7 +118,11 @@ const READERS: Readonly<Record<string, DataReader>> = {
     // `steer` starts a turn with a prompt that may have been typed while the agent worked.
     else calls.steer(id, ownString(data, 'content') ?? '');
   },
-  'system.notification': (calls, data, id) => calls.noticed(id, ownString(data, 'content')),
+  'system.notification'(calls, data, id) {
+    const kind = own(data, 'kind');
+    calls.exited(id, toCommandExit(own(kind, 'shellId'), own(kind, 'exitCode')));
+    calls.noticed(id, ownString(data, 'content'));
+  },
   'assistant.message'(calls, data, id) {
     const text = ownString(data, 'content');
     const isAnswer = objects(own(data, 'toolRequests')).length === 0;

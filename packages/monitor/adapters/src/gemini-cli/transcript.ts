@@ -15,15 +15,15 @@ import {
   ownString,
   ownTime,
   parsePayload,
+  rewindEvent,
   type StepParts,
   type SubagentFiles,
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
   transcriptStep,
-  usageEvent,
-  rewindEvent,
   TurnStarts,
+  usageEvent,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';

@@ -80,7 +80,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       {
         type: 'tool.completed',
         tool: commonTool(call),
-        data: { result: call.value('tool_output') },
+        data: { result: readOutput(call) },
       },
     ],
     PostToolUseFailure: failCall,
@@ -190,4 +190,12 @@ function readQuestions(call: HookCall): JsonObject | undefined {
     multiSelect: question.multi_select === true,
   }));
   return questions.length === 0 || input?.background === true ? undefined : { questions };
+}
+
+/** Hooks cut an output at this length, without saying so. */
+const MAX_OUTPUT_CHARS = 2000;
+
+function readOutput(call: HookCall): ReturnType<HookCall['value']> {
+  const output = call.value('tool_output');
+  return typeof output === 'string' && output.length === MAX_OUTPUT_CHARS ? `${output}…` : output;
 }

@@ -2,6 +2,7 @@ import {
   addedPromptEvent,
   type AgentMessage,
   diffsEvent,
+  exitEvent,
   type FileDiff,
   hasText,
   type HookEvent,
@@ -15,20 +16,21 @@ import {
   ownString,
   parsePayload,
   type ResponseTokens,
+  rewindEvent,
   type StepParts,
+  toCommandExit,
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
   transcriptStep,
   type TranscriptTurn,
+  TurnStarts,
   usageEvent,
   vendorEvent,
   wholeFile,
   withDiffs,
-  rewindEvent,
-  TurnStarts,
 } from '@aepkit/adapter-kit';
-import { BoundedMap, ignoreErrors } from '@aepkit/utils';
+import { BoundedMap, ignoreErrors, utf8Length } from '@aepkit/utils';
 
 import { AGENT, startOtherTurn } from './adapter.js';
 
@@ -50,6 +52,9 @@ export const transcript: TranscriptFormat = {
   missedHooks: ['Stop', 'StopFailure', 'Interrupt', 'SubagentStart', 'SubagentStop'],
   createReader: (path = '') => new WireReader(SESSION_IN_PATH.exec(path)?.[1]),
 };
+
+/** The transcript keeps this much of a background command's output. */
+const MAX_TAIL_BYTES = 4096;
 
 /** A text of the model. It is the answer of the turn if nothing follows. */
 interface Said {
@@ -110,8 +115,9 @@ class WireReader implements TranscriptReader {
     'context.apply_compaction': () => this.#add('PostCompact', { id: String(this.#time) }),
     'context.undone': (line) => {
       const rewind = this.#starts.takeBack(JSON.stringify(own(line, 'fromTurnId')), this.#time);
-      if (rewind)
+      if (rewind) {
         this.#add('Rewind', { id: String(this.#time), event: rewindEvent(AGENT, rewind) });
+      }
     },
     'llm.request': (line) => this.#noteModel(line),
     // `step.end` and `agent.message.appended` repeat these tokens.
@@ -128,6 +134,7 @@ class WireReader implements TranscriptReader {
     'tool.call': (event) => this.#startCall(event),
     'tool.result': (event) =>
       this.#endCall(ownString(event, 'toolCallId') ?? '', own(event, 'result')),
+    'task.terminated': (line) => this.#endTask(own(line, 'info'), ownString(line, 'outputTail')),
     'subagent.spawned': (line) => this.#addSubagent(line),
     'subagent.completed': (line) => this.#finishSubagent(line),
     'subagent.failed': (line) => this.#addDelegation('SubagentStop', line),
@@ -303,6 +310,12 @@ class WireReader implements TranscriptReader {
     } else {
       this.#add('PostToolUseFailure', { id, members: { ...call, error: { message: output } } });
     }
+  }
+
+  #endTask(task: unknown, output = ''): void {
+    const isTail = utf8Length(output) >= MAX_TAIL_BYTES;
+    const exit = toCommandExit(own(task, 'taskId'), own(task, 'exitCode'), output, isTail);
+    if (exit) this.#add('CommandExit', { id: exit.task, event: exitEvent(AGENT, exit) });
   }
 
   #addSubagent(line: unknown): void {

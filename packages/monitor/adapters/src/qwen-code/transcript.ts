@@ -1,4 +1,5 @@
 import {
+  findTaskExit,
   findTaskReport,
   messageText,
   objects,
@@ -79,6 +80,7 @@ function readUser(calls: SessionCalls, id: string, line: JsonValue): void {
   const subtype = ownString(line, 'subtype');
   const report = findTaskReport(text, ownTime(line));
   if (report !== undefined) calls.message(report);
+  calls.exited(id, findTaskExit(text));
 
   if (subtype === 'goal_runtime') calls.startTurn(id, undefined);
   else if (subtype === 'mid_turn_user_message') calls.steer(id, shown ?? text);

@@ -6,6 +6,7 @@ import {
   ownCount,
   ownString,
   type SessionCalls,
+  toCommandExit,
 } from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
 
@@ -23,6 +24,9 @@ export interface Step {
   /** The message or the event with its `tokens`, `finish` and `error`. */
   readonly end: unknown;
 }
+
+/** What OpenCode puts around the output of a background command. */
+const SHELL_TAGS = /^<shell [^]*?">\n|(?:\n\nExited with code \d+)?\n<\/shell>$/g;
 
 /**
  * The turns of one session. OpenCode calls itself idle while a subagent works in the background.
@@ -53,7 +57,14 @@ export class Turns {
   /** OpenCode has a notice for the model, such as the result of a subagent. */
   notice(id: string, message: unknown): void {
     this.#notice = ownString(message, 'description');
-    const subagent = ownString(own(message, 'metadata'), 'childID');
+    const about = own(message, 'metadata');
+    const output = ownString(message, 'text')?.replace(SHELL_TAGS, '');
+    const isTail = own(about, 'truncated') === true;
+    this.#calls.exited(
+      id,
+      toCommandExit(own(about, 'shellID'), own(about, 'exit'), output, isTail),
+    );
+    const subagent = ownString(about, 'childID');
     if (subagent === undefined) return;
     this.#background.delete(subagent);
     const text = ownString(message, 'text')?.replace(REPORT_TAGS, '');

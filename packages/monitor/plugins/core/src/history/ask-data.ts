@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import { listTokens } from '@aepkit/access/token-store';
-import { type AddRoute, createRouteHandler, routePattern } from '@aepkit/api/server';
 import { ADAPTERS } from '@aepkit/adapters';
+import { type AddRoute, createRouteHandler, routePattern } from '@aepkit/api/server';
 import { createApp } from '@aepkit/endpoint';
 import { mapHistoryError } from '@aepkit/storage';
 import { tokenFile } from '@aepkit/storage/data-folder';

@@ -44,6 +44,7 @@ const UNREPORTED = new Set<VendorName | undefined>([
   'run.error',
   'tool.status',
   'tool.diffs',
+  'tool.exited',
   'message.submitted',
   'message.replied',
   'session.branch',

@@ -48,6 +48,7 @@ export async function readSessionRows(
   // A transcript may still report that an unclear call has failed.
   const unclearCalls = before?.unclearCalls.map(([_id, number]) => number) ?? [];
   const openCalls = before?.openCalls.map(({ number }) => number) ?? [];
+  const background = before?.background.map(({ call }) => call.number) ?? [];
   const openEdits = before?.openEdits.map(({ number }) => number) ?? [];
 
   const [turns, requests, calls, messages, edits, commits] = await Promise.all([
@@ -56,7 +57,7 @@ export async function readSessionRows(
     readOn(history, 'calls', {
       query: { sessionId, columns: CALL_COLUMNS },
       known: earlier?.calls,
-      open: [...openCalls, ...unclearCalls],
+      open: [...openCalls, ...unclearCalls, ...background],
       last: activity.calls,
     }),
     readOn(history, 'messages', {

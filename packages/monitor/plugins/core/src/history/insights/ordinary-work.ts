@@ -22,8 +22,8 @@ const NAMED_ERROR = /\w(?:Error|Exception)\b|\bE[A-Z]{5,}\b/;
 /** The agent reports these as errors, but a person, a rule or another call has stopped the call. */
 const NOT_RUN =
   /\b(?:interrupted|cancell?ed|aborted|rejected|denied) by (?:the )?user|\buser (?:doesn't want|rejected|denied|declined|cancell?ed)|sibling tool call|cancell?ed: parallel tool call/i;
-/** The exit codes after Ctrl-C and `kill`. */
-const STOPPED = new Set([130, 143]);
+/** The exit codes after Ctrl-C and `kill`, as shells and agents report them. */
+const STOPPED = new Set([-1, 130, 143, 144]);
 
 /** What compilers, type checkers and linters say about the code that is being written. */
 const DIAGNOSTIC = new RegExp(

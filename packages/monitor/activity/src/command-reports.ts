@@ -1,0 +1,130 @@
+// How each agent words the start, the output and the end of a command that outlasts its call.
+import type { JsonValue } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
+
+import { memberAt } from './activity.js';
+import { findResult, findResultText, findString } from './payloads.js';
+
+/** What one Event says about such a command. */
+export interface CommandReport {
+  readonly exitCode?: number | undefined;
+  readonly text?: string | undefined;
+  /** What `text` is: `all` output so far, or what's `new` since the last report. */
+  readonly has?: 'all' | 'new' | undefined;
+}
+
+/** Each has the agent's id of the running command: its task. */
+const LAUNCHES = [
+  // Codex; Copilot CLI; Kimi Code and Qwen Code.
+  /^(?:.*\n){0,3}Process running with session ID (\d{1,20})\n/,
+  /<command (?:started in [\w ]{1,30})?with (?:shell|session)Id: ([\w-]{1,100})[^<>]*>\s*$/,
+  /^(?:task_id:|Background shell started\.\nid:|Foreground command .* to background as) ([\w-]{1,100})/,
+  // Claude Code, Gemini CLI, OpenCode and VS Code.
+  /^Command [\w ]{0,80}(?:background|terminal)\.? \(?(?:with |shell )?P?ID(?:: |=)([\w-]{1,100})/,
+];
+const POLL_TOOL =
+  /^(?:write_stdin|(?:Bash|Task)Output|(?:read|write)_(?:bash|powershell)|read_background_output|get_terminal_output)$/;
+const TASK_MEMBERS = ['session_id', 'task_id', 'bash_id', 'shellId', 'sessionId', 'pid', 'id'];
+/** Newer versions of Claude Code have no tool for polling, and read this file instead. */
+const OUTPUT_FILE = /[\\/]tasks[\\/](b\w{1,20})\.output$/;
+
+const FORMS: readonly (readonly [has: CommandReport['has'], form: RegExp])[] = [
+  // Codex.
+  [
+    'new',
+    /^(?:.*\n){0,3}Process (?:exited with code (?<code>-?\d+)|running with .*)\n(?:.*\n){0,2}?Output:\n(?<text>[^]*)/,
+  ],
+  // Claude Code's subagents; Kimi Code.
+  [
+    'all',
+    /^<retrieval_status>(?:.*\n){1,10}?(?:<exit_code>(?<code>\d+).*\s+)?<output>\n(?<text>[^]*)<\/output>/,
+  ],
+  [
+    'all',
+    /^(?:.*\n)?retrieval_status: (?:(?!exit_code).+\n){1,50}(?:exit_code: (?<code>\d+)\n(?:.+\n){0,50})?\n\[output\]\n(?<text>[^]*)/,
+  ],
+  // Copilot CLI, whose adapter moves the code of a failure to the front.
+  ['all', /^Exit code (?<code>\d+)\n(?<text>[^]*)/],
+  ['all', /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/],
+  // Gemini CLI and VS Code, which tell no exit code.
+  ['all', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
+];
+const END_OF_FILE = /\n\[exited with code (\d+)\]\s*$/;
+
+/** Returns the task if the end of a call says that its command runs on. */
+export function findLaunchedTask(data: JsonValue): string | undefined {
+  const task = ownString(findResult(data), 'backgroundTaskId')?.slice(0, 100);
+  const text = findText(data);
+  return task ?? LAUNCHES.map((launch) => launch.exec(text)?.[1]).find(Boolean);
+}
+
+/** Returns the task whose output a call asks for. */
+export function findPolledTask(tool: string, input: JsonValue | undefined): string | undefined {
+  if (tool === 'Read') {
+    const isWhole = (memberAt(input, 'offset') ?? memberAt(input, 'limit')) === undefined;
+    return isWhole ? OUTPUT_FILE.exec(ownString(input, 'file_path') ?? '')?.[1] : undefined;
+  }
+  if (!POLL_TOOL.test(tool)) return undefined;
+  return TASK_MEMBERS.map((name) => memberAt(input, name))
+    .find((id) => typeof id === 'string' || typeof id === 'number')
+    ?.toString();
+}
+
+/** Reads the data of `x.*.tool.exited`, or of the end of a launch or a poll. */
+export function readReport(data: JsonValue | undefined): CommandReport {
+  const result = findResult(data);
+  const stated = toCode(memberAt(data, 'exit_code'));
+  if (stated !== undefined) {
+    return { exitCode: stated, has: 'all', text: typeof result === 'string' ? result : undefined };
+  }
+  return readMembers(result) ?? readText(findText(data));
+}
+
+/** Claude Code's `Read`, `TaskOutput` and `BashOutput`. */
+function readMembers(result: JsonValue | undefined): CommandReport | undefined {
+  const file = memberAt(result, 'file');
+  const content = ownString(file, 'content');
+  if (content !== undefined) {
+    const has = memberAt(file, 'numLines') === memberAt(file, 'totalLines') ? 'all' : undefined;
+    return {
+      has,
+      text: content.replace(END_OF_FILE, ''),
+      exitCode: toCode(END_OF_FILE.exec(content)?.[1]),
+    };
+  }
+  const task = memberAt(result, 'task');
+  const exitCode = toCode(memberAt(task ?? result, 'exitCode'));
+  if (task !== undefined) return { exitCode, has: 'all', text: ownString(task, 'output') };
+  if (memberAt(result, 'shellId') === undefined) return undefined;
+  const parts = ['stdout', 'stderr'].map((name) => ownString(result, name)).filter(Boolean);
+  const has = memberAt(result, 'filterPattern') === undefined ? 'new' : undefined;
+  return { exitCode, has, text: parts.map((part) => `${part}\n`).join('') };
+}
+
+function readText(text: string): CommandReport {
+  for (const [has, form] of FORMS) {
+    const groups = form.exec(text)?.groups;
+    if (groups !== undefined) return { has, text: groups.text, exitCode: toCode(groups.code) };
+  }
+  return text === '' || text.startsWith('[OMITTED:') ? {} : { text: `${text}\n` };
+}
+
+function findText(data: JsonValue | undefined): string {
+  const result = findResult(data);
+  return (
+    ownString(memberAt(data, 'error'), 'message') ??
+    findString(result, 'output') ??
+    findResultText(result)
+  );
+}
+
+function toCode(value: JsonValue | undefined): number | undefined {
+  const code = typeof value === 'string' ? Number.parseInt(value, 10) : value;
+  return typeof code === 'number' && Number.isSafeInteger(code) ? code : undefined;
+}
+
+/** Returns the output of a command, given the data of its call's `outputEvents`. */
+export function joinOutput(data: readonly (JsonValue | undefined)[]): string | undefined {
+  const texts = data.flatMap((each) => readReport(each).text ?? []);
+  return texts.length === 0 ? undefined : texts.join('');
+}

@@ -1,0 +1,53 @@
+import { ADAPTERS } from '@aepkit/adapters';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { buildEvent } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { startHistory } from './support.js';
+
+async function list(collector: TestEndpoint, query = ''): Promise<string[]> {
+  const { body } = await collector.call<{ sessions: { session: string }[] }>(
+    `GET /api/sessions?${query}`,
+  );
+  return body.sessions.map(({ session }) => session).sort();
+}
+
+it('a coding agent that was only opened and closed is listed only on request', async () => {
+  await using collector = await startHistory();
+  const write = (session: string, agent: string, ...types: string[]) =>
+    ['session.started', ...types].map((type, seq) =>
+      buildEvent({ id: `${session}-${seq}`, session, agent, seq, type, data: {} }),
+    );
+  await collector.emit([
+    ...ADAPTERS.flatMap(({ name }) => write(name, name, 'session.ended')),
+    ...write('open', 'codex'),
+    ...write('program', 'backup', 'session.ended'),
+    ...write('used', 'codex', 'tool.requested', 'session.ended'),
+  ]);
+  expect(await list(collector)).toEqual(['open', 'program', 'used']);
+  expect((await collector.call('GET /api/facets')).body).toMatchObject({
+    agent: [{ sessions: 2 }, { sessions: 1 }],
+  });
+  expect(await list(collector, 'prefix=codex')).toEqual(['codex']);
+  expect(await list(collector, 'withEmpty=true')).toHaveLength(ADAPTERS.length + 3);
+});
+
+it("a project that is guessed from a worktree's path widens no agent's search", async () => {
+  await using collector = await startHistory();
+  const project = '~/conductor/workspaces/shop';
+  await collector.emit(
+    ['lima', 'oslo'].map((session) =>
+      buildEvent({
+        id: session,
+        session,
+        seq: 0,
+        type: 'session.started',
+        capture: 'redacted',
+        data: { cwd: `${project}/${session}` },
+      }),
+    ),
+  );
+  expect(await list(collector, `project=${project}`)).toEqual(['lima', 'oslo']);
+  expect(await list(collector, `scope=${project}/lima`)).toEqual(['lima']);
+  expect(await list(collector, 'scope=~/shop')).toEqual([]);
+});
