@@ -165,6 +165,7 @@ it('on a phone, taps choose a range, and a review that is not sent stays a draft
   await button(page, 'Copy 1 comment').waitFor();
   await button(page, 'Preview').tap();
   await button(page, 'Delete 1 comment').tap();
+  await button(page, 'All changes').last().tap();
   await page.getByText('Comments can be copied, but not sent. The session has ended.').waitFor();
 });
 

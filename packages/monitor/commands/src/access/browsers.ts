@@ -26,7 +26,9 @@ export function listBrowsersCommand(context: MonitorContext) {
 /** `aep access revoke browser`. */
 export function revokeBrowserCommand(context: MonitorContext) {
   return new Command('browser')
-    .description('Sign browsers out, so they can no longer read conversations or answer agents.')
+    .description(
+      'Sign browsers out, so they can no longer read conversations or answer agents. Ends the sessions that a phone has started.',
+    )
     .argument('[id...]', 'Ids from aep access list browsers')
     .option('--all', 'Sign out all browsers')
     .option(...URL_FLAG)

@@ -129,7 +129,7 @@ function describe(session: Session, now: number, limits: Limits): string {
   if (isPlainSession(session, AGENTS)) return `${session.agent} sent ${session.lastType}`;
   if (session.turn === null) return 'Waiting for the first prompt';
   if (session.outcome === null) return 'Ready for a prompt';
-  const message = toPlainText(session.turn?.answer ?? '');
+  const message = toPlainText(session.turn.answer ?? '');
   return [formatStatus(session), ...describeResult(session, now, limits), message]
     .filter((part) => part !== '')
     .join(' · ');

@@ -105,7 +105,10 @@ describe('sending', () => {
     ['replies-off', 'aep: not sent: No. Turn them on in Settings: aep open\n'],
     ['asks-you', 'aep: not sent: No.\n'],
   ] as const)('aep reply sends nothing past the obstacle %s', async (code, stderr) => {
-    const blocked = { channel: null, obstacle: { code, message: 'No.' } };
+    const blocked = {
+      channel: null,
+      obstacle: { code, message: 'No.', isLasting: code === 'replies-off' },
+    };
     expect(await reply(['Go', '--note'], blocked)).toMatchObject({ code: 3, stderr, writes: [] });
   });
 
@@ -141,7 +144,7 @@ describe('a queued reply', () => {
     ['is taken back', { state: 'taken-back' }, 3, 'aep: it was removed from the queue'],
     [
       'is not sent',
-      { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.' } },
+      { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.', isLasting: true } },
       3,
       'aep: not sent: It ended.',
     ],

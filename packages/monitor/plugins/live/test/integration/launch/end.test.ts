@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { noticesPlugin } from '@aepkit/plugin-core';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { endStartedBy } from '../../../src/launch/cleanup.js';
+import { loadStartableAgents, startAgent } from '../../../src/launch/start-agent.js';
 import { listPrivateTerminals } from '../../../src/terminal/private-terminal.js';
-import { createMachine, SLOW, write } from '../../launch/machine.js';
+import { createHome, createMachine, SLOW, write } from '../../launch/machine.js';
 
 /** Starts a session by hand. `shown` is the session that its process says it's running. */
 async function startByHand(shown: string, script = 'exec cat') {
@@ -74,4 +76,15 @@ it("a handoff warns if it can't end the old agent", SLOW, async () => {
     const { body } = await machine.live.call('GET /api/notices');
     expect(JSON.stringify(body)).toMatch(/couldn't end session 1.*overwrite/);
   }, SLOW);
+});
+
+it('removing a phone leaves what other devices have started', SLOW, async () => {
+  const { data, shop } = await createHome();
+  const [agent] = await loadStartableAgents();
+  for (const startedBy of ['browser:lost', 'browser:tablet', undefined]) {
+    await startAgent(data, agent!, { folder: shop, env: process.env, isRemote: true, startedBy });
+  }
+  await endStartedBy({ data } as Parameters<typeof endStartedBy>[0], 'browser:lost');
+  const left = (await listPrivateTerminals(data)).map(({ startedBy }) => startedBy);
+  expect(left.toSorted()).toEqual(['browser:tablet', undefined]);
 });
