@@ -35,7 +35,7 @@ export interface RecordedAgent extends Agent {
 }
 
 /** Returns a file or folder among the recordings of an agent. */
-export const fileOf = (name: string, path: string): URL =>
+const fileOf = (name: string, path: string): URL =>
   new URL(`recordings/${name}/${path}`, import.meta.resolve('@aepkit/adapters/package.json'));
 
 export const agents: readonly RecordedAgent[] = await Promise.all(
@@ -85,7 +85,7 @@ export interface RecordedTranscript {
 }
 
 /** Returns the transcripts of the recorded session, which it finds and reads as an import does. */
-export async function findRecorded(
+async function findRecorded(
   { name, hookSettings }: RecordedAgent,
   source = fileOf(name, 'transcripts'),
 ): Promise<RecordedTranscript[]> {
