@@ -61,11 +61,12 @@ async function answer(t, prompt, choice, note) {
   const tapUntilAnswered = async () => {
     const card = t.page.locator(CARD);
     const hasField = await card.getByRole('textbox').isVisible();
-    if (hasField)
+    if (hasField) {
       await card
         .getByRole('textbox')
         .fill(note, { timeout: TAP_MS })
         .catch(() => undefined);
+    }
     await button(card, hasField ? 'Deny' : choice)
       .tap({ timeout: TAP_MS })
       .catch(() => undefined);

@@ -92,7 +92,7 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
           <Report launch={launch} />
         </div>
       )}
-      {alert}
+      {alert && <div ref={reveal}>{alert}</div>}
     </Dialog>
   );
 }
@@ -147,12 +147,13 @@ function Blocked({ title, obstacle }: { title: string; obstacle: LaunchObstacle 
 }
 
 /** The session that a dialog is about. */
-export function About({ session: { name, project, branch } }: { session: Session }) {
+export function About({ session: { name, project, branch, agent } }: { session: Session }) {
   return (
     <span class="about">
       <b class="cut">{visible(name)}</b>
       <ProjectLabel path={project} />
       <span class="cut dim">{visible(branch ?? '')}</span>
+      <Agent agent={agent} />
     </span>
   );
 }

@@ -9,7 +9,6 @@ import { useLoad } from '../data/load.js';
 import { api } from '../data/source.js';
 import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
-import { Agent } from '../ui/labels.js';
 import { Await } from '../ui/states.js';
 import { createLaunchId, follow, useStarter } from './launches.js';
 import { About, close, openStarted, PromptField, StartDialog, useDraft } from './parts.js';
@@ -88,7 +87,6 @@ export function Reopen() {
           <fieldset class="stack" aria-label="Sessions" disabled={isBusy}>
             {sessions.map((session) => (
               <label key={session.sessionId} class="option">
-                <Agent agent={session.agent} />
                 <About session={session} />
                 <input
                   type="checkbox"

@@ -57,7 +57,10 @@ export function Failure({ what, error, reload }: FailureProps) {
 
 /** Keeps an error in rendering its children from freezing the rest of the page. */
 export function Boundary({ what, children }: { what: string; children: ComponentChildren }) {
-  const [error, reset] = useErrorBoundary((thrown) => reportError(thrown)) as [unknown, () => void];
+  const [error, reset] = useErrorBoundary((thrown) => reportError(thrown)) as [
+    error: unknown,
+    reset: () => void,
+  ];
   return error === undefined ? (
     <>{children}</>
   ) : (

@@ -30,8 +30,9 @@ export function holdCalls(step: Step): void {
   if (findPhase(step.activity)?.name !== 'paused') return;
   const { openCalls, callsBeforePause = Infinity } = step.activity;
   for (const call of openCalls) {
-    if (call.number > callsBeforePause && call.outcome === 'running')
+    if (call.number > callsBeforePause && call.outcome === 'running') {
       setOutcome(step, call, 'held');
+    }
   }
 }
 

@@ -13,7 +13,7 @@ import { go, readQuery, sessionHref } from '../../shell/route.js';
 import { LinkButton } from '../../ui/button.js';
 import { useKeys } from '../../ui/keys.js';
 import { lazy } from '../../ui/lazy.js';
-import { Await, Empty, Boundary } from '../../ui/states.js';
+import { Await, Boundary, Empty } from '../../ui/states.js';
 import { LineCounts } from '../../ui/work.js';
 import { Conversation } from './conversation/conversation.js';
 import { Back, Header } from './header.js';

@@ -118,7 +118,10 @@ export class Steerer implements SessionPart, PausePoints {
 
   /** Ends a turn. Without a channel, it can only deny the calls that wait. */
   stop(run: string, channel: StopChannel | undefined, cause?: Cause): void {
-    if (channel === undefined) return this.deny(run, cause);
+    if (channel === undefined) {
+      this.deny(run, cause);
+      return;
+    }
     const turn = this.#steer(run);
     turn.cause = cause;
     turn.answer ??= 'stop';
