@@ -145,7 +145,7 @@ function LimitsButton() {
   if (figures.length === 0) return null;
   return (
     <>
-      <Button variant="ghost" class="phone-only" onClick={() => setOpen(true)}>
+      <Button variant="ghost" class="phone-only quotas" onClick={() => setOpen(true)}>
         <span class="sr-only">Usage limits</span>
         {figures.slice(0, 2).map(({ agent, limit }) => (
           <span key={agent} class="with-icon">
