@@ -111,9 +111,11 @@ describe('hooks', () => {
     'connecting also hides aepkit’s files, if that stays ticked: %s',
     async (hides, { collector }) => {
       collector.respond(`GET ${AGENT}/connect`, previewOf);
+      collector.respond(`GET ${AGENT}/hide`, previewOf('the new rules'));
       await showAgent(collector, { connected: false, isHidden: false });
       await click('Connect Claude Code');
       if (!hides) await click(screen.getByRole('checkbox'));
+      expect(pageText().includes('the new rules')).toBe(hides);
       await click('Connect');
       expect(collector.writes.slice(1)).toEqual(hides ? [[`POST ${AGENT}/hide`, { agent }]] : []);
     },

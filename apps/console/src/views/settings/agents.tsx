@@ -14,7 +14,7 @@ import * as icons from '../../ui/icons.js';
 import { Agent } from '../../ui/labels.js';
 import { Menu, MenuItem } from '../../ui/menu.js';
 import { Await } from '../../ui/states.js';
-import { ChangeDialog } from './change-dialog.js';
+import { ChangeDialog, FileChangeView } from './change-dialog.js';
 import { Card, Row, SettingSwitch, Switch } from './rows.js';
 import { settingStates } from './values.js';
 
@@ -163,11 +163,16 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
     if (hides) await api.call('POST /api/setup/agents/{agent}/hide', { agent });
     await onChange();
   };
+  const rules = useLoad('GET /api/setup/agents/{agent}/hide', canHide ? { agent } : undefined).data;
   const extra = canHide && (
-    <label class="inline">
-      <input type="checkbox" checked={hides} onChange={() => setHides(!hides)} />
-      Also add rules that keep {title} out of aepkit’s data folder
-    </label>
+    <>
+      {' '}
+      <label class="inline">
+        <input type="checkbox" checked={hides} onChange={() => setHides(!hides)} />
+        Also add rules that keep {title} out of aepkit’s data folder
+      </label>
+      {hides && rules && <FileChangeView {...rules} />}
+    </>
   );
   return (
     <ChangeDialog
