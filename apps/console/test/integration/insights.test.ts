@@ -38,6 +38,19 @@ it('a recurring failure names its cause, and leads to its calls and their sessio
   await page.getByText('npm run e2e failed').waitFor();
 });
 
+it('a table shows its rows beyond the first five on request', async ({ collector, open, page }) => {
+  await collector.import(createSampleWork());
+  await open('/insights');
+  const section = role(page, 'region', 'Cost');
+  const others = link(section, /\d others?/);
+  await others.waitFor();
+  await role(section, 'button', 'Show more').click();
+  await others.waitFor({ state: 'detached' });
+  expect(await section.getByRole('link').count()).toBeGreaterThan(5);
+  await role(section, 'button', 'Show fewer').click();
+  await others.waitFor();
+});
+
 it('the keyboard reads a bar of the chart, and opens its day', async ({
   collector,
   open,

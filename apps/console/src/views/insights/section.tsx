@@ -28,21 +28,26 @@ export function toSessions(
  * @param hidden the number of rows that `data` lacks
  */
 export function useMoreRows(data: Insights, section: string, hidden: number) {
-  const isOpen = hidden > 0 && readQuery('more') === section;
+  const isOpen = hidden > 0 && showsMore(section);
   const { project, agent, person } = readFilter();
   const { since, until } = data;
   const input = { project, agent, person, since, until, zone: ZONE, limit: MAX_ROWS };
   const all = useLoad('GET /api/insights', isOpen ? input : undefined);
-  const button = hidden > 0 && (
-    <Button
-      variant="ghost"
-      aria-expanded={isOpen}
-      onClick={() => setQuery({ more: isOpen ? null : section })}
-    >
+  const shown = isOpen && !all.isStale ? (all.data ?? data) : data;
+  return [shown, hidden > 0 && <ShowMore section={section} />] as const;
+}
+
+export function showsMore(section: string): boolean {
+  return readQuery(section) === 'all';
+}
+
+export function ShowMore({ section }: { section: string }) {
+  const isOpen = showsMore(section);
+  return (
+    <Button variant="ghost" onClick={() => setQuery({ [section]: isOpen ? null : 'all' })}>
       {isOpen ? 'Show fewer' : 'Show more'}
     </Button>
   );
-  return [isOpen && !all.isStale ? (all.data ?? data) : data, button] as const;
 }
 
 interface SectionProps {

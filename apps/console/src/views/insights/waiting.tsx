@@ -18,7 +18,7 @@ import { Agent } from '../../ui/labels.js';
 import { readFilter } from '../sessions/filter.js';
 import { ChangeDialog } from '../settings/change-dialog.js';
 import { Chart } from './chart.js';
-import { Section, Table, toSessions } from './section.js';
+import { Section, ShowMore, showsMore, Table, toSessions } from './section.js';
 
 const MAX_ROWS = 5;
 
@@ -62,36 +62,39 @@ function Approved({ data }: { data: Insights }) {
   const rows = all.filter((row) => agent.length === 0 || agent.includes(row.agent));
   if (input === undefined || rows.length === 0) return null;
   return (
-    <Table
-      label="Approved every time"
-      rows={rows.slice(0, MAX_ROWS)}
-      href={({ text, agent: name }) =>
-        text === null
-          ? undefined
-          : toSessions(data, {
-              agent: name,
-              place: 'question',
-              q: `"${text.replaceAll('"', ' ')}"`,
-            })
-      }
-      columns={[
-        {
-          title: 'Approved every time',
-          cell: ({ agent: name, tool, text }) => (
-            <>
-              <Agent agent={name} /> <code>{text === null ? nameTool(tool) : visible(text)}</code>
-            </>
-          ),
-        },
-        { title: 'Asked', cell: ({ times }) => formatNumber(times) },
-        { title: 'Waited', kind: 'extra', cell: (row) => formatDuration(row.waitedMs) },
-        {
-          title: 'Rule',
-          kind: 'action',
-          cell: (row) => <AlwaysAllow key={`${row.agent} ${row.text}`} row={row} />,
-        },
-      ]}
-    />
+    <div>
+      <Table
+        label="Approved every time"
+        rows={showsMore('approved') ? rows : rows.slice(0, MAX_ROWS)}
+        href={({ text, agent: name }) =>
+          text === null
+            ? undefined
+            : toSessions(data, {
+                agent: name,
+                place: 'question',
+                q: `"${text.replaceAll('"', ' ')}"`,
+              })
+        }
+        columns={[
+          {
+            title: 'Approved every time',
+            cell: ({ agent: name, tool, text }) => (
+              <>
+                <Agent agent={name} /> <code>{text === null ? nameTool(tool) : visible(text)}</code>
+              </>
+            ),
+          },
+          { title: 'Asked', cell: ({ times }) => formatNumber(times) },
+          { title: 'Waited', kind: 'extra', cell: (row) => formatDuration(row.waitedMs) },
+          {
+            title: 'Rule',
+            kind: 'action',
+            cell: (row) => <AlwaysAllow key={`${row.agent} ${row.text}`} row={row} />,
+          },
+        ]}
+      />
+      {rows.length > MAX_ROWS && <ShowMore section="approved" />}
+    </div>
   );
 }
 

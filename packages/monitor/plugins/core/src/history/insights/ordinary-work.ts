@@ -61,7 +61,8 @@ export function isOrdinary({ command, text, errorLine, exitCode }: NotableCall):
 
 function isAboutCode(command: string, line: string): boolean {
   if (FAILED_TEST.test(line)) return true;
-  if (RUNS_TESTS.test(command) && TEST_RESULT.test(line) && !NAMED_ERROR.test(line)) return true;
+  const lacksCause = line === '' || (TEST_RESULT.test(line) && !NAMED_ERROR.test(line));
+  if (lacksCause && RUNS_TESTS.test(command)) return true;
   return DIAGNOSTIC.test(line) && !ENVIRONMENT.test(line) && !RUNS_HOOKS.test(command);
 }
 

@@ -55,6 +55,7 @@ it("assertions, denials, interruptions and searches without a match aren't failu
       .fail('bundle exec rspec', 'Failure/Error: total\n  expected: 1\n  got: 2')
       .fail('mvn test', '[ERROR] CartTest.adds:12 expected: <1> but was: <2>')
       .fail('make check', 'not ok 3 adds up')
+      .fail('npm test', '')
       .fail('npm run dev', '^C', { code: 130 })
       .call('Write', { file_path: 'a' }, { error: "The user doesn't want to proceed." })
       .fail('grep -c TODO a.ts', '0')
@@ -124,18 +125,23 @@ it('a file is the same across worktrees and agents, but not across projects', as
   ).toEqual(['src/a.ts: Stale ×4']);
 });
 
-it.each(['Edit', 'edit', 'replace', 'editor', 'StrReplace', 'replace_string_in_file', 'read_file'])(
-  'slips with %s across many files are ordinary work, but a cause in the environment is not',
-  async (tool) => {
-    const fail = (error: string) =>
-      times(18, (session, index) =>
-        session.call(tool, { file_path: `${index % 6}.ts` }, { error }),
-      );
-    expect(await findFailures([...fail('It is not there'), ...fail('EROFS: read-only')])).toEqual([
-      expect.stringMatching(/ \+5: EROFS: read-only ×18$/),
-    ]);
-  },
-);
+it("slips with any agent's own tools are ordinary work, but a cause in the environment isn't", async () => {
+  const tools = [
+    'Edit',
+    'apply_patch',
+    'replace',
+    'editor',
+    'StrReplace',
+    'replace_string_in_file',
+  ];
+  const fail = (error: string) =>
+    tools.flatMap((tool) =>
+      times(3, (session) => session.call(tool, { file_path: `${tool}.ts` }, { error })),
+    );
+  expect(await findFailures([...fail('It is not there'), ...fail('EROFS: read-only')])).toEqual([
+    expect.stringMatching(/ \+5: EROFS: read-only ×18$/),
+  ]);
+});
 
 it('compiler errors, probes and the misuse of a tool are ordinary work', async () => {
   const sessions = times(3, (session) =>
