@@ -30,7 +30,7 @@ const SIGNS = [
 /** These announce the details on the next line. */
 const CONTINUES = /:$|^[Ee]xpected: /;
 
-const SENTENCE = /^\S+(?: +\S+){2}/;
+const INTRODUCTION = /^\S+ \S+ .+:$/;
 
 /**
  * Returns the line that states the error. Without one, it's the sentence that introduces a list, or
@@ -56,9 +56,9 @@ export function findErrorLine(output: readonly string[], isCommand: boolean): st
     if (line === undefined) continue;
     return shorten(CONTINUES.test(line) ? `${line} ${telling[at + 1] ?? ''}` : line);
   }
-  return shorten(
-    telling.find((line) => SENTENCE.test(line) && (line.endsWith(':') || telling.length === 1)),
-  );
+  const isQuotable = (line: string): boolean =>
+    telling.length === 1 ? line.includes(' ') : INTRODUCTION.test(line);
+  return shorten(telling.find(isQuotable));
 }
 
 function shorten(line: string | undefined): string | null {
