@@ -37,7 +37,7 @@ const FORMS: readonly (readonly [has: CommandReport['has'], form: RegExp])[] = [
   // Claude Code's subagents; Kimi Code.
   [
     'all',
-    /^<retrieval_status>(?:.*\n){1,10}?(?:<exit_code>(?<code>\d+).*\s+)?<output>\n(?<text>[^]*)<\/output>/,
+    /^<retrieval_status>(?:.*\n){1,10}?(?:<exit_code>(?<code>\d+)<\/exit_code>\n+)?<output>\n(?<text>[^]*)<\/output>/,
   ],
   [
     'all',

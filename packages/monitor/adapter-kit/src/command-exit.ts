@@ -30,7 +30,8 @@ export function toCommandExit(
 }
 
 const TASK = /^\s*<task-notification>\s*<task-id>([^<]*)/;
-const EXIT_CODE = /<exit-code>(\d+)|<summary>Background command .*exit code (\d+)\)?<\/summary>/;
+const EXIT_CODE =
+  /<exit-code>(\d+)|<summary>Background command .{0,2000}exit code (\d+)\)?<\/summary>/;
 const OUTPUT = /<output-tail truncated="(\w+)">([^<]*)/;
 
 /** Reads the `<task-notification>` of Claude Code or Qwen Code. Undefined for other texts. */

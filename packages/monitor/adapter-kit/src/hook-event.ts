@@ -402,8 +402,9 @@ export function lowerExit({ data }: LowerInput, capture: Capture, options: Lower
   const type = 'tool.completed';
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   const { task, exit_code } = data;
-  if (level === 'none' || !isToken(task) || typeof exit_code !== 'number')
+  if (level === 'none' || !isToken(task) || typeof exit_code !== 'number') {
     return { capture: 'none' };
+  }
   const call = defined({ tool: { name: 'shell' }, result: data.result });
   const lowered = lowerPayload({ type, data: call }, level, options);
   const result = lowered.data?.result ?? lowered.data?.result_redacted;
