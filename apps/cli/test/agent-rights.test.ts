@@ -111,6 +111,7 @@ it.each<Case>([
     [`${name}: --url http://127.0.0.1:9`, false],
     [name, false, { env: { AEP_URL: 'https://a.example' } }],
   ]),
+  ['completion: bash --word=1 -- show --url http://a.example/secret', false],
 
   // Credentials.
   ...['conformance', 'roster', ...SERVERS].map((name): Case => [`${name}: --token-file f`, false]),
