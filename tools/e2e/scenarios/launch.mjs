@@ -307,6 +307,26 @@ export const scenarios = [
     },
   },
   {
+    name: 'remote-start-in-an-untrusted-project',
+    agents: ['codex-shared'],
+    expects: 'Codex still asks before a command that its sandbox would allow.',
+    async run(t) {
+      await steps.firstTurn(t);
+      const file = join(t.home, '.codex/config.toml');
+      write(file, readFileSync(file, 'utf8').replace('"trusted"', '"untrusted"'));
+      await t.letCollectorStartAgents();
+      t.model.script('Deploy it', [{ calls: [t.agent.run('sh deploy.sh')] }]);
+      await crash(t);
+      await startNew(t, 'Deploy it', ['waiting']);
+      await t.runAep('resume');
+      await t.terminal.waitFor('which is still open');
+      await t.terminal.press('Enter');
+      await t.terminal.waitFor(/Open restricted/);
+      await t.choose('Enter', /Open restricted/);
+      await t.agree('in the new session', steps.ASKING);
+    },
+  },
+  {
     name: 'handoff-with-a-planted-hook',
     agents: ['codex-shared'],
     otherAgent: claude,

@@ -31,9 +31,21 @@ it.for([
   [[{ default_permissions: ':danger-full-access' }], 'refused'],
   [[{ approval_policy: { granular: {} } }], ''],
   [[{ approval_policy: 'untrusted' }, { approval_policy: 'never' }], 'refused'],
+  [[{ projects: { '/shop': { trust_level: 'untrusted' } } }], ''],
+  [[{ projects: { '/blog': { trust_level: 'untrusted' } } }], ASK],
   [[{}, { approvals_reviewer: 'auto_review' }], `${ASK} --config approvals_reviewer=user`],
 ] as const)('Codex with the settings %j: %s', ([files, line]) => {
   expect(plan(codex, files).line).toBe(line);
+});
+
+it.for([
+  ['-p careful', true],
+  ['-c sandbox_workspace_write.network_access=false', true],
+  ['--config=shell_environment_policy.inherit=none', true],
+  ['-c model=small', false],
+  [`${ASK} --config approvals_reviewer=user`, false],
+] as const)('a remote start would drop a limit of codex %s: %s', ([args, isLimit]) => {
+  expect(codex.remote.limitingFlags.test(args)).toBe(isLimit);
 });
 
 const REVIEWED = turn('workspace-write', undefined, { approvals_reviewer: 'auto_review' });

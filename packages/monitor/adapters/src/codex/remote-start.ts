@@ -12,7 +12,8 @@ export const remote: RemoteStart = {
   projectSettings: ['config.toml', 'hooks.json', 'hooks', 'rules', 'agents'].map(
     (name) => `.codex/${name}`,
   ),
-  limitingFlags: /(?<!\S)(?:--profile|-p)(?![^\s=])/,
+  limitingFlags:
+    /(?<!\S)(?:(?:--profile|-p)(?![^\s=])|(?:--config|-c)[ =]?(?:approval_policy|permissions|projects|sandbox_workspace_write|shell_environment_policy|web_search)\b)/,
   files: ({ account, folders }) => [
     '/etc/codex/config.toml',
     `${account}/config.toml`,
@@ -31,7 +32,7 @@ export const remote: RemoteStart = {
 
     const restored = situation.isResume ? readEarlier(situation).settings : undefined;
     const findAll: FindValues = (name) => find(name).concat(own(restored, name) ?? []);
-    const policies = findAll('approval_policy');
+    const policies = [...findAll('approval_policy'), ...findTrustLevels(find, situation)];
     const isStrict = policies.some((policy) => policy === 'untrusted' || isObject(policy));
     if (isStrict && policies.includes('never')) {
       return { refusal: 'its approval_policy may be "never". Remove that from its config.toml.' };
@@ -45,6 +46,13 @@ export const remote: RemoteStart = {
     return { args, variables: listVariables(find) };
   },
 };
+
+/** In an `untrusted` project, the approval policy of that name is the default. */
+function findTrustLevels(find: FindValues, { project, folders }: StartSituation) {
+  return find('projects').flatMap((table) =>
+    [project, ...folders].map((folder) => ownString(own(table, folder), 'trust_level')),
+  );
+}
 
 /** Returns arguments, or else a refusal. */
 function chooseSandbox(find: FindValues, situation: StartSituation): readonly string[] | string {
