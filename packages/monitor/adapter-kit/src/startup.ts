@@ -62,7 +62,7 @@ export interface StartSituation extends StartPlace {
   readonly isResume: boolean;
   /**
    * The last line with each of the `transcriptMarks`, parsed, oldest first. They come from the
-   * resumed session, or else from the last one that the person started in this folder.
+   * resumed session, or else from the last one that the person started in this checkout.
    */
   readonly earlier: readonly unknown[];
 }

@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 
 import { type Data, standardSchema } from '@aepkit/api/server';
 import { isInFolder } from '@aepkit/config/folders';
+import type { FoundProject } from '@aepkit/installation/repository';
 import type { State, StateDefinition } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
 import * as Type from 'typebox';
@@ -15,7 +16,7 @@ const MAX_ENTRIES = 500;
 const START = Type.Object({
   agent: Type.String(),
   session: Type.String(),
-  /** Digest of its folder. Empty if it's no model for new sessions there. */
+  /** Digest of its checkout. Empty if it's no model for new sessions there. */
   place: Type.String(),
   /** One of the agent's `limitingFlags`, or empty. */
   flag: Type.String(),
@@ -56,18 +57,20 @@ export class LocalStarts {
     return this.inTurn(() => Promise.resolve());
   }
 
-  /** Returns the start of one session, or else those in a folder, the latest first. */
-  find(agent: string, folder: string, session: string | undefined): Start[] {
-    const place = digest(folder);
-    return this.#saved.starts
-      .filter((each) => each.agent === agent)
-      .filter((each) => (session === undefined ? each.place === place : each.session === session))
-      .reverse();
+  /**
+   * Returns the start of one session. Without one, returns those in a worktree and then those in
+   * its main checkout, each with the latest first.
+   */
+  find(agent: string, { worktree, project }: FoundProject, session: string | undefined): Start[] {
+    const starts = this.#saved.starts.filter((each) => each.agent === agent).reverse();
+    if (session !== undefined) return starts.filter((each) => each.session === session);
+    const places = [...new Set([digest(worktree), digest(project)])];
+    return places.flatMap((place) => starts.filter((each) => each.place === place));
   }
 
-  noteStart(start: Omit<Start, 'place'>, folder: string | undefined): Promise<void> {
+  noteStart(start: Omit<Start, 'place'>, worktree: string | undefined): Promise<void> {
     const others = this.#saved.starts.filter(({ session }) => session !== start.session);
-    const starts = [...others, { ...start, place: folder === undefined ? '' : digest(folder) }];
+    const starts = [...others, { ...start, place: worktree === undefined ? '' : digest(worktree) }];
     return this.#state.save({ ...this.#saved, starts: starts.slice(-MAX_ENTRIES) });
   }
 

@@ -46,9 +46,9 @@ export async function prepareStart(
 ): Promise<Pick<LaunchPlan, 'args' | 'env'>> {
   const { agent, folder, session } = target;
   const { remote } = agent.startup;
-  const change = await checkProjectSettings(starts, target);
-  if (change !== undefined) refuse(change);
-  const local = starts.find(agent.name, folder, session);
+  const checkout = await findProject(folder);
+  await starts.settled();
+  const local = starts.find(agent.name, checkout, session);
   if (local[0]?.flag) {
     const remedy = `${session === undefined ? 'Start' : 'Resume'} it at your computer.`;
     refuse(
@@ -58,6 +58,9 @@ export async function prepareStart(
       ),
     );
   }
+  // This comes second, because its remedy doesn't work with such a flag.
+  const change = await checkProjectSettings(starts, target);
+  if (change !== undefined) refuse(change);
 
   const sessions = session === undefined ? local.map((each) => each.session) : [session];
   const transcript = await findSessionTranscript(agent.name, sessions);
@@ -67,7 +70,7 @@ export async function prepareStart(
     refuse(unsafe(agent, `its account in ${account} isn't connected. ${remedy}`));
   }
 
-  const { project, worktree } = await findProject(folder);
+  const { project, worktree } = checkout;
   const folders = listFolders(folder).filter((each) => isInFolder(each, worktree));
   const env = { ...process.env, ...accountVariables(agent.hookSettings, account) };
   const place = { account, project, folders, env };

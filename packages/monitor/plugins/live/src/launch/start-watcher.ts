@@ -97,7 +97,7 @@ export class StartWatcher implements PartDefinition {
     const remote = await loadRemote(name);
     const place = remote && (await checkFolder(data, ownString(event.data, 'cwd') ?? null));
     if (remote === undefined || place === undefined || !isPlainId(name.session)) return;
-    const { folder } = place;
+    const { folder, worktree } = place;
     const settings = await readProjectSettings(remote, place);
     const isUntouched = await isUntouchedSince(timeMs(event.time), settings);
     if (await this.#mayBeRemote(name, folder)) return;
@@ -107,13 +107,13 @@ export class StartWatcher implements PartDefinition {
     const hasTerminal = await findForegroundDevice(pid).then(Boolean, () => false);
     if (flag !== undefined) {
       // It may have skipped the project's settings. And a script's flags aren't the person's habit.
-      return starts.noteStart({ ...name, flag }, hasTerminal ? folder : undefined);
+      return starts.noteStart({ ...name, flag }, hasTerminal ? worktree : undefined);
     }
     // `/clear` is no start. A background service, though, reads the settings for each session.
     if (isUntouched && !(isKnown && hasTerminal)) {
       await starts.noteSettings(name.agent, folder, settings);
     }
-    await starts.noteStart({ ...name, flag: '' }, folder);
+    await starts.noteStart({ ...name, flag: '' }, worktree);
   }
 
   async #mayBeRemote({ agent, session }: SessionName, folder: string): Promise<boolean> {
@@ -144,7 +144,8 @@ export class StartWatcher implements PartDefinition {
   /** Never rejects. */
   async #readRules({ name, tracker }: LiveSession): Promise<Setting[]> {
     const savedRules = (await loadRemote(name))?.savedRules;
-    const place = savedRules && (await checkFolder(this.#deps.data, tracker?.saved.folder ?? null));
+    const place =
+      savedRules && (await checkFolder(this.#deps.data, tracker?.saved.startFolder ?? null));
     if (savedRules === undefined || place === undefined) return [];
     return await readProjectSettings({ projectSettings: [savedRules.file], savedRules }, place);
   }

@@ -100,7 +100,7 @@ export async function createMachine(settings: object = {}, after: readonly Plugi
     },
     async findId(session: string): Promise<number> {
       const { body } = await live.call<{ sessions: { session: string; sessionId: number }[] }>(
-        'GET /api/sessions',
+        'GET /api/sessions?withEmpty=true',
       );
       return body.sessions.find((each) => each.session === session)!.sessionId;
     },

@@ -7,7 +7,13 @@ import type { SessionLaunch } from '@aepkit/api';
 import { readAudit } from '@aepkit/plugin-core/audit-log';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { createMachine, linkWorktree, SLOW, write } from '../../launch/machine.js';
+import {
+  createMachine,
+  createRepository,
+  linkWorktree,
+  SLOW,
+  write,
+} from '../../launch/machine.js';
 
 const SHARED = '.claude/settings.json';
 const LOCAL = '.claude/settings.local.json';
@@ -27,12 +33,12 @@ async function setUp() {
     check,
     put: (name: string, value: object = HOOK, folder = machine.shop) =>
       write(join(folder, name), JSON.stringify(value)),
-    async startByHand(...args: string[]) {
+    async startByHand({ args = [] as string[], cwd = machine.shop } = {}) {
       const agent = spawn(process.execPath, ['-e', 'process.stdin.resume()', '--', ...args]);
       onTestFinished(() => void agent.kill());
       const session = randomUUID();
       const hook = async (name: string, members: object = {}) => {
-        await machine.hook(session, name, members, agent.pid);
+        await machine.hook(session, name, { cwd, ...members }, agent.pid);
         await check();
       };
       await hook('SessionStart');
@@ -131,6 +137,28 @@ describe("a project's agent settings", SLOW, () => {
     expect(await check()).toContain(LOCAL);
   });
 
+  it("a session that moves can't get a rule accepted in another project", async () => {
+    const { machine, check, put, startByHand } = await setUp();
+    const { session, hook } = await startByHand({
+      cwd: createRepository(join(machine.home, 'blog')),
+    });
+    const call = {
+      cwd: machine.shop,
+      transcript_path: join(machine.home, `.claude/projects/blog/${session}.jsonl`),
+      tool_name: 'Bash',
+      tool_input: { command: 'sh a.sh' },
+    };
+    for (const name of ['PreToolUse', 'PostToolUse']) {
+      await hook(name, { ...call, tool_use_id: 'a' });
+    }
+    for (const name of ['PreToolUse', 'PermissionRequest']) {
+      await hook(name, { ...call, tool_use_id: 'b' });
+    }
+    put(LOCAL, { permissions: { allow: ['Bash(sh *)'] } });
+    await hook('PostToolUse', { ...call, tool_use_id: 'b' });
+    expect(await check()).toContain(LOCAL);
+  });
+
   it('a new worktree may have the settings of the main checkout, and no others', async () => {
     const { machine, check, put, startByHand } = await setUp();
     put(SHARED);
@@ -157,8 +185,9 @@ it.runIf(process.platform === 'linux')(
   'a session that a flag has limited is not resumed without it',
   SLOW,
   async () => {
-    const { machine, startByHand } = await setUp();
-    const { session, hook } = await startByHand('--settings', 'sandbox.json');
+    const { machine, put, startByHand } = await setUp();
+    put(SHARED);
+    const { session, hook } = await startByHand({ args: ['--settings', 'sandbox.json'] });
     await hook('SessionEnd');
     const { body } = await machine.resume(await machine.findId(session));
     expect(body).toMatchObject({ detail: expect.stringContaining('with --settings') });
@@ -183,6 +212,18 @@ it('an agent gets its login and proxy, and a cloud key only for its provider', S
   vi.stubEnv('CLAUDE_CODE_USE_BEDROCK', '1');
   await machine.start();
   expect((await machine.started(1)).env).toHaveProperty('AWS_SECRET_ACCESS_KEY');
+});
+
+it('a start in a subfolder is the model for its checkout and a new worktree', SLOW, async () => {
+  const { machine, startByHand } = await setUp();
+  write(join(machine.shop, 'web/index.html'));
+  const { session } = await startByHand({ cwd: join(machine.shop, 'web') });
+  write(join(machine.home, `.claude-work/projects/web/${session}.jsonl`));
+  await machine.report(linkWorktree(join(machine.shop, '.git'), join(machine.home, 'fix'), 'fix'));
+  const { worktrees } = await machine.options();
+  expect(
+    await Promise.all(worktrees.map(({ id }) => machine.start({ worktree: id }))),
+  ).toMatchObject(Array(2).fill({ body: { detail: expect.stringContaining('~/.claude-work') } }));
 });
 
 it('a resume, its command and a new session use the account of the transcript', SLOW, async () => {
