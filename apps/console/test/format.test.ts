@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { visible, withQuery } from '../src/ui/format.js';
+import { sentence, visible, withQuery } from '../src/ui/format.js';
 
 it('visible shows characters that could hide what a command does', () => {
   expect(visible('a\u202eb\u0007\r\nc\td')).toBe('a\\u202eb\\u0007\\u000d\nc\td');
@@ -12,4 +12,8 @@ it('withQuery repeats a list, and removes empty values', () => {
   expect(withQuery('sessions?q=a&days=7', { project: ['x', 'y'], days: null, q: '' })).toBe(
     'sessions?project=x&project=y',
   );
+});
+
+it('a message gets a capital, unless it begins with our name', () => {
+  expect(['no session', "aepkit won't"].map(sentence)).toEqual(['No session', "aepkit won't"]);
 });
