@@ -207,6 +207,7 @@ function Browser({
       {visible(origin)} · paired {formatDate(createdAt, minute.value)} · signed in{' '}
       {formatAgo(usedAt, minute.value)}
       {hasPush && ' · notifications on'}
+      {!LOOPBACK.test(origin) && '. Removing it ends the sessions that it started.'}
     </Row>
   );
 }

@@ -80,7 +80,8 @@ const SESSION_LAUNCH = Type.Object({
 /**
  * How a session can be carried on.
  * - `resumeObstacle` is null if it can be resumed now.
- * - `canEnd`: its agent is open, and aepkit can end it. A handoff then does so.
+ * - `canEnd`: its agent is open, and aepkit can end it. A handoff then does so. False if `agent`
+ *   isn't connected.
  * - `worktree` is the `id` of its checkout, or null if no agent may be started there.
  * - `handoffObstacle` is set if the settings of `agent` have changed there since its last start.
  */

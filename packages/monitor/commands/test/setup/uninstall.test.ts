@@ -1,9 +1,16 @@
-import { readdir, symlink } from 'node:fs/promises';
+import { readdir, realpath, symlink } from 'node:fs/promises';
 
+import {
+  checkTmux,
+  closePrivateTerminal,
+  listPrivateTerminals,
+  loadStartableAgents,
+  startAgent,
+} from '@aepkit/plugin-live/launch';
 import { tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
-import { needs } from '@aepkit/testkit/system';
-import { expect, it } from 'vitest';
+import { needs, skipUnless } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished } from 'vitest';
 
 import { aepIn, DATA } from '../support.js';
 
@@ -59,4 +66,23 @@ it('uninstall lists what an agent keeps, and recommends no command that it has j
   const { stderr } = await aep.run(['uninstall', '--yes']);
   expect(stderr).toMatch(/Left on this machine:.*Codex: the hooks\.state.*history or settings/s);
   expect(stderr).not.toContain('run: aep');
+});
+
+it('uninstall --yes lists the agents that aepkit started, and --end-sessions ends them', async () => {
+  skipUnless((await checkTmux()) === undefined, 'needs tmux. .ci/run installs it');
+  const home = await tempDir();
+  const data = home.file(DATA);
+  const [agent] = await loadStartableAgents();
+  const options = { folder: await realpath(home.path), env: process.env, isRemote: false };
+  const socket = await startAgent(data, { ...agent!, file: '/bin/cat' }, options);
+  onTestFinished(() => closePrivateTerminal(socket).then(home.remove));
+  const aep = aepIn(home.path, { PATH: process.env.PATH });
+
+  const { stderr } = await aep.run(['uninstall', '--yes']);
+  const [terminal] = await listPrivateTerminals(data);
+  expect(stderr).toContain(`still open. To close it, run: kill ${terminal?.pid}`);
+
+  const ended = await aep.run(['uninstall', '--yes', '--end-sessions']);
+  expect(ended).toMatchObject({ code: 0, stderr: expect.stringContaining('Ended claude-code') });
+  expect(await listPrivateTerminals(data)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 // The right that each route needs. A new route fails here until it has a row.
 import type { Scope } from '@aepkit/access';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
-import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
+import { apiPlugin, browserKeysPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 import { afterAll, expect, it } from 'vitest';
 
@@ -26,6 +26,7 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'GET /api/sessions/{sessionId}/handoff': ['owner'],
   'GET /api/launches/{id}': ['owner'],
   'DELETE /api/launch-options/interrupted': ['owner'],
+  'POST /api/sessions/{sessionId}/end': ['owner'],
   // These do that once their body is valid: see integration/launch/refusals.test.ts.
   'POST /api/launches': ['control'],
   'POST /api/sessions/{sessionId}/launch': ['control'],
@@ -70,7 +71,7 @@ async function isRefused(route: string, as: Caller): Promise<boolean> {
 
 it('every route of the live plugins has a row', async () => {
   const history = fakeService(HISTORY, live.service(HISTORY)!);
-  await using core = await startPlugins([history, apiPlugin, historyApiPlugin]);
+  await using core = await startPlugins([history, apiPlugin, browserKeysPlugin, historyApiPlugin]);
   const ofCore = new Set(await listRoutes(core));
   const ofLive = (await listRoutes(live)).filter((route) => !ofCore.has(route));
   expect(ofLive.toSorted()).toEqual(Object.keys(RIGHTS).toSorted());

@@ -11,7 +11,7 @@ import {
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { fetchAsHook } from '@aepkit/hook-client/testing';
 import type { Plugin } from '@aepkit/plugin';
-import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
+import { apiPlugin, browserKeysPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { redactPlugin } from '@aepkit/plugin-redact';
 import { HISTORY, historyStore } from '@aepkit/storage';
 import { readRecording, type RecordedLine } from '@aepkit/testkit';
@@ -34,7 +34,15 @@ export async function startLive(
   { before = [], after = [], ...options }: LiveOptions = {},
 ) {
   const endpoint = await startPlugins(
-    [...before, apiPlugin, historyApiPlugin, redactPlugin, ...LIVE_PLUGINS, ...after],
+    [
+      ...before,
+      apiPlugin,
+      browserKeysPlugin,
+      historyApiPlugin,
+      redactPlugin,
+      ...LIVE_PLUGINS,
+      ...after,
+    ],
     { ...options, store: historyStore, settings: { spool: 'off', ...settings } },
   );
   const history = endpoint.service(HISTORY)!;

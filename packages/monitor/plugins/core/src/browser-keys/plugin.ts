@@ -29,7 +29,14 @@ export interface OwnerBrowsers {
   get(id: string): BrowserKeyInfo | undefined;
   /** Returns the browser that a caller is. */
   find(caller: Principal): BrowserKeyInfo | undefined;
+  /**
+   * Adds a listener for each browser that the owner removes, even if that can't be saved yet. It
+   * gets the name of the browser's principal, and must not reject. The response waits for it.
+   */
+  onRemoved(listener: (name: string) => Promise<void>): void;
 }
+
+type RemovalListener = Parameters<OwnerBrowsers['onRemoved']>[0];
 
 /** See {@link OwnerBrowsers}. */
 export const OWNER_BROWSERS = defineService<OwnerBrowsers>('@aepkit/plugin-core/owner-browsers');
@@ -58,16 +65,18 @@ export const browserKeysPlugin = definePlugin({
       const found = browserKeys.get(id);
       return found?.token === null && origins.has(found.origin) ? viewBrowserKey(found) : undefined;
     }
+    const listeners: RemovalListener[] = [];
     host.provide(OWNER_BROWSERS, {
       get: getOwnerBrowser,
       find: (caller) => getOwnerBrowser(findBrowserId(caller)),
+      onRemoved: (listener) => void listeners.push(listener),
     });
 
     codeRoutes(api, browserKeys, origins);
     signInRoutes(api, browserKeys, origins);
     // These routes come last. A path takes requests of all methods, so `{id}` would otherwise catch
     // the POSTs to `codes` and `nonces`.
-    ownerRoutes(api, browserKeys);
+    ownerRoutes(api, browserKeys, listeners);
 
     // A service worker that another program left at our origin could use that browser's key.
     // Anyone on this machine can fake the report, so keys at other origins stay.
@@ -251,14 +260,23 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
   });
 }
 
-function ownerRoutes(api: AddRoute, browserKeys: BrowserKeys): void {
+function ownerRoutes(
+  api: AddRoute,
+  browserKeys: BrowserKeys,
+  listeners: readonly RemovalListener[],
+): void {
   api(ROUTES['GET /api/browser-keys'], async () => {
     await browserKeys.sync();
     return { browserKeys: browserKeys.list().map(viewBrowserKey) };
   });
 
   api(ROUTES['DELETE /api/browser-keys/{id}'], async ({ id }) => {
-    if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
+    try {
+      if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
+    } finally {
+      // After a failed write, the key is gone all the same, so the owner can't try again.
+      for (const listener of listeners) await listener(`${BROWSER}${id}`);
+    }
     throw new RouteError(
       404,
       'unknown-key',

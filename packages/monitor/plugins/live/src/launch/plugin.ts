@@ -1,9 +1,9 @@
 import { OWNER } from '@aepkit/access';
 import { boolean } from '@aepkit/config';
 import { definePlugin, optional } from '@aepkit/plugin';
-import { ALTERNATIVES, API, API_CALLS } from '@aepkit/plugin-core';
+import { ALTERNATIVES, API, OWNER_BROWSERS } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
-import { backgroundTimers, delay, ownString } from '@aepkit/utils';
+import { backgroundTimers, delay } from '@aepkit/utils';
 
 import { recordHandoff } from '../handoff/link.js';
 import { USAGE_LIMITS } from '../limits/index.js';
@@ -45,7 +45,7 @@ export const launchPlugin = definePlugin({
   settings,
   needs: {
     api: API,
-    onApiCall: API_CALLS,
+    browsers: optional(OWNER_BROWSERS),
     findTerminal: FIND_TERMINAL,
     history: HISTORY,
     data: DATA_FOLDER,
@@ -113,10 +113,8 @@ export const launchPlugin = definePlugin({
     );
 
     // Not whenever a key is gone: any program on this machine can get browsers signed out.
-    services.onApiCall(async ({ contract, input }) => {
-      if (contract.name !== 'DELETE /api/browser-keys/{id}') return;
+    services.browsers?.onRemoved(async (device) => {
       await launches.settle();
-      const device = `browser:${ownString(input, 'id') ?? ''}`;
       await endStartedBy(cleanup, device).catch(warn('cannot end the sessions of a device'));
     });
 

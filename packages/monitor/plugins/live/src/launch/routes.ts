@@ -1,4 +1,6 @@
 import type { Principal } from '@aepkit/access';
+import { AGENTS } from '@aepkit/agents';
+import { isConnected } from '@aepkit/agents/hooks';
 import { type Launch, type LaunchObstacle, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { toStoredPath } from '@aepkit/config/folders';
@@ -74,9 +76,11 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     const checkout = await worktrees.ofSession(summary);
     const handoffObstacle =
       agent && checkout && (await planner.checkHandoff(agent, checkout.worktree));
+    // Without its hooks, we'd never learn that the successor has started.
+    const isSeen = agent === undefined || (AGENTS.has(agent) && (await isConnected(agent)));
     return {
       resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
-      canEnd: await deps.ender.canEnd(summary),
+      canEnd: isSeen && (await deps.ender.canEnd(summary)),
       worktree: checkout?.id ?? null,
       ...(handoffObstacle && { handoffObstacle }),
     };

@@ -6,7 +6,6 @@ import { processScope } from '@aepkit/agents/process';
 import { httpPlugin } from '@aepkit/endpoint';
 import type { Caller } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
-import { browserKeysPlugin } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, vi } from 'vitest';
@@ -19,7 +18,7 @@ const EVENTS = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
 const LINT = { tool_name: 'Bash', tool_input: { command: 'make lint' } };
 
 const settings = { capture: 'redacted', 'public-url': [PUBLIC_URL] };
-const live = await startLive(settings, { after: [browserKeysPlugin, httpPlugin] });
+const live = await startLive(settings, { after: [httpPlugin] });
 afterAll(() => live.close());
 
 /** Pairs a browser as the page does, and returns the headers of its requests. */

@@ -1,13 +1,15 @@
 import { spawn } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { stateFile } from '@aepkit/plugin/state-files';
 import { noticesPlugin } from '@aepkit/plugin-core';
+import { openPairingLink } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { endStartedBy } from '../../../src/launch/cleanup.js';
 import { loadStartableAgents, startAgent } from '../../../src/launch/start-agent.js';
 import { listPrivateTerminals } from '../../../src/terminal/private-terminal.js';
-import { createHome, createMachine, SLOW, write } from '../../launch/machine.js';
+import { createMachine, SLOW, write } from '../../launch/machine.js';
 
 /** Starts a session by hand. `shown` is the session that its process says it's running. */
 async function startByHand(shown: string, script = 'exec cat') {
@@ -53,6 +55,12 @@ it('never signals a process that only a hook call has named', SLOW, async () => 
   expect(agent.signalCode).toBeNull();
 });
 
+it("promises no end if the successor can't report that it has started", SLOW, async () => {
+  const { read } = await startByHand('old');
+  expect(await read('/launch?agent=claude-code')).toMatchObject({ canEnd: true });
+  expect(await read('/launch?agent=codex')).toMatchObject({ canEnd: false });
+});
+
 it('a token cannot end a session', SLOW, async () => {
   const { machine, route } = await startByHand('old');
   const { body } = await machine.live.call(route, { as: { scopes: ['observe', 'control'] } });
@@ -78,13 +86,25 @@ it("a handoff warns if it can't end the old agent", SLOW, async () => {
   }, SLOW);
 });
 
-it('removing a phone leaves what other devices have started', SLOW, async () => {
-  const { data, shop } = await createHome();
-  const [agent] = await loadStartableAgents();
-  for (const startedBy of ['browser:lost', 'browser:tablet', undefined]) {
-    await startAgent(data, agent!, { folder: shop, env: process.env, isRemote: true, startedBy });
-  }
-  await endStartedBy({ data } as Parameters<typeof endStartedBy>[0], 'browser:lost');
-  const left = (await listPrivateTerminals(data)).map(({ startedBy }) => startedBy);
-  expect(left.toSorted()).toEqual(['browser:tablet', undefined]);
-});
+it.for(['works', 'fails'])(
+  'removing a phone ends only its sessions, if saving %s',
+  SLOW,
+  async (saving) => {
+    const origin = 'https://laptop.example';
+    const { live, data, shop } = await createMachine({ 'public-url': [origin] });
+    const link = await live.call<{ address: string }>('POST /api/browser-keys/phone-codes');
+    const { id } = await openPairingLink(live.url, link.body.address, origin);
+    const [agent] = await loadStartableAgents();
+    for (const startedBy of [`browser:${id}`, 'browser:tablet', undefined]) {
+      await startAgent(data, agent!, { folder: shop, env: process.env, isRemote: true, startedBy });
+    }
+    const file = stateFile(data, 'browser-keys');
+    rmSync(file);
+    if (saving === 'fails') write(join(file, 'in-the-way'));
+
+    const { status } = await live.call(`DELETE /api/browser-keys/${id}`);
+    expect(status).toBe(saving === 'fails' ? 500 : 200);
+    const left = (await listPrivateTerminals(data)).map(({ startedBy }) => startedBy);
+    expect(left.toSorted()).toEqual(['browser:tablet', undefined]);
+  },
+);
