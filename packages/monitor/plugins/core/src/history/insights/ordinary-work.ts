@@ -1,5 +1,5 @@
 // Most failed calls are just how an agent works, and leave nothing for a person to fix.
-import { findToolAction, isNegativeAnswer } from '@aepkit/activity';
+import { findToolAction, isInstant, isNegativeAnswer } from '@aepkit/activity';
 import type { NotableCall } from '@aepkit/history';
 
 /** How test runners and assertion libraries say that a test has failed. */
@@ -38,7 +38,7 @@ const DIAGNOSTIC = new RegExp(
 const RUNS_HOOKS = /\bgit (?:commit|push)\b/;
 /** A look at a file that turns out not to be there. */
 const PROBE =
-  /(?:^|[\s:/])(?:ls|cat|head|tail|stat|wc|nl|sed|find|e?grep|rg|du|cd):.*(?:no such file|can't cd|(?:is|not) a directory)/i;
+  /(?:^|[\s:/])(?:ls|cat|head|tail|stat|wc|nl|sed|find|e?grep|rg|du|cd):.*(?:no such file|can't cd|(?:is|not) a directory)|: no matches found: |^fatal: path '.*' (?:does not exist|exists on disk)/i;
 /** The agent has broken a rule of its own tools, whatever the file or the command. */
 const MISUSE =
   /has not been read|must read (?:the )?file|read it first|InputValidationError|No such tool|invalid (?:tool )?(?:arguments|parameters)|failed to parse function arguments|^params must have|^unsupported call|^write_stdin failed|^No (?:task|shell) found/i;
@@ -54,7 +54,7 @@ export function isOrdinary({ command, text, errorLine, exitCode }: NotableCall):
   if (command === null) return false;
   return (
     isAboutCode(command, line) ||
-    PROBE.test(line) ||
+    (line === '' ? isInstant(command) : PROBE.test(line)) ||
     isNegativeAnswer(text ?? '', { exitCode, errorLine })
   );
 }
