@@ -21,7 +21,7 @@ import { type GitAction, planGit } from './git-commands.js';
 import { findQuietCommits, joinGitOutputs, judgeGit, readGitOutput } from './git-results.js';
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
-import type { Call } from './rows.js';
+import { type Call, NO_TESTS } from './rows.js';
 import { parseShell, type ShellCommand } from './shell.js';
 import { type Exit, joinTestOutputs, judgeTests, planTests, readTestOutput } from './test-runs.js';
 import { findToolAction } from './tools.js';
@@ -169,17 +169,24 @@ export function judgeCommand(step: Step, call: number, exit: Exit): Partial<Call
   const { tests: testOutput, git: gitOutput, ...moment } = command.ended;
   const tests = command.tests && testOutput && judgeTests(command.tests, testOutput, command.exit);
   const git = judgeGit(command.git, gitOutput, command.exit);
-  addVerdict(step, moment, { tests, git });
+  // Agents stash their work to see how the tests do without it.
+  const isBaseline = tests !== undefined && command.git.some(({ effect }) => effect === 'stash');
+  addVerdict(step, moment, { tests: isBaseline ? NO_TESTS : tests, git });
   // While the call is open, a hook may still bring the output that announces its commits.
   if (!command.hasListedCommits && !step.activity.openCalls.some(({ number }) => number === call)) {
     const commits = findQuietCommits(git, gitOutput);
     listCommits(step, moment, commits);
     command.hasListedCommits = commits.length > 0;
   }
-  const paths = git.flatMap((each) =>
-    each.effect === 'remove' && !each.isVague ? each.paths : [],
-  );
+  const paths = listRemoved(git, step.activity.folder);
   return paths.length === 0 ? tests : { ...tests, removed: paths.join('\n') };
+}
+
+/** An `rm *` that seems to empty the session's folder likely follows a `cd` in another call. */
+function listRemoved(actions: readonly GitAction[], folder: string | null): string[] {
+  return actions
+    .flatMap(({ effect, isVague, paths }) => (effect === 'remove' && !isVague ? paths : []))
+    .filter((path) => path !== resolvePath('*', folder));
 }
 
 /** Keeps `lastCommand` of an activity up to date with a row that has changed. */

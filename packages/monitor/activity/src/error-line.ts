@@ -46,7 +46,7 @@ export function findErrorLine(output: readonly string[], isCommand: boolean): st
         .replace(/<\/?tool_use_error>/g, '')
         .trim(),
     )
-    .filter((line) => line !== '' && !FRAME.test(line));
+    .filter((line) => line !== '' && !isFrame(line));
   if (!isCommand) return shorten(lines[0]);
 
   const telling = lines.filter((line) => !NOISE.some((noise) => noise.test(line)));
@@ -59,6 +59,11 @@ export function findErrorLine(output: readonly string[], isCommand: boolean): st
   const isQuotable = (line: string): boolean =>
     telling.length === 1 ? line.includes(' ') : INTRODUCTION.test(line);
   return shorten(telling.find(isQuotable));
+}
+
+/** Whether a line is the agent's, and not the command's. */
+export function isFrame(line: string): boolean {
+  return FRAME.test(line);
 }
 
 function shorten(line: string | undefined): string | null {

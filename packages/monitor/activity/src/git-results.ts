@@ -22,7 +22,7 @@ const COMMIT_LINE =
   /^\[(?<branch>[^\s\]]{1,255}|detached HEAD)(?: \([^)]{1,40}\))? (?<hash>[\da-f]{7,64})\] (?<title>.*)$/;
 const LOG_LINE = /^(?<hash>[\da-f]{7,64}) (?:\(HEAD[^)]*\) )?(?<title>.*)$/;
 const ERROR =
-  /^(?:fatal|error|rm): |\bcd:|no matches found|^nothing (?:added )?to commit|^no changes added to commit/;
+  /^(?:fatal|error|rm): (?!failed to push)|\bcd:|no matches found|^nothing (?:added )?to commit|^no changes added to commit/;
 
 /** Returns the commits that Git has announced. */
 export function findCommits(
@@ -40,10 +40,12 @@ export function findCommits(
 }
 
 export function readGitOutput(actions: readonly GitAction[], output: readonly string[]): GitOutput {
-  const log = findCommits(output, LOG_LINE);
+  // Further down, the same subject is that of an older commit.
+  const commits = actions.filter(({ effect }) => effect === 'commit');
+  const log = findCommits(output, LOG_LINE).slice(0, commits.length);
   return {
     announced: findCommits(output).map(({ title }) => title),
-    logged: actions.flatMap(({ title }) => log.find((commit) => commit.title === title) ?? []),
+    logged: commits.flatMap(({ title }) => log.find((commit) => commit.title === title) ?? []),
     hasError: output.some((line) => ERROR.test(line)),
     isClean: output.includes('nothing to commit, working tree clean'),
   };

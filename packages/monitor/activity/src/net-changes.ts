@@ -51,7 +51,12 @@ export function isScratch(activity: SessionActivity, path: string): boolean {
   if (folder === null || name.includes('/../')) return false;
   if (!TEMPORARY.test(name) && !AGENT_NOTES.test(name)) return false;
   const roots = [project, worktree, folder, ...earlierFolders];
-  return !roots.some((root) => root && !HOME.test(root) && isWithin(path, root));
+  return !roots.some((root) => root && !HOME.test(root) && isWithin(unalias(path), unalias(root)));
+}
+
+/** On macOS, `/tmp` and `/var` are links into `/private`. */
+function unalias(path: string): string {
+  return path.replace(/^\/private(?=\/)/, '');
 }
 
 /** Returns the edits that have happened, in the order in which their calls ended. */

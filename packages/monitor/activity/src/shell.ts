@@ -17,6 +17,8 @@ export interface ShellCommand {
   readonly setsStatus: boolean;
   /** With `&`, the line can end before this command does. */
   readonly isInBackground?: true;
+  /** Whether `timeout` can stop it, which leaves no trace in its output. */
+  readonly hasTimeLimit?: boolean;
   /** The `( )` and `bash -c` around it, such as `4/9/`. A `cd` inside one ends with it. */
   readonly subshell?: string;
   /** Its first here-document, which may be inside a `$(…)`. */
@@ -149,9 +151,9 @@ class Parser {
       flag < 0 || this.#depth >= MAX_DEPTH
         ? [{ words, document, isPiped: false, isConditional: false, setsStatus: true }]
         : inSubshell(new Parser(words[flag + 1] ?? '', this.#depth + 1).readList(), place);
-    return start === 0
-      ? commands
-      : commands.map((each) => ({ ...hide(each), isConditional: true }));
+    const hasTimeLimit = all.slice(0, -words.length).some((word) => /^g?timeout$/.test(word));
+    const timed = hasTimeLimit ? commands.map((each) => ({ ...each, hasTimeLimit })) : commands;
+    return start === 0 ? timed : timed.map((each) => ({ ...hide(each), isConditional: true }));
   }
 
   #readGroup(): ShellCommand[] {

@@ -30,6 +30,7 @@ const MANAGER_FLAGS = anyOf('-[CFwd] --(?:filter|prefix|dir|cwd|workspace|workin
 /** Programs whose arguments are the names of tasks. */
 const TASK_RUNNERS = anyOf('g?make just task mise rake turbo nx lerna mvnw? gradlew? sbt ant poe');
 const TASK_FLAGS = anyOf('-[CfFpP] -pl --(?:filter|scope|tests|directory|file|projects?)');
+const FANS_OUT = anyOf('-r --recursive --?ws (?:--)?workspaces turbo nx lerna tox nox');
 const CONTAINERS = anyOf('docker docker-compose podman kubectl');
 
 const TEST_TASK = /(?:^|[:_/.-])(?:tests?|specs?|e2e|unit)(?:$|[:_-])|[a-z]Test$|^test[A-Z]|^t$/;
@@ -50,6 +51,12 @@ export function runsTests(all: readonly string[]): RunsTests {
   const words = all.slice(0, MAX_WORDS);
   const found = checkProgram(words);
   return found === 'no' && !isUtility(words) && wrapsTests(words) ? 'possibly' : found;
+}
+
+/** Whether a command starts a runner for each package or environment, each with its own summary. */
+export function fansOut([program = '', ...rest]: readonly string[]): boolean {
+  const isManager = PACKAGE_MANAGERS.test(program);
+  return isManager ? rest.some((word) => FANS_OUT.test(word)) : FANS_OUT.test(program);
 }
 
 /** Whether an unknown program is given a test command, as in `doppler run -- bun test`. */

@@ -4,7 +4,7 @@
 import { isCut } from './cut-output.js';
 import { NO_TESTS, type TestResult } from './rows.js';
 import { isIncidental, type ShellCommand } from './shell.js';
-import { runsTests } from './test-commands.js';
+import { fansOut, runsTests } from './test-commands.js';
 import { addSummaries, findTestSummary, type TestSummary } from './test-summary.js';
 
 /** How a command line has ended. `unknown` if the agent doesn't say, or if it was cut short. */
@@ -17,6 +17,8 @@ export interface TestPlan {
   /** Whether the line's success means that the tests have passed, and its failure the opposite. */
   readonly showsSuccess: boolean;
   readonly showsFailure: boolean;
+  /** Whether it may be stopped between two suites without its status showing that. */
+  readonly mayStopEarly: boolean;
   /** How much of the output gets through its pipes. */
   readonly output: 'all' | 'end' | 'some';
   /** If only `head` or `tail` filters it: the number of lines that they let through. */
@@ -39,7 +41,9 @@ const NOT_RUN =
   /Missing script: |no test specified|Command "[\w:-]+" not found|No rule to make target|No module named '?(?:pytest|nose2)\b|(?:command|\d: \S+:) not found|^(?:No tests? (?:files )?(?:were )?found|=* ?no tests ran)|^(?:\S+ ){0,3}cd: |activate: No such file|^npm (?:ERR!|error) enoent|^Tests are skipped/;
 const NO_TEST_FILES = /\[no test(?: files|s to run)\]$/;
 const OTHER_FAILURE =
-  /ELIFECYCLE|^npm (?:ERR!|error) |^error(?: Command failed|: (?:test failed|could not compile))|^g?make\S*: \*\*\*|BUILD FAIL|run failed: |(?:does not meet|not met).*threshold|threshold.* not met|Required test coverage .* not reached|KeyboardInterrupt|^Terminated$/;
+  /ELIFECYCLE|ERR_PNPM_|^npm (?:ERR!|error) |^error(?: Command failed|: (?:test failed|could not compile|script ".*" exited))|^g?make\S*: \*\*\*|BUILD FAIL|run failed: |(?:does not meet|not met).*threshold|threshold.* not met|Required test coverage .* not reached|KeyboardInterrupt|^(?:Terminated|Killed)$/;
+/** What `echo "exit: $?"` prints after a failure. */
+const ECHOED_FAILURE = /^(?:\w+[ _])?exit(?:[ _]?(?:code|status))?[:= ]+[1-9]\d*$/i;
 /** Without a pipe, these may read a log of the run. */
 const FILTERS = ['head', 'tail', 'grep', 'egrep', 'rg', 'sed', 'awk'];
 /** Agents drop blank lines at both ends of an output. */
@@ -59,6 +63,9 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
     runners: runners.length,
     showsSuccess: tests.every(({ setsStatus }) => setsStatus),
     showsFailure: canFail.length > 0 && canFail.every((command) => tests.includes(command)),
+    mayStopEarly: tests.some(
+      ({ hasTimeLimit, setsStatus }) => hasTimeLimit === true && !setsStatus,
+    ),
     ...describeFilters(commands, tests),
   };
 }
@@ -69,16 +76,35 @@ function describeFilters(
 ): Pick<TestPlan, 'output' | 'maxLines'> {
   if (tests.some(({ isInBackground }) => isInBackground)) return { output: 'some', maxLines: 0 };
   const after = commands.slice(commands.findIndex((command) => tests.includes(command)));
-  const filters = after
+  const filters = withoutOtherPipelines(after, tests)
     .filter((command) => (command.isPiped || runs(command, ...FILTERS)) && !tests.includes(command))
     .filter((command) => !runs(command, 'tee', 'cat') && !dropsOnlyNoise(command));
   const [only, ...more] = filters;
   if (only === undefined) return { output: 'all', maxLines: 0 };
   const limit = /^(?:head|tail) -(?:n ?)?(\d+)$/.exec(only.words.join(' '))?.[1] ?? 0;
+  const hasManyRuns = after.some((command) =>
+    tests.includes(command) ? fansOut(command.words) : runs(command, 'done'),
+  );
   return {
-    output: filters.every((command) => runs(command, 'tail')) ? 'end' : 'some',
+    output: !hasManyRuns && filters.every((command) => runs(command, 'tail')) ? 'end' : 'some',
     maxLines: more.length === 0 && only === after.at(-1) ? Number(limit) : 0,
   };
+}
+
+/** In `npm test | tail; git status | head`, nothing after `tail` gets to see the tests' output. */
+function withoutOtherPipelines(
+  commands: readonly ShellCommand[],
+  tests: readonly ShellCommand[],
+): readonly ShellCommand[] {
+  const last = commands.findLastIndex((command) => tests.includes(command));
+  const end = commands.findIndex(({ isPiped }, index) => index > last && !isPiped);
+  const canPassOn = commands.some(
+    (each) =>
+      each.subshell !== undefined ||
+      runs(each, 'tee', 'cat') ||
+      (!each.isPiped && runs(each, ...FILTERS)),
+  );
+  return end > last + 1 && !canPassOn ? commands.slice(0, end) : commands;
 }
 
 function dropsOnlyNoise({ words }: ShellCommand): boolean {
@@ -99,7 +125,7 @@ export function readTestOutput(output: readonly string[]): TestOutput {
   return {
     summary,
     hasNotRun: isEmpty || (summary === undefined && (says(NOT_RUN) || says(NO_TEST_FILES))),
-    hasOtherFailure: says(OTHER_FAILURE),
+    hasOtherFailure: [OTHER_FAILURE, ECHOED_FAILURE, NOT_RUN].some(says),
     isPartial: isCut(output),
     lines: output.length,
   };
@@ -147,7 +173,10 @@ function decide(plan: TestPlan, output: TestOutput, exit: Exit): TestResult['tes
 }
 
 function hasAllSummaries(plan: TestPlan, { summary, isPartial, lines }: TestOutput): boolean {
-  if (isPartial) return false;
+  if (isPartial || (plan.mayStopEarly && summary?.spread === 'suites')) return false;
   if (plan.output === 'all' || lines + TRIMMED_LINES < plan.maxLines) return true;
-  return plan.output === 'end' && summary?.spread !== 'suites';
+  if (plan.output !== 'end' || summary === undefined || summary.mayLackFailures) return false;
+  // More summaries than runners: a script runs several packages, and `tail` shows only the last.
+  const linesPerRun = { line: 1, lines: 2, suites: 0 }[summary.spread];
+  return summary.count <= Math.max(1, plan.runners) * linesPerRun;
 }

@@ -1,4 +1,5 @@
 // Reads the summaries that test runners print.
+import { isFrame } from './error-line.js';
 
 /** The sum of the summaries in an output. */
 export interface TestSummary {
@@ -6,6 +7,8 @@ export interface TestSummary {
   readonly passed: number | null;
   readonly failed: number | null;
   readonly hasFailures: boolean;
+  /** Whether the output begins just where its runner would have finished listing failures. */
+  readonly mayLackFailures: boolean;
   /** Number of summaries. */
   readonly count: number;
   /** Where the result is, so what a filter can drop: one line, a few, or one for each suite. */
@@ -79,6 +82,9 @@ const PASSES =
 /** Failures that the counts may lack, such as a file that doesn't compile, or a package. */
 const FAILS =
   /^FAIL(?:\t|$)|^--- FAIL: |^Result: FAIL$|Some tests failed\.$|^Test Suite 'All tests' failed|^FAILED \(\w+=\d|^Test (?:Suites:|Files) +\d+ failed|^Errors +\d+ errors?$|^[ℹ#] cancelled [1-9]|^not ok \d+ (?!.*# TODO)/;
+/** Jest and Vitest count broken files above this line, and Playwright lists failed tests there. */
+const BELOW_FAILURES =
+  /^Tests:? +\d+ [ps]|^\d+ (?:passed \(|skipped$|flaky$|did not run$)|^(?:\[[^\]/]+\] › )?\S+:\d+ › /;
 const UNITTEST_TOTAL = /^Ran (\d{1,9}) tests? in [\d.]+s$/;
 
 /** Returns what the summaries in an output say. Undefined if it has none. */
@@ -96,6 +102,7 @@ export function findTestSummary(output: readonly string[]): TestSummary | undefi
     passed: total('passed'),
     failed: total('failed'),
     hasFailures: isFailing || found.some(({ failed }) => (failed ?? 0) > 0),
+    mayLackFailures: BELOW_FAILURES.test(lines.find((line) => !isFrame(line)) ?? ''),
     count: found.length,
     spread: found.find(({ spread }) => spread !== 'line')?.spread ?? 'line',
   };

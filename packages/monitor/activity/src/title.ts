@@ -29,7 +29,7 @@ const HOUSEKEEPING = /^\/(?:compact|compress|summarize|clear|new|resume|model)(?
 const PLAN_INTRODUCTION =
   /^(?:(?:please )?implement (?:the following|this|the) plan(?::|\.?$)|A previous agent produced the plan below.*)\s*/i;
 const PLAN_LABEL =
-  /^#+ +(?:(?:implementation )?plan|context|summary|overview|goal)(?::| [-–—]|$) */gim;
+  /^#+ +(?:(?:implementation )?plan|context|summary|overview|goal|problem|background)(?::| [-–—]|$) */gim;
 /** What programs put in the place of a prompt, or of an attachment. */
 const PLACEHOLDER =
   /\[(?:Request interrupted|Image|Pasted|REDACTED|OMITTED)[^\]\n]{0,200}\]|!\[[^\]\n]{0,200}\]\([^)\n]{0,500}\)/gi;

@@ -80,7 +80,10 @@ function applyGit(activity: SessionActivity, action: GitAction, moment: Moment):
   const scope = paths.length === 0 && top !== null ? { effect, paths: [top] } : action;
   for (const file of ledger.files) {
     if (compareMoments(file, moment) > 0 || !coversFile(scope, file.path)) continue;
-    file.state = stateAfterGit(action, file.state);
+    const state = stateAfterGit(action, file.state);
+    // Throwing an edit away changes the file again, which outdates a test result.
+    const isReverted = effect === 'discard' && state !== file.state;
+    Object.assign(file, { state }, isReverted && { time: moment.time, call: moment.call });
   }
   if (effect === 'commit') ledger.committedAt = Math.max(ledger.committedAt, moment.time);
 }

@@ -125,6 +125,13 @@ it.each<[string, string, number, string[]]>([
   ['git commit -m Fix a && git commit -qm More b', made(1), 0, ['1a2b3c4 Fix', 'null More']],
   ['git commit -qm "$TITLE"', '', 0, ['null null']],
   ['git commit -qm Fix', 'lint failed', 1, []],
+  ['git commit -qm Fix; git log --oneline', 'lint failed\n5d6e7f8 Old\n1a2b3c4 Fix', 0, []],
+  [
+    'git commit -qm Fix && git log --oneline -1 && git push',
+    '1a2b3c4 Fix\nerror: failed to push some refs',
+    1,
+    ['1a2b3c4 Fix'],
+  ],
   ['git commit -qm Fix; git log --oneline', 'lint failed\n5d6e7f8 Old', 0, []],
   ['git commit -qm Fix; git log --oneline', 'nothing to commit\n1a2b3c4 Fix', 0, []],
   ['git commit -qm Fix --dry-run', '', 0, []],

@@ -40,7 +40,8 @@ it.each([
 it.each<[string, number, string?, number?]>([
   ['rm src/probe.ts', 0],
   ['cd src && rm -f "$LOG" *.ts', 0],
-  ['rm -rf ./*', 0],
+  ['rm -rf src/*', 0],
+  ['rm -rf ./*', 1],
   ['git rm -f src/{probe,other}.ts', 0],
   ['rm -r src; npm test', 0, '1 failed', 1],
   ['npm test && rm -r src', 1, '1 failed', 1],
@@ -53,6 +54,11 @@ it.each<[string, number, string?, number?]>([
   expect(play(create('src/probe.ts'), run(command, output, code)).activity.changedFiles).toBe(
     count,
   );
+});
+
+it.each(['/tmp/shop', '/private/tmp/shop'])('the files of a project in %s count', (cwd) => {
+  const start: Action = [['session.started', { cwd }]];
+  expect(play(start, create('/tmp/shop/a.ts'), create('/tmp/b.ts')).activity.changedFiles).toBe(1);
 });
 
 it('rm hides neither a file that existed before, nor one that is created again', () => {

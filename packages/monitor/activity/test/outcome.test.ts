@@ -149,6 +149,7 @@ it.each([
   'Implement the following plan:\n\n# Round totals\n\n## Context\n\nThey are off.',
   'Implement the following plan:\n\n# Plan: Round totals',
   'Implement the following plan:\n\n# Plan\n\n## Context\n\nRound totals',
+  'Implement the following plan:\n\n## Problem\n\nRound totals',
   'PLEASE IMPLEMENT THIS PLAN:\n# Round totals',
 ])('the plan %j is named after its heading', (text) => {
   const echo: Given = ['x.codex.session.named', { name: text }];

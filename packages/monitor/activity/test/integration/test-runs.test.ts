@@ -314,6 +314,44 @@ it('the last suites of a run say nothing about the first', () => {
   expect(testsOf(run('go test ./... | tail -1', outputOf('go', 'passed')))).toBeUndefined();
 });
 
+const GO = outputOf('go', 'passed');
+it.each([
+  ['npm test --workspaces | tail -5', PASSED],
+  ['npx turbo run test | tail -5', PASSED],
+  ['for p in a b; do npm test -w $p; done | tail -5', PASSED],
+  ['npm test | tail -9', `${PASSED}\n${PASSED}`],
+  ['npx playwright test | tail -2', outputOf('playwright', 'failed').split('1 failed\n').at(-1)],
+  ['npx vitest run | tail -4', '  Tests  3 passed (3)\n  Start at  09:10:23\n  Duration  1s'],
+  ['npx playwright test | tail -1', 'Wall time: 1 seconds\nOutput:\n  2 passed (1.8s)'],
+  ['timeout 60 go test ./... | tail -50', GO],
+  ['go test ./...; pytest; ls', `${GO}${GO}bash: pytest: command not found`],
+  ['pnpm -r test || true', `${PASSED}\n ERR_PNPM_RECURSIVE_RUN_FIRST_FAIL  web@1.0.0 test`],
+  ['bun run test || true', `${PASSED}\nerror: script "test" exited with code 1`],
+  ['npm test; echo "exit=$?"', `${PASSED}\nexit=1`],
+  ['npm test | tee log > /dev/null; grep passed log', PASSED],
+  ['npm test | tail -9 > log; grep passed log', PASSED],
+  ['git stash && npm test; git stash pop', PASSED],
+])("a good summary from `%s` isn't enough for a pass", (command, output) => {
+  expect(testsOf(run('npm test'), run(command, output))).toBeUndefined();
+});
+
+it.each([
+  ['npm test 2>&1 | tail -5; npx tsc | head -20', PASSED],
+  ['timeout 60 npm test | tail -5', PASSED],
+  ['npm test; echo "exit=$?"', `${PASSED}\nexit=0`],
+  ['npx playwright test | tail -7', outputOf('playwright', 'passed')],
+  ['node --test | tail -9', outputOf('node', 'passed')],
+])('`%s` shows enough for a pass', (command, output) => {
+  expect(testsOf(run(command, output))).toBe('3 passed');
+});
+
+it('throwing away a tested edit makes the result stale', () => {
+  const after = (command: string) => testsOf(edit('a.ts'), run('npm test'), run(command));
+  expect(after('git restore a.ts')).toBe('not retested');
+  expect(after('git restore b.ts')).toBe('passed');
+  expect(after('git commit -qam Fix && git reset --hard')).toBe('passed');
+});
+
 it('an edit of a document keeps the result, and any other makes it stale', () => {
   const files = ['CHANGELOG.md', 'docs/a.rst', 'LICENSE', 'requirements.txt', 'docs/conf.py'];
   const results = files.map((file) => play(run('npm test', FAILED, 1), edit(file)).activity.tests);
