@@ -11,7 +11,7 @@ const NOISE = [
   // Tests that have passed, commands that a script echoes, source code and stack frames.
   /^(?:[✓✔√>$]|ok\b|PASS\b|\(pass\)|--- PASS|=== RUN|\d+ ?\||at |File "|Traceback|(?:throw|raise|except|catch) )|(?:\.\.\. ok|PASSED)\b/,
   /^(?:\S+ )?\W{0,3}(?:warn(?:ing)?|note|hint|help|info|debug)\b(?!\] Code style)|Warning: /i,
-  /^\W*(?:0 (?:fail|error)\w*|(?:ℹ )?fail 0)$|[,;] 0 fail(?:ed|ures)\b/,
+  /^\W*(?:\d+ pass\w*|0 (?:fail|error)\w*|(?:ℹ )?fail 0)$|[,;] 0 fail(?:ed|ures)\b/,
   // Tools that only pass on the failure of another.
   /^npm (?:ERR!|error) ?(?:$|code |errno |path |command |syscall |Lifecycle |workspace |location |A complete log|Failed at)|ELIFECYCLE|^error Command failed|^g?make(?:\[\d+\])?: \*\*\* \[|^error: (?:test failed|script ".*" exited|could not compile|aborting due|\|-$)/i,
   /^[\W_]*(?:FAILURES|ERRORS|failures|failing tests|Failed Tests \d+|Failed examples)?[\W_]*$/,
