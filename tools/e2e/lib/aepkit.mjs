@@ -119,7 +119,8 @@ export function createAepkit({ env, cwd, log }) {
       await poll(() => isReady() || child.exitCode !== null, AGENT_PATIENCE_MS);
       if (!isReady()) throw new Error(`the collector does not start: ${output}`);
 
-      const { url, token } = await proveOwner(ownerTokenFile(data), {});
+      // On a busy machine, the proof can time out.
+      const { url, token } = await poll(() => proveOwner(ownerTokenFile(data)), AGENT_PATIENCE_MS);
       aep.url = url;
       client = createClient({ url, token });
     },
