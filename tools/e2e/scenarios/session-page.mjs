@@ -93,7 +93,7 @@ async function checkWithoutText(t, script) {
     'Timeline',
   ]);
   await t.shows('the calls without text', 'role=list[name="Tool calls"]', [
-    /Read[^]*Bash[^]*Bash[^]*same as/,
+    /Read[^]*Bash[^]*Bash[^]*Rerun/,
   ]);
   await takePictures(t.page, 'without-text');
   for (const tab of ['Conversation', 'Changes']) {
