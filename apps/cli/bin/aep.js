@@ -13,7 +13,7 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
   // A hook command exits with 0, because a failed hook could stop the agent.
   process.exit(isHook ? 0 : 2);
 }
-// Agents wait for a hook command before each tool call, so it does not load the full program.
+// This is the same file that installed hooks run, without the rest of the program.
 if (isHook) {
   const { default: guard } = await import('../dist/hook-guard.js');
   if (guard.admitHook()) await import('../dist/hook.mjs');

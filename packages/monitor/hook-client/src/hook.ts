@@ -46,9 +46,9 @@ const loadSlowPart = () => import('./hook-record.js');
  * the agent, a stop, or `{}` for an agent that expects JSON. With `--hold` it waits for that
  * answer, if the collector allows it.
  *
- * Plugins run `aep hook AGENT --lines`, which takes a call from each line until the input ends.
- * `aep hook AGENT --notes` runs in the background, and passes on no call: see `hook-note.ts`.
- * The launcher runs `aep hook AGENT --gate TICKET` if it has sent the call itself.
+ * Plugins pass `--lines`, which takes a call from each line until the input ends.
+ * With `--notes`, it runs in the background, and passes on no call: see `hook-note.ts`.
+ * The launcher passes `--gate TICKET` if it has sent the call itself.
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
   if (options[0] === '--lines') {
