@@ -1,13 +1,6 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
-import {
-  checkExtensions,
-  comparePositions,
-  digest,
-  EnvelopeError,
-  parseEvent,
-  parseJson,
-  positionOf,
-} from '@aepkit/envelope';
+import { comparePositions, digest, EnvelopeError, parseEvent, positionOf } from '@aepkit/envelope';
+import { checkExtensions, parseJson } from '@aepkit/envelope/internal';
 import { formatEventId, parseEventId } from '@aepkit/envelope/wire';
 import { createRedactor } from '@aepkit/redaction';
 import {

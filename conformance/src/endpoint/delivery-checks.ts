@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { CAPTURES, createId, parseJson } from '@aepkit/envelope';
+import { CAPTURES, createId } from '@aepkit/envelope';
+import { parseJson } from '@aepkit/envelope/internal';
 import { own } from '@aepkit/utils';
 
 import { Warning } from './errors.js';

@@ -7,7 +7,8 @@ import {
   type SubscribeOptions,
 } from '@aepkit/client/resume';
 import { startCollector } from '@aepkit/collector';
-import { isWireEvent, type WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
+import { isWireEvent } from '@aepkit/envelope/internal';
 import { reservePort } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

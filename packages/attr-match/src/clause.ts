@@ -1,6 +1,7 @@
 // A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and
 // tests it against an Event.
-import { DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY, type Severity } from '@aepkit/envelope';
+import type { Severity } from '@aepkit/envelope';
+import { DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY } from '@aepkit/envelope/internal';
 
 /** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
 export type FilterScalar = string | number | bigint | boolean;

@@ -1,15 +1,12 @@
 // Validates a filter and compiles it into clauses, one for each of its members.
+import { EnvelopeError, type EventFilter, SEVERITIES, type Severity } from '@aepkit/envelope';
 import {
   CORE_ATTRIBUTES,
-  EnvelopeError,
-  type EventFilter,
   isExtensionName,
   isSeverity,
   parseJson,
-  SEVERITIES,
-  type Severity,
   severityRank,
-} from '@aepkit/envelope';
+} from '@aepkit/envelope/internal';
 import { defined, isPlainObject, memberPath, resolveLimits, utf8Length } from '@aepkit/utils';
 
 import {

@@ -1,4 +1,5 @@
-import { DEFAULT_MAX_BYTES, type JsonObject } from '@aepkit/envelope';
+import type { JsonObject } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';

@@ -1,11 +1,10 @@
 import {
-  DEFAULT_MAX_BYTES,
   EnvelopeError,
   type EnvelopeErrorCode,
-  isSupportedVersion,
   parseEvent,
   type WireEvent,
 } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
 import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
 import { isBlank, type LineReaderOptions, splitLines } from './line-reader.js';

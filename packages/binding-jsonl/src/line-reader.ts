@@ -1,4 +1,4 @@
-import { decodeUtf8, DEFAULT_MAX_BYTES } from '@aepkit/envelope';
+import { decodeUtf8, DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 const LF = 0x0a;

@@ -1,4 +1,5 @@
-import { decodeUtf8, type Position } from '@aepkit/envelope';
+import type { Position } from '@aepkit/envelope';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { parseEventId } from '@aepkit/envelope/wire';
 import { ignoreErrors } from '@aepkit/utils';
 

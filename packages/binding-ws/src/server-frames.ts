@@ -1,5 +1,6 @@
 // Encodes the messages of the endpoint, and chooses their error codes and close codes.
-import { SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import {
   CLOSE_CODES,
   type CloseCode,

@@ -1,4 +1,5 @@
-import { parseEvent, parseJson, wireEvent } from '@aepkit/envelope';
+import { parseEvent, wireEvent } from '@aepkit/envelope';
+import { parseJson } from '@aepkit/envelope/internal';
 import { exactJson } from '@aepkit/envelope/wire';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -7,7 +7,8 @@ import {
   StreamSubscription,
   toStreamFailure,
 } from '@aepkit/client/resume';
-import { decodeUtf8, type Position } from '@aepkit/envelope';
+import type { Position } from '@aepkit/envelope';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { isCursor } from '@aepkit/envelope/wire';
 import {
   type BufferedLine,

@@ -1,12 +1,11 @@
 import {
   AEP_VERSION,
-  isExtensionName,
   type JsonValue,
   parseEvent,
-  parseJson,
   type ParseOptions,
   type WireEvent,
 } from '@aepkit/envelope';
+import { isExtensionName, parseJson } from '@aepkit/envelope/internal';
 import { CodedError, isObject, own, ownString } from '@aepkit/utils';
 
 import {

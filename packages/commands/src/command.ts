@@ -1,5 +1,6 @@
 // Parts that all commands share: exit codes, errors and flags.
-import { isRfc3339, type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
+import { type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import { isObject, tryParseJson } from '@aepkit/utils';
 import {
   Command,

@@ -3,11 +3,11 @@ import {
   type AepEvent,
   comparePositions,
   dedupeKey,
-  epochOf,
   isCommand,
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
+import { epochOf } from '@aepkit/envelope/internal';
 import { parseAccepts } from '@aepkit/envelope/wire';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';

@@ -1,18 +1,16 @@
 // First step of `emit`: turns its arguments into a draft. event-maker.ts then turns the draft into
 // an Event.
+import { EnvelopeError, type ExtensionValue, type JsonObject } from '@aepkit/envelope';
 import {
   CATEGORIES,
   checkExtensions,
   DEFAULT_MAX_DEPTH,
-  EnvelopeError,
-  type ExtensionValue,
   isAck,
   isAgentScoped,
   isCapture,
   isForeignEmitter,
   isVendorType,
-  type JsonObject,
-} from '@aepkit/envelope';
+} from '@aepkit/envelope/internal';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf } from '@aepkit/taxonomy/producer';
 import { isObject, memberPath } from '@aepkit/utils';

@@ -4,12 +4,12 @@ import {
   type Capture,
   createId,
   EnvelopeError,
-  isLargerThan,
   type JsonObject,
   validateEvent,
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
+import { isLargerThan } from '@aepkit/envelope/internal';
 import {
   checkEmission,
   type FieldSpec,

@@ -1,4 +1,4 @@
-import { isAck } from '@aepkit/envelope';
+import { isAck } from '@aepkit/envelope/internal';
 import {
   type EventInfo,
   isFinal,

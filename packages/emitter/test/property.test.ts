@@ -1,14 +1,13 @@
 import {
   type AepEvent,
   captureOf,
-  captureRank,
-  epochOf,
   parseEvent,
   type Severity,
   severityOf,
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
+import { captureRank, epochOf } from '@aepkit/envelope/internal';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';

@@ -3,7 +3,8 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
 import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { eventSchema, isRfc3339, parseEvent, validateEvent } from '../dist/index.js';
+import { eventSchema, parseEvent, validateEvent } from '../dist/index.js';
+import { isRfc3339 } from '../dist/internal.js';
 
 const { say, row, done } = openBench('envelope');
 

@@ -146,7 +146,7 @@ function isJsonScalar(value: unknown): boolean {
  * Whether JSON.stringify writes an object with exactly its own members or items. False for a Date
  * or a Map, true for an ordinary class instance.
  */
-export function isJsonContainer(value: object): boolean {
+function isJsonContainer(value: object): boolean {
   return (
     !('toJSON' in value) &&
     (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]')

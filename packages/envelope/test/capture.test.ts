@@ -1,13 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import {
-  type Capture,
-  captureOf,
-  captureRank,
-  CAPTURES,
-  DEFAULT_CAPTURE,
-  parseEvent,
-} from '../src/index.js';
+import { type Capture, captureOf, CAPTURES, parseEvent } from '../src/index.js';
+import { captureRank, DEFAULT_CAPTURE } from '../src/internal.js';
 import { full, minimal } from './support.js';
 
 describe('capture', () => {

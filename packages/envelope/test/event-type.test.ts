@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 
+import { isCommand } from '../src/index.js';
 import {
   CATEGORIES,
   isAgentScoped,
-  isCommand,
   isEventType,
   isForeignEmitter,
   isVendorType,
-} from '../src/index.js';
+} from '../src/event.js';
 
 const COMMANDS = [
   'control.attention.respond',

@@ -4,16 +4,13 @@ import { describe, expect, it } from 'vitest';
 import {
   type AepEvent,
   captureOf,
-  checkExtensions,
-  CORE_ATTRIBUTES,
   dedupeKey,
   EnvelopeError,
-  epochOf,
-  isExtensionName,
   positionOf,
   severityOf,
   wireEvent,
 } from '../src/index.js';
+import { checkExtensions, CORE_ATTRIBUTES, epochOf, isExtensionName } from '../src/internal.js';
 import { validEvent } from './arbitraries.js';
 import { brief, full, minimal, runs, thrownBy } from './support.js';
 

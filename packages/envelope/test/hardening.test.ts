@@ -4,10 +4,10 @@ import {
   type AepEvent,
   EnvelopeError,
   parseEvent,
-  parseJson,
   validateEvent,
   wireEvent,
 } from '../src/index.js';
+import { parseJson } from '../src/internal.js';
 import { oneLine } from '../src/parse-event.js';
 import { full, minimal, thrownBy, without } from './support.js';
 

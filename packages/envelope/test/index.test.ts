@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 
 import * as envelope from '../src/index.js';
+import * as internal from '../src/internal.js';
 
 describe('the package', () => {
   it('envelope depends on no package of a higher layer [E-117]', () => {
@@ -15,14 +16,40 @@ describe('the package', () => {
     expect(manifest.optionalDependencies).toBeUndefined();
   });
 
+  it('envelope exports only its public API from the root', () => {
+    expect(Object.keys(envelope).sort()).toEqual([
+      'AEP_VERSION',
+      'CAPTURES',
+      'EnvelopeError',
+      'SEVERITIES',
+      'captureOf',
+      'comparePositions',
+      'createId',
+      'dedupeKey',
+      'digest',
+      'eventSchema',
+      'isCommand',
+      'isEvent',
+      'parseEvent',
+      'positionOf',
+      'sessionKey',
+      'sessionView',
+      'severityOf',
+      'sourceUri',
+      'timeMs',
+      'validateEvent',
+      'wireEvent',
+    ]);
+  });
+
   it('envelope exports frozen lists', () => {
     for (const list of [
       envelope.SEVERITIES,
       envelope.CAPTURES,
-      envelope.CATEGORIES,
-      envelope.CORE_ATTRIBUTES,
-      envelope.SUPPORTED_VERSIONS,
-      envelope.ENVELOPE_ERROR_CODES,
+      internal.CATEGORIES,
+      internal.CORE_ATTRIBUTES,
+      internal.SUPPORTED_VERSIONS,
+      internal.ENVELOPE_ERROR_CODES,
     ]) {
       expect(Object.isFrozen(list)).toBe(true);
     }

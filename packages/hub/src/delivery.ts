@@ -2,13 +2,13 @@
 // highest capture level that a consumer receives.
 import {
   comparePositions,
-  headOf,
   isCommand,
   type Position,
   sessionKey,
   severityOf,
   type WireEvent,
 } from '@aepkit/envelope';
+import { headOf } from '@aepkit/envelope/internal';
 import { jsonWeight } from '@aepkit/utils';
 
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';

@@ -1,12 +1,7 @@
 // A gap marker tells a consumer that Events of a session are missing. A position is the epoch and
 // seq of an Event in its session.
-import {
-  type AepEvent,
-  comparePositions,
-  isNextPosition,
-  positionOf,
-  type SeqPosition,
-} from '@aepkit/envelope';
+import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { isNextPosition } from '@aepkit/envelope/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { Delivery } from './contracts.js';

@@ -6,7 +6,8 @@ import {
   FilterError,
   parseFilter,
 } from '@aepkit/attr-match';
-import { CAPTURES, isCapture, lowestPositions, parseJson, type Position } from '@aepkit/envelope';
+import { CAPTURES, type Position } from '@aepkit/envelope';
+import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/internal';
 import { isCount, isObject, own } from '@aepkit/utils';
 
 import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';

@@ -1,4 +1,5 @@
-import { canonicalJson, timeMs } from '@aepkit/envelope';
+import { timeMs } from '@aepkit/envelope';
+import { canonicalJson } from '@aepkit/envelope/internal';
 import {
   elementsOf,
   ignoreErrors,

@@ -1,6 +1,7 @@
 // An anchor is the place of an Event without a position, such as a command. A gap marker
 // (`exhausted`) says that Events are missing.
-import { comparePositions, compareStored, type SeqPosition } from '@aepkit/envelope';
+import { comparePositions, type SeqPosition } from '@aepkit/envelope';
+import { compareStored } from '@aepkit/envelope/internal';
 
 import type { AdmissionLog } from './admission-log.js';
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';

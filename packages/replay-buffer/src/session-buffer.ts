@@ -1,11 +1,5 @@
-import {
-  type AepEvent,
-  comparePositions,
-  compareStored,
-  isNextPosition,
-  type SeqPosition,
-  sessionKey,
-} from '@aepkit/envelope';
+import { type AepEvent, comparePositions, type SeqPosition, sessionKey } from '@aepkit/envelope';
+import { compareStored, isNextPosition } from '@aepkit/envelope/internal';
 
 import { SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';

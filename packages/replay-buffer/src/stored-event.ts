@@ -1,12 +1,5 @@
-import {
-  type AepEvent,
-  compareStored,
-  type EventHead,
-  parseStored,
-  type SeqPosition,
-  type StoredPosition,
-  type WireEvent,
-} from '@aepkit/envelope';
+import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from '@aepkit/envelope';
+import { compareStored, parseStored } from '@aepkit/envelope/internal';
 
 import {
   detached,

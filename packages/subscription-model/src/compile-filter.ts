@@ -1,5 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
-import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
+import { EnvelopeError, type JsonValue } from '@aepkit/envelope';
+import { parseJson } from '@aepkit/envelope/internal';
 import {
   deepFreeze,
   ignoreErrors,

@@ -1,5 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
-import { canonicalJson, createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
+import { createId, type JsonValue } from '@aepkit/envelope';
+import { canonicalJson, decodeUtf8 } from '@aepkit/envelope/internal';
 import { BoundedMap, defined, ignoreErrors, own, ownString, Wakeup } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';

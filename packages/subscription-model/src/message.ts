@@ -1,11 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
-import {
-  EnvelopeError,
-  isRfc3339,
-  type JsonObject,
-  type JsonValue,
-  parseJson,
-} from '@aepkit/envelope';
+import { EnvelopeError, type JsonObject, type JsonValue } from '@aepkit/envelope';
+import { isRfc3339, parseJson } from '@aepkit/envelope/internal';
 import { checkLimit, isObject, own, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts } from './errors.js';

@@ -2,7 +2,7 @@
 // spec/subscription-model.md.
 import type { Readable, Writable } from 'node:stream';
 
-import { decodeUtf8 } from '@aepkit/envelope';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 import type { TextDuplex } from './duplex.js';

@@ -1,5 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
-import { createId, decodeUtf8 } from '@aepkit/envelope';
+import { createId } from '@aepkit/envelope';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';

@@ -1,6 +1,7 @@
 // To gate a payload means to remove what a capture level does not allow. A gate tree says which
 // capture level each member of a payload needs. generated/gates.ts has the trees of the core types.
-import { type Capture, captureRank, type JsonValue } from '@aepkit/envelope';
+import type { Capture, JsonValue } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import { own, ownString } from '@aepkit/utils';
 
 import { GateError } from './errors.js';

@@ -51,17 +51,20 @@ export function within<T>(
   promise: Promise<T>,
   signal?: AbortSignal,
 ): Promise<T | undefined> {
-  return withDeadline(
-    timers,
-    ms,
-    signal,
-    (deadline) =>
-      new Promise((resolve, reject) => {
-        if (deadline.aborted) resolve(undefined);
-        deadline.addEventListener('abort', () => resolve(undefined));
-        promise.then(resolve, reject);
-      }),
-  );
+  return withDeadline(timers, ms, signal, (deadline) => abortable(promise, deadline));
+}
+
+/**
+ * Waits for a promise, but resolves to `undefined` as soon as the signal aborts. The underlying
+ * work isn't cancelled.
+ */
+export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => resolve(undefined);
+    if (signal?.aborted === true) onAbort();
+    else signal?.addEventListener('abort', onAbort, { once: true });
+    void promise.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort));
+  });
 }
 
 /**

@@ -3,6 +3,7 @@ import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import {
+  abortable,
   after,
   backgroundTimers,
   delay,
@@ -64,9 +65,9 @@ describe('deadlines', () => {
     expect(done).not.toHaveBeenCalled();
     await vi.advanceTimersByTimeAsync(1);
     expect(done).toHaveBeenCalled();
-    const waiting = within(systemTimers, Infinity, never, caller.signal);
+    const waiting = abortable(never, caller.signal);
     caller.abort();
-    await Promise.all([waiting, within(systemTimers, Infinity, never, caller.signal)]);
+    await Promise.all([waiting, abortable(never, caller.signal)]);
   });
 
   it('withDeadline leaves no timer and no listener', async () => {

@@ -1,10 +1,5 @@
-import {
-  type AepEvent,
-  canonicalJson,
-  type Capture,
-  type JsonValue,
-  type WireEvent,
-} from '@aepkit/envelope';
+import type { AepEvent, Capture, JsonValue, WireEvent } from '@aepkit/envelope';
+import { canonicalJson } from '@aepkit/envelope/internal';
 
 /** One hook call of an agent. */
 export interface RecordedCall {

@@ -1,7 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 
-import { DEFAULT_MAX_BYTES, timeMs } from '@aepkit/envelope';
+import { timeMs } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 
 import { readError } from '../errors.js';
 import { type JsonlItem, JsonlReader } from '../jsonl-reader.js';

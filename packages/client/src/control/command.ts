@@ -2,7 +2,6 @@
 import {
   type AepEvent,
   type Capture,
-  captureRank,
   createId,
   isCommand,
   type JsonObject,
@@ -11,6 +10,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
 import { defined, isObject, own } from '@aepkit/utils';
 

@@ -1,5 +1,6 @@
 // Finds the command to which a later Event belongs: its ack, or an Event with its result.
-import { type AepEvent, dedupeKey, isAck, isCommand } from '@aepkit/envelope';
+import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
+import { isAck } from '@aepkit/envelope/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 /**

@@ -1,6 +1,7 @@
 // The target is the agent that receives a command. It has to answer with an ack within a time
 // limit, the ack window.
-import { type AepEvent, dedupeKey, isAck, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { isAck } from '@aepkit/envelope/internal';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { FieldSpec } from '@aepkit/taxonomy';
 import {

@@ -3,12 +3,11 @@
 import {
   type AepEvent,
   type Capture,
-  captureRank,
   dedupeKey,
-  isAck,
   isCommand,
   type WireEvent,
 } from '@aepkit/envelope';
+import { captureRank, isAck } from '@aepkit/envelope/internal';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 

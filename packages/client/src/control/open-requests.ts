@@ -1,14 +1,13 @@
 // Requests are the questions of agents. This file finds the open ones.
 import {
   type AepEvent,
-  canonicalJson,
   captureOf,
-  captureRank,
   comparePositions,
   dedupeKey,
   positionOf,
   type WireEvent,
 } from '@aepkit/envelope';
+import { canonicalJson, captureRank } from '@aepkit/envelope/internal';
 import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, own, ownString } from '@aepkit/utils';
 

@@ -1,4 +1,5 @@
-import { type JsonObject, parseJson } from '@aepkit/envelope';
+import type { JsonObject } from '@aepkit/envelope';
+import { parseJson } from '@aepkit/envelope/internal';
 import {
   defined,
   ignoreErrors,

@@ -1,4 +1,4 @@
-import { systemTimers, within } from '@aepkit/utils';
+import { abortable } from '@aepkit/utils';
 
 import { type AddressLookup, resolveTarget } from '../address.js';
 import type { ClientOptions } from '../client.js';
@@ -26,7 +26,7 @@ export function httpTarget(
   }));
   if (typeof target !== 'function') return target;
   return async (signal) => {
-    const found = await within(systemTimers, Infinity, target(), signal);
+    const found = await abortable(target(), signal);
     if (found === undefined) throw new ClientError('network', 'no address in time');
     return found;
   };

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '@aepkit/envelope';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 type Damage = 'invalid-utf8' | 'too-large';

@@ -1,16 +1,14 @@
 import {
   captureOf,
-  captureRank,
   comparePositions,
   dedupeKey,
-  isNextPosition,
-  lowestPositions,
   type Position,
   positionOf,
   type SeqPosition,
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
+import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/internal';
 import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { ResumeMode } from './resume-plan.js';

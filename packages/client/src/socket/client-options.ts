@@ -1,4 +1,5 @@
-import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import type { ErrorFrame, HelloFrame, Identity, Role } from '@aepkit/envelope/wire';
 import { backgroundTimers, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';

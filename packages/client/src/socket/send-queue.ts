@@ -1,4 +1,5 @@
-import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { isWireEvent } from '@aepkit/envelope/internal';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
 import {
   defined,

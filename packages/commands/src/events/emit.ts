@@ -4,13 +4,12 @@ import {
   CAPTURES,
   createId,
   EnvelopeError,
-  isAgentScoped,
-  isForeignEmitter,
   SEVERITIES,
   sourceUri,
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
+import { isAgentScoped, isForeignEmitter } from '@aepkit/envelope/internal';
 import { checkEmission } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';

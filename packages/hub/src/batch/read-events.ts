@@ -2,7 +2,8 @@
 import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
-import { DEFAULT_MAX_BYTES, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { parseEvent, type WireEvent } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { countJsonValues, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 

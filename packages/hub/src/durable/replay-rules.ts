@@ -2,12 +2,8 @@
 // same rules. A foreign-emitter Event, such as a command, has no position. It is stored at that of
 // its anchor: the highest Event of the session at its arrival. An evicted Event is still stored,
 // but too far back to be replayed.
-import {
-  comparePositions,
-  compareStored,
-  type SeqPosition,
-  type StoredPosition,
-} from '@aepkit/envelope';
+import { comparePositions, type SeqPosition, type StoredPosition } from '@aepkit/envelope';
+import { compareStored } from '@aepkit/envelope/internal';
 
 import type { Replayed } from '../event-log.js';
 

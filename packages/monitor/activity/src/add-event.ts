@@ -1,6 +1,7 @@
 // An activity is the summary of one session. Rows are its details, such as turns and calls. The
 // protocol calls a turn a "run".
-import { type AepEvent, epochOf, timeMs } from '@aepkit/envelope';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
+import { epochOf } from '@aepkit/envelope/internal';
 
 import {
   type Change,

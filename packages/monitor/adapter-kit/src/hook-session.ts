@@ -6,8 +6,8 @@ import {
   type Position,
   sourceUri,
   type WireEvent,
-  wireOwnEvent,
 } from '@aepkit/envelope';
+import { wireOwnEvent } from '@aepkit/envelope/internal';
 import {
   type EventInfo,
   isFinal,

@@ -3,7 +3,8 @@
 // ends. A run is a turn. A call is a tool call. A request is a question to a person. `none` is the
 // capture level without any `data`.
 import { UNREPORTED, type VendorName, vendorName } from '@aepkit/activity/vendor-events';
-import { captureRank, type WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import {
   ceilingOf,
   type OpenCall,

@@ -1,5 +1,6 @@
 // Opens and closes requests: the questions of an agent to a person.
-import { captureRank, digest, type JsonObject } from '@aepkit/envelope';
+import { digest, type JsonObject } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';
 import {
   ceilingOf,

@@ -1,6 +1,7 @@
 // An answer from elsewhere counts only when the agent shows its effect. Until then the session has
 // just the ack of the command, which says "going to try" (AEP-0004 §1).
-import { type AepEvent, canonicalJson, type Capture, type JsonObject } from '@aepkit/envelope';
+import type { AepEvent, Capture, JsonObject } from '@aepkit/envelope';
+import { canonicalJson } from '@aepkit/envelope/internal';
 import { isAllowing } from '@aepkit/preview';
 import { defined, own, ownString } from '@aepkit/utils';
 

@@ -1,6 +1,7 @@
 // The one change of stored Events: a copy of a higher capture level takes their place. Source, id
 // and position stay, as they do when an Event is lowered (AEP-0001 §8.2).
-import { captureOf, captureRank, parseStored } from '@aepkit/envelope';
+import { captureOf } from '@aepkit/envelope';
+import { captureRank, parseStored } from '@aepkit/envelope/internal';
 import { SEQUENCED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';

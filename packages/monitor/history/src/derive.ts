@@ -22,7 +22,8 @@ import {
   type SessionActivity,
   type Turn,
 } from '@aepkit/activity';
-import { type AepEvent, epochOf } from '@aepkit/envelope';
+import type { AepEvent } from '@aepkit/envelope';
+import { epochOf } from '@aepkit/envelope/internal';
 import { SEQUENCED } from '@aepkit/hub/durable';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';

@@ -1,6 +1,7 @@
 // A batch is the Events of one `append`. A group is the batches of one commit. The writer stores
 // groups in SQLite, in another thread.
-import { epochOf, timeMs, type WireEvent } from '@aepkit/envelope';
+import { timeMs, type WireEvent } from '@aepkit/envelope';
+import { epochOf } from '@aepkit/envelope/internal';
 import {
   type Admission,
   type CommittedBatch,

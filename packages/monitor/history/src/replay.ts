@@ -2,7 +2,8 @@
 // at the highest position of the session at its arrival. An Event is late if its session already
 // had `buffer` higher ones when it arrived. A `Read` is a generator. It yields `undefined` after
 // work that found no item, so that its caller can pause.
-import { lowestPositions, type SeqPosition } from '@aepkit/envelope';
+import type { SeqPosition } from '@aepkit/envelope';
+import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 import {
   ANCHORED,

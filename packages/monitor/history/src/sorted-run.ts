@@ -1,6 +1,7 @@
 // A run is a list of Events that one index returns in order. Reading a session merges its runs.
 // A session has one run for each source and each `kind` of position (`KINDS` in event-queries.ts).
-import { compareStored, type StoredPosition } from '@aepkit/envelope';
+import type { StoredPosition } from '@aepkit/envelope';
+import { compareStored } from '@aepkit/envelope/internal';
 import { START } from '@aepkit/hub/durable';
 
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';

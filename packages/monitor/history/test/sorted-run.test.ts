@@ -1,4 +1,4 @@
-import { compareStored } from '@aepkit/envelope';
+import { compareStored } from '@aepkit/envelope/internal';
 import { START } from '@aepkit/hub/durable';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

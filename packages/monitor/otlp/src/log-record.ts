@@ -2,13 +2,13 @@ import {
   type AepEvent,
   type Capture,
   captureOf,
-  captureRank,
   type JsonObject,
   SEVERITIES,
   type Severity,
   severityOf,
   timeMs,
 } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { parseTraceparent } from './span.js';

@@ -1,5 +1,5 @@
 // Entry of the thread that redacts. `Pipeline` starts it. Other files may import only its types.
-import { parseStored } from '@aepkit/envelope';
+import { parseStored } from '@aepkit/envelope/internal';
 import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { serveTasks } from '@aepkit/utils/threads';
 

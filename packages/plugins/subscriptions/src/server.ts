@@ -3,7 +3,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
-import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import { isCapture } from '@aepkit/envelope/internal';
 import { callbackSink, type Connection, HubError } from '@aepkit/hub';
 import { type Host, RouteError, type UpgradeHandler } from '@aepkit/plugin';
 import {

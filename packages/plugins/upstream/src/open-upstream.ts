@@ -8,7 +8,7 @@ import {
   type Discovery,
   type PositionStore,
 } from '@aepkit/client/http';
-import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { type Chain, type OwnChain, readChain } from './chain.js';

@@ -1,6 +1,7 @@
 // A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A
 // ceiling is the highest level allowed.
-import { type Capture, captureRank, CAPTURES, isCapture } from '@aepkit/envelope';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import { captureRank, isCapture } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 /** How much content Events may have. */

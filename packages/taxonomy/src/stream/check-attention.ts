@@ -1,11 +1,6 @@
 // Stream rules for `attention.*` Events, with which an agent asks a person and reports the answer.
-import {
-  type AepEvent,
-  captureOf,
-  captureRank,
-  comparePositions,
-  type JsonValue,
-} from '@aepkit/envelope';
+import { type AepEvent, captureOf, comparePositions, type JsonValue } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 
 import { type FormField, isChoice, isStructuralAnswer, parseForm } from '../form.js';

@@ -1,7 +1,8 @@
 // Stream rules within a session: the order of positions, starts and ends, and the acknowledgements
 // (acks) of commands. The `key` of a session includes its source. `nameKey` does not, because the
 // source of a command is its sender.
-import { type AepEvent, comparePositions, isAck, type JsonValue } from '@aepkit/envelope';
+import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
+import { isAck } from '@aepkit/envelope/internal';
 import { own } from '@aepkit/utils';
 
 import { type Check, quote, shorten, toMapKey, type UnitState } from './stream-state.js';

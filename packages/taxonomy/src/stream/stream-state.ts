@@ -1,10 +1,5 @@
-import {
-  type AepEvent,
-  CORE_ATTRIBUTES,
-  digest,
-  type JsonObject,
-  type SeqPosition,
-} from '@aepkit/envelope';
+import { type AepEvent, digest, type JsonObject, type SeqPosition } from '@aepkit/envelope';
+import { CORE_ATTRIBUTES } from '@aepkit/envelope/internal';
 import { BoundedMap, ignoreErrors, resolveLimits } from '@aepkit/utils';
 
 import type { FormField } from '../form.js';

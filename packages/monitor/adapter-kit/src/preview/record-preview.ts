@@ -1,6 +1,7 @@
 // Adds the preview to the record of a call that waits, and notes in its request where a person can
 // see all of the call. The collector accepts "allow" only from such a place.
-import { type Capture, captureRank, type JsonObject } from '@aepkit/envelope';
+import type { Capture, JsonObject } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import {
   type Block,
   BLOCK_TYPES,

@@ -5,7 +5,7 @@ import {
   type SessionCalls,
   STOP_REASON,
 } from '@aepkit/adapter-kit';
-import { after, backgroundTimers, systemTimers, within } from '@aepkit/utils';
+import { abortable, after, backgroundTimers } from '@aepkit/utils';
 
 import { readMessage } from './messages.js';
 
@@ -128,6 +128,6 @@ async function waitBeforeCall(
   { signal }: ExtensionContext,
 ): Promise<string | undefined> {
   // pi waits for a handler even after Esc, so the wait has to end with the turn.
-  const refusal = await within(systemTimers, Infinity, host.passPausePoint(session), signal);
+  const refusal = await abortable(host.passPausePoint(session), signal);
   return signal?.aborted === true ? STOP_REASON : refusal;
 }

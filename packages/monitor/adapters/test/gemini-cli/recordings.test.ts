@@ -1,4 +1,5 @@
-import { captureOf, captureRank } from '@aepkit/envelope';
+import { captureOf } from '@aepkit/envelope';
+import { captureRank } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 import { describe, expect, it } from 'vitest';
 

@@ -4,7 +4,8 @@ import { addAbortSignal } from 'node:stream';
 import type { Line } from '@aepkit/binding-jsonl/logs';
 import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents';
 import { CliError } from '@aepkit/commands';
-import { decodeUtf8, EnvelopeError } from '@aepkit/envelope';
+import { EnvelopeError } from '@aepkit/envelope';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, LineBuffer } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';

@@ -1,5 +1,6 @@
 import { exactJson } from '@aepkit/commands';
-import { parseEvent, parseJson } from '@aepkit/envelope';
+import { parseEvent } from '@aepkit/envelope';
+import { parseJson } from '@aepkit/envelope/internal';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -5,7 +5,8 @@ import {
   resolveCeilings,
 } from '@aepkit/adapter-kit';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
-import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import { isCapture } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 
 /** Settings for capture levels and redaction, from the collector or the environment of a hook. */

@@ -14,7 +14,8 @@ import {
   type ServerPrompt,
 } from '@aepkit/adapter-kit';
 import { type Agent, agentFolder } from '@aepkit/agents';
-import { type AepEvent, createIdFactory, type WireEvent } from '@aepkit/envelope';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { createIdFactory } from '@aepkit/envelope/internal';
 import type { Host } from '@aepkit/plugin';
 import { after, backgroundTimers } from '@aepkit/utils';
 

@@ -11,7 +11,8 @@ import {
 import { findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { bodyReader } from '@aepkit/binding-http';
-import { type Capture, isCapture } from '@aepkit/envelope';
+import type { Capture } from '@aepkit/envelope';
+import { isCapture } from '@aepkit/envelope/internal';
 import {
   type CaptureSettings,
   EXPECTS_JSON_HEADER,

@@ -1,0 +1,41 @@
+// Helpers shared with the other aepkit packages. They aren't public API, and may change in any
+// release.
+export { canonicalJson } from './digest.js';
+export { ENVELOPE_ERROR_CODES } from './errors.js';
+export {
+  CATEGORIES,
+  isAck,
+  isAgentScoped,
+  isForeignEmitter,
+  isSupportedVersion,
+  isVendorType,
+  isWireEvent,
+  SUPPORTED_VERSIONS,
+} from './event.js';
+export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
+export { createIdFactory } from './id.js';
+export {
+  captureRank,
+  DEFAULT_CAPTURE,
+  DEFAULT_SEVERITY,
+  isCapture,
+  isSeverity,
+  severityRank,
+} from './levels.js';
+export { parseStored, wireOwnEvent } from './parse-event.js';
+export {
+  decodeUtf8,
+  DEFAULT_MAX_BYTES,
+  DEFAULT_MAX_DEPTH,
+  isLargerThan,
+  parseJson,
+} from './parse-json.js';
+export {
+  compareStored,
+  DEFAULT_EPOCH,
+  epochOf,
+  headOf,
+  isNextPosition,
+  lowestPositions,
+} from './position.js';
+export { isRfc3339 } from './time.js';
