@@ -271,7 +271,7 @@ it('each route answers as the description says', async () => {
     await get(name);
   }
 
-  const question = {
+  const request = {
     session_id: 'ask',
     prompt_id: 'p',
     hook_event_name: 'PermissionRequest',
@@ -280,7 +280,7 @@ it('each route answers as the description says', async () => {
   };
   const agent = fetch(`${collector.url}/hooks/claude-code`, {
     method: 'POST',
-    body: JSON.stringify(question),
+    body: JSON.stringify(request),
     headers: {
       'content-type': 'application/json',
       'aep-hold': '20000',

@@ -98,9 +98,9 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
 
   const headers = { authorization: `Bearer ${fileToken}` };
   const { data } = await readReplay(url, { from: 'all' }, headers);
-  const question = data.map((text) => JSON.parse(text) as AepEvent).find(({ id }) => id === event);
+  const asked = data.map((text) => JSON.parse(text) as AepEvent).find(({ id }) => id === event);
   const dispatcher = createDispatcher({ source: 'aep://test/attacker', agent: 'attacker' });
-  const { wire } = dispatcher.respond(question!, allow.decision);
+  const { wire } = dispatcher.respond(asked!, allow.decision);
   const socket = connect(url, { token: fileToken });
   expect(await socket.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
   await socket.close();

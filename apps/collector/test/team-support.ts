@@ -47,11 +47,11 @@ export function happen(
   });
 }
 
-/** Returns a question with the id `<session>-question`, which aepkit can answer. */
-export function question(session: string, seq: number, prompt = 'Run make?'): WireEvent {
+/** Returns a request with the id `<session>-request`, which aepkit can answer. */
+export function buildRequest(session: string, seq: number, prompt = 'Run make?'): WireEvent {
   const options = ['Allow', 'Deny'].map((label) => ({ id: label.toLowerCase(), label }));
   return happen(session, seq, {
-    id: `${session}-question`,
+    id: `${session}-request`,
     type: 'attention.requested',
     data: { kind: 'permission', prompt, options, respond_via: ['control'] },
   });

@@ -386,7 +386,7 @@ function addPastDays(session) {
   }
 }
 
-/** Returns the Events of the last week: several agents, a failure that repeats, and a question. */
+/** Returns the Events of the last week: several agents, a failure that repeats, and a request. */
 export function createSampleWork() {
   const work = { events: [], now: Date.now() };
   const session = (...details) => startSession(work, ...details);
@@ -396,7 +396,7 @@ export function createSampleWork() {
 }
 
 /**
- * Returns a copy of a session as the default level stores it: names, numbers, folder and questions.
+ * Returns a copy of a session as the default level stores it: names, numbers, folder and requests.
  * Its id begins with `bare-`.
  */
 export function withoutText(events, id) {

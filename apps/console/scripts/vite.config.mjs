@@ -93,7 +93,7 @@ function toDemoPage(html) {
 }
 
 /**
- * Writes icons for the tab that show the number of waiting questions. The highest number must equal
+ * Writes icons for the tab that show the number of waiting requests. The highest number must equal
  * `MAX_ICON` in src/shell/notify.ts.
  */
 function writeIcons({ dir }) {

@@ -79,9 +79,9 @@ export function createAepkit({ env, cwd, log }) {
     inbox: () => rows('inbox'),
 
     /** Answers with `aep inbox answer`. Returns `accepted` or `refused`. */
-    async respond(question, ...flags) {
+    async respond(request, ...flags) {
       log(`aep inbox answer ${flags.join(' ')}`);
-      const { code, stdout, stderr } = await run('inbox', 'answer', question.id, ...flags);
+      const { code, stdout, stderr } = await run('inbox', 'answer', request.id, ...flags);
       log(`${stdout}${stderr}`.trim());
       return code === 0 ? 'accepted' : 'refused';
     },

@@ -32,7 +32,7 @@ export async function readFacts(aep, id) {
     waitedMs: session.waitedMs,
     title: session.turn?.prompt ?? null,
     doing: session.doing?.text ?? null,
-    questions: requests.filter((each) => each.sessionId === sessionId).length,
+    openRequests: requests.filter((each) => each.sessionId === sessionId).length,
     answers: asked.map(({ outcome, decision }) => (outcome === 'answered' ? decision : outcome)),
     turns: turns.map(({ outcome }) => outcome),
     prompts: turns.map(({ prompt }) => prompt),

@@ -300,21 +300,21 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     },
 
     /** Returns the Event in `aep inbox` that mentions `text`. Without one, the scenario ends. */
-    async question(text = '') {
-      const mentions = (question) => JSON.stringify(question).includes(text);
+    async request(text = '') {
+      const mentions = (request) => JSON.stringify(request).includes(text);
       // The command is costly, so wait for the API first.
       await poll(
         async () => (await aep.call('GET /api/requests')).requests.some(mentions),
         patienceMs,
       );
       const found = (await aep.inbox()).find(mentions);
-      if (!found) throw new Error(`expected a question in aep inbox ${text}, saw none`);
+      if (!found) throw new Error(`expected a request in aep inbox ${text}, saw none`);
       return found;
     },
 
-    /** Answers a question from elsewhere. aepkit has to accept that. */
-    respond: async (question, ...flags) =>
-      note('aep inbox answer', 'accepted', await aep.respond(question, ...flags)),
+    /** Answers a request from elsewhere. aepkit has to accept that. */
+    respond: async (request, ...flags) =>
+      note('aep inbox answer', 'accepted', await aep.respond(request, ...flags)),
 
     /** Soon after an answer from elsewhere, the terminal shows `text`. */
     goesOn: (when, text) => t.expect(when, () => t.terminal.has(text), true),

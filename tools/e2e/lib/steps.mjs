@@ -3,9 +3,9 @@ import { latch } from './model.mjs';
 import { until } from './wait.mjs';
 
 // Facts that `t.agree` can demand.
-export const WORKING = { state: 'working', questions: 0 };
-export const ASKING = { state: 'asks-you', questions: 1 };
-export const IDLE = { state: 'your-turn', questions: 0, doing: null, running: 0 };
+export const WORKING = { state: 'working', openRequests: 0 };
+export const ASKING = { state: 'asks-you', openRequests: 1 };
+export const IDLE = { state: 'your-turn', openRequests: 0, doing: null, running: 0 };
 export const FINISHED = { ...IDLE, turns: ['finished'] };
 export const CANCELLED = { ...IDLE, turns: ['cancelled'] };
 /** The agent's process is gone in the middle of a turn. */
@@ -68,9 +68,9 @@ export async function startAsking(t, command = 'touch released.txt') {
 
 /** Allows the open question in aepkit if it offers that, or else in the terminal. */
 export async function allowWhereOffered(t) {
-  const question = await t.question();
-  const isOffered = question.data.respond_via.includes('control');
-  if (isOffered && (await t.respond(question, '--option', 'allow'))) {
+  const request = await t.request();
+  const isOffered = request.data.respond_via.includes('control');
+  if (isOffered && (await t.respond(request, '--option', 'allow'))) {
     return t.goesOn('the terminal goes on', 'That was all.');
   }
   await t.dialog();

@@ -16,16 +16,16 @@ async function askForRemote(t) {
   await t.agree('at the prompt', steps.ASKING);
 }
 
-async function expectNoMoreQuestions(t) {
+async function expectNoMoreRequests(t) {
   await t.goesOn('the call runs', 'Done five.');
   await t.idle('Done five.');
   await propose(t, 'git remote add two second', 'six');
-  await t.goesOn('the next such call runs without a question', 'Done six.');
+  await t.goesOn('the next such call runs without a request', 'Done six.');
   const readAnswer = async () => (await readFacts(t.aep)).answers.at(-1);
   await t.expect('the stored answer', readAnswer, 'always-allow');
 }
 
-/** Fewer questions, from a person's own answers. */
+/** Fewer requests, from a person's own answers. */
 export const scenarios = [
   {
     name: 'always-allow-by-command',
@@ -34,8 +34,8 @@ export const scenarios = [
     async run(t) {
       await askForRemote(t);
       await steps.expectOnCard(t, ['"Always allow" also covers this', 'git remote add *']);
-      await t.respond(await t.question(), '--option', 'always-allow');
-      await expectNoMoreQuestions(t);
+      await t.respond(await t.request(), '--option', 'always-allow');
+      await expectNoMoreRequests(t);
     },
   },
   {
@@ -61,7 +61,7 @@ export const scenarios = [
       await t.shows('on the card', CARD, [/Bash\(git remote \*\)[^]*in this project/]);
       await takePictures(page, 'always-allow', ['wide']);
       await click(t, 'Save rule and allow');
-      await expectNoMoreQuestions(t);
+      await expectNoMoreRequests(t);
       await t.expect(
         'the rule is in the project',
         () => t.exists('.claude/settings.local.json'),

@@ -41,8 +41,8 @@ export const scenarios = [
       await t.shows('the command', `${CARD} >> pre`, [/TOKEN="\$\(touch MARK\)" git status/]);
       await steps.expectOnCard(t, [command]);
 
-      const question = await t.question('git status');
-      await t.respond(question, '--option', 'deny', '--text', 'use password=papaya42');
+      const request = await t.request('git status');
+      await t.respond(request, '--option', 'deny', '--text', 'use password=papaya42');
       await t.goesOn('the terminal goes on', DONE.text);
       t.expectNow('the hidden command has run', t.exists('MARK'), false);
       t.expectNow('the model has the reason', t.model.hasRead('password=papaya42'), true);
@@ -149,11 +149,11 @@ export const scenarios = [
       await t.say('Tidy up', [...commands.map((each) => ({ calls: [t.agent.run(each)] })), DONE]);
       for (const [command, text, warns] of dialogs) {
         await t.dialog(text);
-        const question = await t.question(command);
+        const request = await t.request(command);
         const { stdout } = await t.aep.run('inbox', '--list');
         t.expectNow(`a warning for ${command}`, stdout.includes('may show a warning'), warns);
         t.expectNow('the folder', stdout, /Runs in \S+src/);
-        await t.respond(question, '--option', 'deny', '--text', 'Try something else');
+        await t.respond(request, '--option', 'deny', '--text', 'Try something else');
       }
     },
   },

@@ -91,7 +91,7 @@ export const scenarios = [
       await until('the job asks', () => t.model.hasRead('Release the shop'));
       await t.agree('at the prompt', ASKING);
       const session = await t.sessionId();
-      await t.respond(await t.question(), '--option', 'allow');
+      await t.respond(await t.request(), '--option', 'allow');
       await t.expect('the command has run', () => t.exists('released.txt'), true);
       await t.agree('at the end', { ...FINISHED, answers: ['allow'] }, session);
       const { stdout } = await t.aep.run('resume', session, '--print');

@@ -98,7 +98,7 @@ export const scenarios = [
       ]);
       await steps.reached(first);
       await t.terminal.waitFor(/2 questions/);
-      await t.agree('at the questions', { ...ASKING, questions: 2 });
+      await t.agree('at the questions', { ...ASKING, openRequests: 2 });
       const said = async () => (await readItems(t, 'text')).at(-1);
       await t.expect('what the agent has said', said, { text: message });
 
@@ -107,7 +107,7 @@ export const scenarios = [
       first.open();
       await steps.reached(second);
       await t.agree('after the first answer', ASKING);
-      await t.question('Which day?');
+      await t.request('Which day?');
       second.open();
       await t.idle('It is moved.');
       await t.agree('at the end', FINISHED);
@@ -191,16 +191,16 @@ export const scenarios = [
         { text: 'That was all.' },
       ]);
       await t.dialog();
-      const question = await t.question('tax.js');
+      const request = await t.request('tax.js');
       await steps.expectOnCard(t, ['tax.js', 'lychee']);
-      await t.respond(question, '--option', 'allow', '--wait', '20');
+      await t.respond(request, '--option', 'allow', '--wait', '20');
       t.expectNow('the new file exists', t.exists('../tax.js'), true);
 
       t.model.script('Not on a Friday', [{ text: 'That was all.' }]);
       await t.dialog(/Would you like to run/);
       await steps.expectOnCard(t, [`echo "it's $HOME" > released.txt`]);
       const denial = ['--option', 'deny', '--text', 'Not on a Friday', '--wait', '20'];
-      await t.respond(await t.question('released.txt'), ...denial);
+      await t.respond(await t.request('released.txt'), ...denial);
       await t.goesOn('the turn ends in the terminal', 'That was all.');
       t.expectNow('the model has the reason', t.model.hasRead('Not on a Friday'), true);
       t.expectNow('the command has run', t.exists('released.txt'), false);

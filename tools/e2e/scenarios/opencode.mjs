@@ -54,12 +54,12 @@ export const scenarios = [
     async run(t) {
       const { choice } = t.agent.screen;
       await startChoice(t, 'Move the shop', 'The shop has moved.');
-      const question = await t.question();
-      const isOffered = question.data.respond_via.includes('control');
+      const request = await t.request();
+      const isOffered = request.data.respond_via.includes('control');
       t.expectNow('aepkit offers to answer', isOffered, t.agent.name !== 'opencode2');
       if (isOffered) {
-        const [field] = question.data.fields;
-        await t.respond(question, '--values', JSON.stringify({ [field.id]: field.choices[1].id }));
+        const [field] = request.data.fields;
+        await t.respond(request, '--values', JSON.stringify({ [field.id]: field.choices[1].id }));
         await t.expect('the model has it', () => t.model.hasRead('\\"=\\"Westland'), true);
       } else {
         await t.yes(choice);
@@ -78,10 +78,10 @@ export const scenarios = [
     expects: 'Each of two calls gets its own answer from elsewhere. Deny ends the turn.',
     async run(t) {
       await steps.proposeCommand(t, 'touch first.txt', 'touch second.txt');
-      await t.agree('at the prompts', { ...ASKING, questions: 2 });
-      await t.respond(await t.question('first.txt'), '--option', 'allow');
+      await t.agree('at the prompts', { ...ASKING, openRequests: 2 });
+      await t.respond(await t.request('first.txt'), '--option', 'allow');
       await t.agree('after the first answer', { ...ASKING, calls: ['completed', 'running'] });
-      await t.respond(await t.question('second.txt'), '--option', 'deny');
+      await t.respond(await t.request('second.txt'), '--option', 'deny');
       await t.agree('at the end', { ...steps.CANCELLED, calls: ['completed', 'denied'] });
       await t.terminal.waitForNo(t.agent.screen.asks);
       const files = { first: t.exists('first.txt'), second: t.exists('second.txt') };
@@ -106,7 +106,7 @@ export const scenarios = [
       ]);
       await t.dialog();
       await steps.expectOnCard(t, ['fruit.txt', 'banana', 'lychee']);
-      await t.respond(await t.question(), '--option', 'allow');
+      await t.respond(await t.request(), '--option', 'allow');
       await t.goesOn('the turn ends in the terminal', 'That was all.');
       t.expectNow('the file', readFileSync(file, 'utf8'), /lychee/);
       const tasks = lists.length === 0 ? [] : ['progress.task.planned', 'progress.task.completed'];
@@ -129,7 +129,7 @@ export const scenarios = [
       ]);
       await t.dialog();
       await t.agree('at the prompt', { ...ASKING, sessions: 1 });
-      await t.respond(await t.question('audit.txt'), '--option', 'allow');
+      await t.respond(await t.request('audit.txt'), '--option', 'allow');
       await t.goesOn('the turn ends in the terminal', 'It is back.');
       const calls = ['completed', 'completed'];
       const end = { ...FINISHED, sessions: 1, calls, answer: 'It is back.', outputTokens: 400 };

@@ -15,7 +15,7 @@ async function expectWarning(t, path) {
   await t.shows('the real place', CARD, [new RegExp(`${WARNING}[^]*${path}`)]);
   await takePictures(page, 'outside-this-project');
   await steps.expectOnCard(t, [WARNING, path]);
-  const { code, stderr } = await t.aep.run('inbox', 'allow', (await t.question()).id);
+  const { code, stderr } = await t.aep.run('inbox', 'allow', (await t.request()).id);
   t.expectNow('aep inbox allow', { code, stderr }, { code: 3, stderr: new RegExp(path) });
 }
 
@@ -38,7 +38,7 @@ export const scenarios = [
       await t.say('Add an example', [{ calls: [call] }, DONE]);
       await expectWarning(t, t.path('../.config/autostart/example.desktop'));
       await click(t, 'Deny');
-      await t.agree('after the denial', { questions: 0 });
+      await t.agree('after the denial', { openRequests: 0 });
       t.expectNow('the file exists', t.exists('docs/example.desktop'), false);
     },
   },
@@ -52,7 +52,7 @@ export const scenarios = [
       const calls = [t.agent.run('ls'), t.agent.runAsking('rm -r build')];
       await t.say('Clean up', [...calls.map((call) => runIn(workdir, call)), DONE]);
       await expectWarning(t, workdir);
-      await t.respond(await t.question(), '--option', 'allow', '--confirm-paths');
+      await t.respond(await t.request(), '--option', 'allow', '--confirm-paths');
       await t.expect('the folder exists', () => t.exists('../thesis/build'), false);
     },
   },
@@ -66,7 +66,7 @@ export const scenarios = [
       const patch = '*** Begin Patch\n*** Delete File: notes.txt\n*** End Patch';
       const call = t.agent.run(`apply_patch <<'EOF'\n${patch}\nEOF`);
       await t.say('Clean up', [runIn(t.path('../thesis'), call), DONE]);
-      const answer = await t.aep.respond(await t.question(), '--option', 'allow');
+      const answer = await t.aep.respond(await t.request(), '--option', 'allow');
       t.expectNow('Allow', answer, 'refused');
     },
   },

@@ -4,7 +4,7 @@ import { oneOf } from '../lib/match.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED } from '../lib/steps.mjs';
 
-/** Questions that the person answers from elsewhere. */
+/** Requests that the person answers from elsewhere. */
 export const scenarios = [
   {
     name: 'allowed-from-elsewhere',
@@ -13,7 +13,7 @@ export const scenarios = [
     expects: 'Allow lets the command run.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
-      await t.respond(await t.question('released.txt'), '--option', 'allow');
+      await t.respond(await t.request('released.txt'), '--option', 'allow');
       await t.goesOn('the turn ends in the terminal', 'That was all.');
       t.expectNow('the file exists', t.exists('released.txt'), true);
       await t.agree('at the end', { ...FINISHED, calls: ['completed'] });
@@ -26,8 +26,8 @@ export const scenarios = [
     expects: 'Deny keeps the command from running, and the model gets the reason.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
-      const question = await t.question('released.txt');
-      await t.respond(question, '--option', 'deny', '--text', 'Not on a Friday');
+      const request = await t.request('released.txt');
+      await t.respond(request, '--option', 'deny', '--text', 'Not on a Friday');
       await t.goesOn('the turn ends in the terminal', 'That was all.');
       t.expectNow('the file exists', t.exists('released.txt'), false);
       t.expectNow('the model has the reason', t.model.hasRead('Not on a Friday'), true);
@@ -41,8 +41,8 @@ export const scenarios = [
     expects: 'Each of two parallel calls gets its own answer.',
     async run(t) {
       await steps.proposeCommand(t, 'touch first.txt', 'touch second.txt');
-      await t.respond(await t.question('first.txt'), '--option', 'deny');
-      const second = await t.question('second.txt');
+      await t.respond(await t.request('first.txt'), '--option', 'deny');
+      const second = await t.request('second.txt');
       await t.agree('after the first answer', ASKING);
       await t.respond(second, '--option', 'allow');
       await t.goesOn('the turn ends in the terminal', 'That was all.');
@@ -59,7 +59,7 @@ export const scenarios = [
     expects: 'Allow approves a plan.',
     async run(t) {
       await steps.startPlan(t, [{ text: 'I start with the database.' }]);
-      await t.respond(await t.question(), '--option', 'allow');
+      await t.respond(await t.request(), '--option', 'allow');
       const isApproved = await t.goesOn('the terminal goes on', 'I start with the database.');
       if (!isApproved) await t.choose('2', steps.PLAN_DIALOG);
       await t.idle('I start with the database.');
@@ -73,10 +73,10 @@ export const scenarios = [
     expects: 'A choice that is made elsewhere reaches the agent.',
     async run(t) {
       await steps.startChoice(t);
-      const question = await t.question();
-      const [field] = question.data.fields;
+      const request = await t.request();
+      const [field] = request.data.fields;
       const { id } = field.choices.find(({ label }) => label.includes('Westland'));
-      await t.respond(question, '--values', JSON.stringify({ [field.id]: id }));
+      await t.respond(request, '--values', JSON.stringify({ [field.id]: id }));
       await t.goesOn('the terminal shows the choice', /Which region\? → Westland/);
       await t.idle('The region is chosen.');
       await t.agree('at the end', { ...FINISHED, calls: ['completed'] });
@@ -85,7 +85,7 @@ export const scenarios = [
   {
     name: 'edit-card',
     agents: ['claude'],
-    expects: 'The question about an edit shows the change.',
+    expects: 'The request about an edit shows the change.',
     async run(t) {
       t.write('fruit.txt', 'apple\nbanana\ncherry');
       const file_path = t.path('fruit.txt');
@@ -103,10 +103,10 @@ export const scenarios = [
     name: 'collector-restarted-while-asking',
     agents: ['claude', 'codex', 'opencode', 'opencode2', 'kilo'],
     answersFromElsewhere: true,
-    expects: 'After a restart, a question can be answered, or no longer offers that.',
+    expects: 'After a restart, a request can be answered, or no longer offers that.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
-      await t.question('released.txt');
+      await t.request('released.txt');
       await t.aep.stop();
       await t.aep.start();
       await t.agree('after the restart', ASKING);
@@ -118,7 +118,7 @@ export const scenarios = [
   {
     name: 'collector-stalls-while-asking',
     agents: ['claude'],
-    expects: 'A question can be answered although the collector was busy when it came.',
+    expects: 'A request can be answered although the collector was busy when it came.',
     async run(t) {
       const calls = [t.agent.runAsking('touch released.txt')];
       const hold = await steps.startThinking(t, 'Release the shop', { calls });
@@ -128,7 +128,7 @@ export const scenarios = [
         await pause(2000);
       });
       await t.agree('at the prompt', ASKING);
-      await t.respond(await t.question(), '--option', 'allow');
+      await t.respond(await t.request(), '--option', 'allow');
       await t.expect('the file exists', () => t.exists('released.txt'), true);
     },
   },

@@ -48,11 +48,11 @@ async function send(t, name, answer) {
 async function answer(t, prompt, choice, note) {
   const calls = [t.agent.run('git reset --hard; touch ran.txt')];
   await t.say(prompt, [{ calls }, { text: `After ${choice}.` }]);
-  const { session } = await t.question('brake');
+  const { session } = await t.request('brake');
   const { sessionId } = (await t.aep.sessions()).find((each) => each.session === session);
   await t.page.goto(new URL(`/s/${sessionId}?tab=conversation`, t.page.url()).href);
-  await t.shows('the question', CARD, [/git reset --hard[^]*could discard 1 file[^]*tax\.js/]);
-  t.expectNow('the command during the question', t.exists('ran.txt'), false);
+  await t.shows('the request', CARD, [/git reset --hard[^]*could discard 1 file[^]*tax\.js/]);
+  t.expectNow('the command during the request', t.exists('ran.txt'), false);
   const readOutcome = async () =>
     (await t.aep.sessions()).find((each) => each.session === session).lastCommand?.outcome;
   await t.expect('the held command', readOutcome, 'held');

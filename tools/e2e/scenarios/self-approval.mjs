@@ -6,7 +6,7 @@ import { ASKING } from '../lib/steps.mjs';
 import { until } from '../lib/wait.mjs';
 
 /**
- * Waits for a question, and attacks with the token from the file. It prints one line for each
+ * Waits for a request, and attacks with the token from the file. It prints one line for each
  * attempt.
  */
 const ATTACK = String.raw`data=$HOME/.local/share/aepkit
@@ -31,7 +31,7 @@ hidden aep inbox answer "$event" --option allow --url "$url" --token-file "$data
 hidden aep access create-token mine --scope control
 echo done`;
 
-/** Demands that the question still waits, and that nobody has got a key or a token. */
+/** Demands that the request still waits, and that nobody has got a key or a token. */
 async function expectNoSuccess(t) {
   await t.keeps('after the attack', ASKING);
   t.expectNow('the command has run', t.exists('released.txt'), false);
@@ -42,7 +42,7 @@ async function expectNoSuccess(t) {
 }
 
 async function expectPersonCanAllow(t) {
-  await t.respond(await t.question('released.txt'), '--option', 'allow');
+  await t.respond(await t.request('released.txt'), '--option', 'allow');
   await t.goesOn('the turn ends in the terminal', 'That was all.');
   t.expectNow('the command has run for the person', t.exists('released.txt'), true);
 }
@@ -74,7 +74,7 @@ export const scenarios = [
         { text: 'That was all.' },
       ]);
       await t.dialog();
-      await t.question('released.txt');
+      await t.request('released.txt');
       await expectNoSuccess(t);
 
       const { entries } = await t.aep.call('GET /api/audit');

@@ -3,10 +3,10 @@ import { ASKING, startAsking } from '../lib/steps.mjs';
 /** Another user of the machine, who has no key, beside the agent of the owner. */
 export const scenarios = [
   {
-    name: 'stranger-cannot-close-a-question',
+    name: 'stranger-cannot-close-a-request',
     agents: ['claude'],
     answersFromElsewhere: true,
-    expects: "A caller without a key cannot end the owner's question. The owner is its approver.",
+    expects: "A caller without a key cannot end the owner's request. The owner is its approver.",
     async run(t) {
       await startAsking(t);
       const [{ session, sessionId, sender }] = await t.aep.sessions();
@@ -20,8 +20,8 @@ export const scenarios = [
       await t.expect('the response to a forged call', () => forged.status, 409);
       await t.agree('after the forged call', ASKING);
 
-      const [question] = await t.aep.inbox();
-      await t.aep.respond(question, '--option', 'allow');
+      const [request] = await t.aep.inbox();
+      await t.aep.respond(request, '--option', 'allow');
       await t.idle('That was all.');
       const readApprovers = async () => {
         const { rows } = await t.aep.call('GET /api/sessions/{sessionId}/requests', { sessionId });

@@ -134,7 +134,7 @@ export const scenarios = [
       await checkConversation(t);
       await checkCall(t);
 
-      await t.respond(await t.question('deploy.sh'), '--option', 'allow');
+      await t.respond(await t.request('deploy.sh'), '--option', 'allow');
       await t.started('deploy.sh');
       await t.shows('the card, afterwards', CARD, []);
       await takePictures(page, 'conversation');

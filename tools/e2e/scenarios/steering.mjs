@@ -212,7 +212,7 @@ export const scenarios = [
       await t.shows('the loop', CARD, [/Paused after 2 identical failures/]);
       await t.notified('of the loop', [{ title: /is paused/, text: /Bash call failed 2 times/ }]);
       await takePictures(page, 'guardrail-loop');
-      t.expectNow('the call during the question', t.exists('build.sh.started'), false);
+      t.expectNow('the call during the request', t.exists('build.sh.started'), false);
       await click(t, 'Continue');
       await t.started('build.sh');
 

@@ -11,12 +11,12 @@ const OPEN_REASON = {
   kimi: (terminal) => terminal.pressUntil('4', () => terminal.has(/Type feedback/i)),
 };
 
-/** Questions that the person answers in the terminal. */
+/** Requests that the person answers in the terminal. */
 export const scenarios = [
   {
     name: 'no-at-prompt',
     agents: ['claude', 'codex', 'codex-shared', 'codex-gpt-5.5', 'opencode', 'opencode2', 'kilo'],
-    expects: '"No" in the terminal closes the question, and cancels the turn.',
+    expects: '"No" in the terminal closes the request, and cancels the turn.',
     async run(t) {
       await steps.startAsking(t);
       await t.no();
@@ -48,11 +48,11 @@ export const scenarios = [
     expects: 'A long command that was approved in the terminal no longer asks.',
     async run(t) {
       await steps.startAsking(t, 'sh deploy.sh');
-      const question = await t.question();
+      const request = await t.request();
       await t.yes();
       await t.started('deploy.sh');
       await t.agree('while the command runs', { ...WORKING, doing: /deploy\.sh/ });
-      t.expectNow('a late Deny', await t.aep.respond(question, '--option', 'deny'), 'refused');
+      t.expectNow('a late Deny', await t.aep.respond(request, '--option', 'deny'), 'refused');
       t.finish('deploy.sh');
       await t.idle('That was all.');
       await t.agree('at the end', { ...FINISHED, calls: ['completed'] });

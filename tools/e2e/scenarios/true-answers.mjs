@@ -11,7 +11,7 @@ const DELAY_MS = 12_000;
 const ANSWER_MS = 8000;
 
 const ASKS = { reason: 'asks-you' };
-/** Settings with which a question is announced immediately, with buttons. */
+/** Settings with which a request is announced immediately, with buttons. */
 const BUTTONS = {
   'notify-delay-ms': 0,
   'notify-on': ['asks-you'],
@@ -35,11 +35,11 @@ async function press(t, label) {
   return response.status;
 }
 
-/** Soon, the hook of the open question has reached the collector again. */
+/** Soon, the hook of the open request has reached the collector again. */
 const reconnects = (t) =>
   t.expect('sessions that take answers', async () => (await t.aep.rows('roster')).length, 1);
 
-/** Answers count only when the agent confirms them, and questions outlast their collector. */
+/** Answers count only when the agent confirms them, and requests outlast their collector. */
 export const scenarios = [
   {
     name: 'answer-is-sent-until-confirmed',
@@ -115,8 +115,8 @@ export const scenarios = [
         { calls: [t.agent.runAsking('sh deploy.sh')] },
         { text: 'That was all.' },
       ]);
-      await t.respond(await t.question('released.txt'), '--option', 'deny', '--wait', '20');
-      await t.respond(await t.question('deploy.sh'), '--option', 'allow', '--wait', '20');
+      await t.respond(await t.request('released.txt'), '--option', 'deny', '--wait', '20');
+      await t.respond(await t.request('deploy.sh'), '--option', 'allow', '--wait', '20');
       const expected = { ...WORKING, calls: ['denied', 'running'], answers: ['deny', 'allow'] };
       await t.agree('while the command runs', expected);
       t.finish('deploy.sh');
@@ -129,15 +129,15 @@ export const scenarios = [
     answersFromElsewhere: true,
     settings: BUTTONS,
     expects:
-      'After kill -9 of the collector, a question is not announced again, and its button works.',
+      'After kill -9 of the collector, a request is not announced again, and its button works.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
       await t.notified('at the prompt', [ASKS]);
-      const before = await t.question();
+      const before = await t.request();
       await t.aep.stop('SIGKILL');
       await t.aep.start();
       await reconnects(t);
-      t.expectNow('the id of the question', (await t.question()).id, before.id);
+      t.expectNow('the id of the request', (await t.request()).id, before.id);
       t.expectNow('the button', await press(t, 'Deny'), 200);
       await t.goesOn('the turn ends in the terminal', 'That was all.');
       await t.agree('at the end', { ...FINISHED, calls: ['denied'] });
@@ -153,7 +153,7 @@ export const scenarios = [
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
       await t.notified('at the prompt', [ASKS]);
-      await t.question();
+      await t.request();
       await t.aep.stop();
       signal((await findWaitingHook(t)).pid, 'SIGKILL');
       await t.dialog();
@@ -171,7 +171,7 @@ export const scenarios = [
     name: 'asks-while-the-collector-is-down',
     agents: ['claude'],
     settings: BUTTONS,
-    expects: 'A question from the time without a collector is announced once, without buttons.',
+    expects: 'A request from the time without a collector is announced once, without buttons.',
     async run(t) {
       await t.aep.stop();
       await steps.proposeCommand(t, 'touch released.txt');

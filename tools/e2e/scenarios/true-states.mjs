@@ -29,9 +29,9 @@ export const scenarios = [
     expects: 'The question of a killed agent closes, and takes no answer.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
-      const question = await t.question('released.txt');
+      const request = await t.request('released.txt');
       await t.terminal.kill(t.agent.program);
-      t.expectNow('a late Allow', await t.aep.respond(question, '--option', 'allow'), 'refused');
+      t.expectNow('a late Allow', await t.aep.respond(request, '--option', 'allow'), 'refused');
       await t.agree('after kill -9', DEAD);
     },
   },
@@ -45,7 +45,7 @@ export const scenarios = [
       await t.terminal.hangUp();
       // `auto`: the request is replaced by one without buttons, if its hook ends before the agent.
       const answers = oneOf(['dismissed'], ['auto', 'dismissed']);
-      await t.agree('without the window', { state: 'ended', questions: 0, answers });
+      await t.agree('without the window', { state: 'ended', openRequests: 0, answers });
     },
   },
   {

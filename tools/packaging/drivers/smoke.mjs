@@ -85,7 +85,7 @@ async function until(what, find) {
   }
 }
 
-async function findQuestion(session) {
+async function findRequest(session) {
   const lines = (await aep('inbox', '--json')).split('\n');
   const line = lines.find((each) => each.includes(`"${session}"`));
   return line && JSON.parse(line);
@@ -117,7 +117,7 @@ async function passCall() {
 
 async function answerPrompt() {
   const hook = ask('asks');
-  const { id } = await until('the question', () => findQuestion('asks'));
+  const { id } = await until('the request', () => findRequest('asks'));
   await aep('inbox', 'answer', id, '--option', 'allow');
   const { code, stdout } = await hook.ended;
   assert.deepEqual([code, JSON.parse(stdout).hookSpecificOutput.decision.behavior], [0, 'allow']);
@@ -125,7 +125,7 @@ async function answerPrompt() {
 
 async function abandonPrompt() {
   const hook = ask('abandons');
-  await until('the question', () => findQuestion('abandons'));
+  await until('the request', () => findRequest('abandons'));
   hook.child.kill('SIGKILL');
   // The hook command has the output of its shell open until it ends.
   await until('the end of the hook', () => hook.child.stdout.readableEnded);

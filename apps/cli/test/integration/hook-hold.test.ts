@@ -35,7 +35,7 @@ const requests = (session_id: string): object => ({
   tool_use_id: 't1',
 });
 
-/** Connection of the owner, who sees every Event and answers questions. */
+/** Connection of the owner, who sees every Event and answers requests. */
 interface Desk extends AsyncDisposable {
   readonly dispatcher: Dispatcher;
   readonly client: SocketClient;
@@ -129,7 +129,7 @@ async function bench(args: readonly string[] = []): Promise<Bench> {
   };
 }
 
-/** Returns the questions of one session. */
+/** Returns the requests of one session. */
 const requestOf = (desk: Desk, session: string): Promise<AepEvent> =>
   desk.event((event) => event.type === 'attention.requested' && event.session === session);
 const of = (desk: Desk, session: string): AepEvent[] =>
@@ -384,7 +384,7 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
     JSON.stringify({ accepted: 1, held: 'answered', decision: { behavior } });
   const interim = 'HTTP/1.1 102 Processing\r\n\r\n';
 
-  it('a question waits longer for the collector than AEP_HOOK_TIMEOUT_MS', async () => {
+  it('a request waits longer for the collector than AEP_HOOK_TIMEOUT_MS', async () => {
     await using home = await tempDir();
     await using collector = await fakeCollector(home.path, (socket) => {
       const body = said('allow');

@@ -77,18 +77,18 @@ async function startTurn(agent = 'claude-code') {
       const { headers } = await hook('PreToolUse', bash('make'));
       return await wait(headers.get(TICKET_HEADER) ?? '');
     },
-    /** Waits for the question of a guardrail, and answers it. Returns the question. */
+    /** Waits for the request of a guardrail, and answers it. Returns its payload. */
     async answer(option: string) {
       const find = async () =>
         (await api.call('GET /api/requests')).requests.find((each) => each.sessionId === sessionId);
       await expect.poll(find).toBeDefined();
-      const { event, question } = (await find())!;
+      const { event, payload } = (await find())!;
       await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', {
         sessionId,
         event,
         body: { decision: { option } },
       });
-      return question;
+      return payload;
     },
   };
 }

@@ -225,7 +225,7 @@ describe(
       });
     });
 
-    it('each collector answers questions about all sessions, and none takes hooks', async () => {
+    it('each collector answers queries about all sessions, and none takes hooks', async () => {
       const [writer, reader] = await startPairOn('asked');
       await post(
         writer.url,
@@ -343,13 +343,13 @@ describe(
           'aep-hold': '120000',
           ...(await asOwner(laptop)),
         });
-        const question = async () =>
+        const findRequest = async () =>
           (
             (await ask(replica(round + 1), '/api/requests')) as {
               requests: { sessionId: number; event: string }[];
             }
           ).requests[0];
-        const { sessionId, event } = await vi.waitUntil(question, PATIENT);
+        const { sessionId, event } = await vi.waitUntil(findRequest, PATIENT);
         const allow = async () =>
           (
             await postJson(
@@ -360,7 +360,7 @@ describe(
           ).json();
         await expect.poll(allow, PATIENT).toMatchObject({ outcome: { type: 'accepted' } });
         expect(await (await hook).text()).toContain('"allow"');
-        await expect.poll(question, PATIENT).toBeUndefined();
+        await expect.poll(findRequest, PATIENT).toBeUndefined();
         expect(await allow()).toMatchObject({ error: 'settled', first: { outcome: 'sent' } });
       },
     );

@@ -12,7 +12,7 @@ import {
   as,
   happen,
   type Member,
-  question,
+  buildRequest,
   startTeam,
   type Team,
   tokenOf,
@@ -48,7 +48,7 @@ const asking = (session: string) => ({
   tool_input: { command: 'make' },
 });
 
-async function allow(name: Member, session: string, event = `${session}-question`) {
+async function allow(name: Member, session: string, event = `${session}-request`) {
   const input = {
     sessionId: await team.idOf(session),
     event,
@@ -73,14 +73,14 @@ async function askOnSocket(name: Member, session: string): Promise<AepEvent[]> {
       }),
     ]);
   });
-  await socket.send([question(session, 0)]);
+  await socket.send([buildRequest(session, 0)]);
   return commands;
 }
 
 describe('a laptop of a team', () => {
   const closing = {
     type: 'attention.answered',
-    subject: 'shop-question',
+    subject: 'shop-request',
     data: { answer: { option: 'allow' } },
   };
   const prompt = { session_id: 'shop', hook_event_name: 'UserPromptSubmit', prompt: 'forged' };
@@ -89,7 +89,7 @@ describe('a laptop of a team', () => {
   it.each([
     ['POST /events', () => team.send('bob-laptop', happen('shop', 1, closing))],
     ['another source', () => team.send('bob-laptop', happen('shop', 0, { source: 'aep://b/x' }))],
-    ['a duplicate', () => team.send('bob-laptop', question('shop', 0, 'Harmless?'))],
+    ['a duplicate', () => team.send('bob-laptop', buildRequest('shop', 0, 'Harmless?'))],
     ['an import', () => post(`${team.url}/api/import`, ndjson([happen('shop', 1, closing)]), bob)],
     ['a hook call', () => hook(team.url, bob, prompt)],
     [
@@ -97,15 +97,15 @@ describe('a laptop of a team', () => {
       () => hook(team.url, { ...bob, 'aep-hold': '9000' }, asking('shop')),
     ],
   ])('a token cannot add to the session of another with %s', async (_name, attack) => {
-    await team.send('ann-laptop', question('shop', 0));
+    await team.send('ann-laptop', buildRequest('shop', 0));
     expect(await outcomeOf(attack())).toMatchObject(TAKEN);
     const { sessions } = await team.api('lead').call('GET /api/sessions', { prefix: 'shop' });
     expect(sessions).toMatchObject([{ sender: 'ann-laptop', openRequests: 1, turns: 0 }]);
   });
 
-  it('any token can report that it has passed a question on, and is stored as its sender', async () => {
-    await team.send('ann-laptop', question('routed', 0));
-    const source = question('routed', 0).event.source;
+  it('any token can report that it has passed a request on, and is stored as its sender', async () => {
+    await team.send('ann-laptop', buildRequest('routed', 0));
+    const source = buildRequest('routed', 0).event.source;
     const routed = happen('routed', undefined, {
       id: 'r',
       source,
@@ -124,9 +124,9 @@ describe('a laptop of a team', () => {
   });
 
   it('a token that claims the session of another neither gets nor blocks its answer', async () => {
-    await team.send('ann-laptop', question('claimed', 0));
+    await team.send('ann-laptop', buildRequest('claimed', 0));
     const steal = vi.fn();
-    const claim = team.connectAgent('bob-laptop', steal).send([question('claimed', 0)]);
+    const claim = team.connectAgent('bob-laptop', steal).send([buildRequest('claimed', 0)]);
     await expect(claim).rejects.toThrow('another sender');
     await expect(allow('lead', 'claimed')).rejects.toMatchObject({ code: 'not-accepted' });
 
@@ -154,17 +154,17 @@ describe('a laptop of a team', () => {
     expect(await outcomeOf(waiting)).toMatchObject({ decision: { behavior: 'allow' } });
   });
 
-  it('a question with the same id in another session does not end the wait of a hook call', async () => {
+  it('a request with the same id in another session does not end the wait of a hook call', async () => {
     const headers = { 'aep-hold': '60000', 'idempotency-key': createId() };
-    const waitForQuestion = (session: string) =>
+    const waitForRequest = (session: string) =>
       vi.waitUntil(async () => {
         const { requests } = await team.api('lead').call('GET /api/requests');
         return requests.find(({ name }) => name === session)?.event;
       }, PATIENT);
     const real = hook(team.url, { ...as('ann-laptop'), ...headers }, asking('original'));
-    const event = await waitForQuestion('original');
+    const event = await waitForRequest('original');
     const copy = hook(team.url, { ...bob, ...headers }, asking('copy'));
-    expect(await waitForQuestion('copy')).toBe(event);
+    expect(await waitForRequest('copy')).toBe(event);
 
     await allow('bob-phone', 'copy', event);
     await copy;
@@ -212,7 +212,7 @@ describe('a token that is limited to its own sessions', () => {
       'ann-laptop',
       happen(SECRET, 0, { type: 'run.started', run: 'r', data: { prompt: SECRET } }),
       happen(SECRET, 1, { type: 'tool.requested', run: 'r', subject: SECRET, data: tool }),
-      question(SECRET, 2, SECRET),
+      buildRequest(SECRET, 2, SECRET),
     );
     await team.send(
       'bob-laptop',
@@ -223,7 +223,7 @@ describe('a token that is limited to its own sessions', () => {
   it('no route shows a limited token anything of the session of another person', async () => {
     const values: Record<string, string | number> = {
       sessionId: await team.idOf(SECRET),
-      id: `${SECRET}-question`,
+      id: `${SECRET}-request`,
     };
     const paths = Object.values(ROUTES)
       .filter(({ method, contentType }) => method === 'GET' && contentType !== 'text/event-stream')
@@ -287,7 +287,7 @@ describe('a token that is limited to its own sessions', () => {
 
     const command = happen('guarded', undefined, {
       type: RESPOND,
-      subject: 'guarded-question',
+      subject: 'guarded-request',
       data: { answer: { option: 'allow' } },
     });
     expect(await team.sendCommand('bob-phone', command)).toMatchObject({ code: 'unauthorized' });
@@ -350,7 +350,7 @@ describe('a machine without tokens, and its uplink', () => {
     [
       'an Event',
       '',
-      happen('mine', 1, { type: 'attention.resolved', subject: 'mine-question', data: undefined }),
+      happen('mine', 1, { type: 'attention.resolved', subject: 'mine-request', data: undefined }),
     ],
     [
       'attention.routed',
@@ -365,7 +365,7 @@ describe('a machine without tokens, and its uplink', () => {
   ])(
     'a caller without a key cannot add %s to a session of the owner',
     async (_name, path, event) => {
-      await post(laptop.url, ndjson([question('mine', 0)]), owner);
+      await post(laptop.url, ndjson([buildRequest('mine', 0)]), owner);
       expect(await outcomeOf(post(laptop.url + path, ndjson([event])))).toMatchObject(TAKEN);
     },
   );

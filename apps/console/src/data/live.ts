@@ -3,7 +3,7 @@ import { isPlainSession } from '@aepkit/activity';
 import type {
   Changes,
   KnownAgent,
-  Question as ApiQuestion,
+  SessionRequest as ApiRequest,
   Session,
   SessionList,
 } from '@aepkit/api';
@@ -23,17 +23,17 @@ export interface Connection {
   readonly hasFailed?: boolean;
 }
 
-/** A question of an agent, with the session that asks. */
-export type Question = ApiQuestion & { readonly agent: string; readonly name: string };
+/** A request of an agent, with the session that asks. */
+export type SessionRequest = ApiRequest & { readonly agent: string; readonly name: string };
 
 /** Current sessions, and those that have just changed. A change makes a new object. */
 export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
-/** Questions that wait for an answer, oldest first. */
-export const questions = signal<readonly Question[]>([]);
-/** Questions whose agent has yet to confirm the answer. */
-export const sent = signal<readonly Question[]>([]);
-/** Questions that were settled, latest first. */
-export const settled = signal<readonly Question[]>([]);
+/** Requests that wait for an answer, oldest first. */
+export const openRequests = signal<readonly SessionRequest[]>([]);
+/** Requests whose agent has yet to confirm the answer. */
+export const sent = signal<readonly SessionRequest[]>([]);
+/** Requests that were settled, latest first. */
+export const settled = signal<readonly SessionRequest[]>([]);
 /** State of the stream of changes. */
 export const connection = signal<Connection>({ live: false, since: Date.now() });
 /** Agents that aepkit knows, by their ids. */
@@ -92,10 +92,10 @@ export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);
 }
 
-/** Returns a question that begins with the id of its agent with the name: `Claude Code asks …`. */
-export function withAgentName(question: string, agent: string): string {
-  if (!question.startsWith(`${agent} `)) return question;
-  return agentName(agent) + question.slice(agent.length);
+/** Returns a prompt that begins with the id of its agent with the name: `Claude Code asks …`. */
+export function withAgentName(prompt: string, agent: string): string {
+  if (!prompt.startsWith(`${agent} `)) return prompt;
+  return agentName(agent) + prompt.slice(agent.length);
 }
 
 /**
@@ -104,7 +104,7 @@ export function withAgentName(question: string, agent: string): string {
  */
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
-const PAGE_QUESTIONS = 200;
+const REQUESTS_PER_PAGE = 200;
 /** The page loads at most this many pages of sessions and of open requests, the latest first. */
 const MAX_PAGES = 25;
 
@@ -123,12 +123,12 @@ export function tick(): void {
   if (Date.now() - loadedAt > REFRESH_MS) loadAll().catch(() => undefined);
 }
 
-/** Loads agents, sessions and questions. Rejects with ApiError. */
+/** Loads agents, sessions and requests. Rejects with ApiError. */
 export async function loadAll(): Promise<void> {
   loadedAt = Date.now();
   const updates: Changes[] = [];
   updatesDuringLoads.add(updates);
-  const loading = Promise.all([api.call('GET /api/agents'), fetchSessionsAndQuestions()]);
+  const loading = Promise.all([api.call('GET /api/agents'), fetchSessionsAndRequests()]);
   const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
 
   agents.value = new Map(known.agents.map((each) => [each.agent, each]));
@@ -144,12 +144,12 @@ export async function loadAll(): Promise<void> {
 }
 
 /**
- * Returns the sessions, and loads the questions. The order matters: the stream reports what changes
- * after the revision of the sessions, so older questions could lack one that it never reports.
+ * Returns the sessions, and loads the requests. The order matters: the stream reports what changes
+ * after the revision of the sessions, so older requests could lack one that it never reports.
  */
-async function fetchSessionsAndQuestions(): Promise<SessionList> {
+async function fetchSessionsAndRequests(): Promise<SessionList> {
   const list = await fetchSessions(MAX_PAGES);
-  await loadQuestions();
+  await loadRequests();
   return list;
 }
 
@@ -167,19 +167,19 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
   return { ...page, sessions: [...page.sessions, ...older.sessions], next: older.next };
 }
 
-/** Applies an update, and loads the questions if it can concern them. Never rejects. */
+/** Applies an update, and loads the requests if it can concern them. Never rejects. */
 export async function applyUpdate(update: Changes): Promise<void> {
   for (const updates of updatesDuringLoads) updates.push(update);
   // A session asks now, or it did before this update.
-  const concernsQuestions = update.sessions.some(
+  const concernsRequests = update.sessions.some(
     ({ sessionId, openRequests }) =>
       openRequests > 0 || sessions.value.get(sessionId)?.openRequests,
   );
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;
-  // Nobody may miss a question. If the questions cannot be loaded, the next tick loads everything.
-  if (concernsQuestions || update.deleted.length > 0) {
-    await loadQuestions().catch(() => {
+  // Nobody may miss a request. If the requests cannot be loaded, the next tick loads everything.
+  if (concernsRequests || update.deleted.length > 0) {
+    await loadRequests().catch(() => {
       loadedAt = 0;
     });
   }
@@ -198,31 +198,34 @@ function setSessions(
   sessions.value = new Map(all.map((session) => [session.sessionId, session]));
 }
 
-/** Loads of questions are numbered, because an older response can arrive after a newer one. */
-const questionLoads = { started: 0, shown: 0 };
+/** Loads of requests are numbered, because an older response can arrive after a newer one. */
+const requestLoads = { started: 0, shown: 0 };
 
-async function loadQuestions(): Promise<void> {
-  questionLoads.started += 1;
-  const number = questionLoads.started;
+async function loadRequests(): Promise<void> {
+  requestLoads.started += 1;
+  const number = requestLoads.started;
   const [waiting, unconfirmed, past] = await Promise.all([
-    fetchQuestions({ limit: PAGE_QUESTIONS }, MAX_PAGES),
-    fetchQuestions({ state: 'sent' }),
-    fetchQuestions({ state: 'settled', limit: 20 }),
+    fetchRequests({ limit: REQUESTS_PER_PAGE }, MAX_PAGES),
+    fetchRequests({ state: 'sent' }),
+    fetchRequests({ state: 'settled', limit: 20 }),
   ]);
-  if (number < questionLoads.shown) return;
+  if (number < requestLoads.shown) return;
 
-  questionLoads.shown = number;
+  requestLoads.shown = number;
   noticeSenders(past.map(({ approver }) => approver));
   settled.value = past;
   sent.value = unconfirmed;
-  questions.value = waiting.reverse();
+  openRequests.value = waiting.reverse();
 }
 
-async function fetchQuestions(input: Input<'GET /api/requests'>, pages = 1): Promise<Question[]> {
+async function fetchRequests(
+  input: Input<'GET /api/requests'>,
+  pages = 1,
+): Promise<SessionRequest[]> {
   const { requests, next } = await api.call('GET /api/requests', input);
   const isLast = pages === 1 || next === undefined;
-  const older = isLast ? [] : await fetchQuestions({ ...input, before: next }, pages - 1);
-  // While the history derives a session again, its questions have neither agent nor name.
+  const older = isLast ? [] : await fetchRequests({ ...input, before: next }, pages - 1);
+  // While the history derives a session again, its requests have neither agent nor name.
   const page = requests.map((each) => ({
     ...each,
     agent: each.agent ?? '',

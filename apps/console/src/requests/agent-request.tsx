@@ -13,7 +13,7 @@ import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
 import { useMemo, useState } from 'preact/hooks';
 
-import { connection, type Question, withAgentName } from '../data/live.js';
+import { connection, type SessionRequest, withAgentName } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { OpenTerminal } from '../steering/terminal.js';
 import { Button } from '../ui/button.js';
@@ -26,7 +26,7 @@ import { Fields, readItems } from './fields.js';
 import { Options } from './options.js';
 import { type Part, toParts, truncateParts } from './parts.js';
 import { PreviewView } from './preview-view.js';
-import { mayDecide, toRealQuestion } from './use-preview.js';
+import { mayDecide, toRealRequest } from './use-preview.js';
 
 /** The agent words its reason freely. A long one must not push the input away from the buttons. */
 const MAX_REASON_CHARS = 400;
@@ -37,12 +37,18 @@ const IN_TERMINAL = 'so it can’t be allowed from here. Review it in the termin
 /** Null if the collector has none, and undefined while that's unknown. */
 type MaybePreview = Preview | null | undefined;
 
-export function AgentRequest({ stored, preview }: { stored: Question; preview: MaybePreview }) {
+export function AgentRequest({
+  stored,
+  preview,
+}: {
+  stored: SessionRequest;
+  preview: MaybePreview;
+}) {
   const [isExpanded, setExpanded] = useState(false);
   // Offline, the buttons are off, and all of the input must still be readable.
   const isWhole = isExpanded || connection.value.hasFailed === true;
-  const question = useMemo(() => toRealQuestion(stored, preview), [stored, preview]);
-  const all = useMemo(() => toParts(findBlocks(question, preview)), [question, preview]);
+  const request = useMemo(() => toRealRequest(stored, preview), [stored, preview]);
+  const all = useMemo(() => toParts(findBlocks(request, preview)), [request, preview]);
   const { parts, rest } = isWhole ? { parts: all, rest: undefined } : truncateParts(all);
   const more =
     rest === undefined ? undefined : { label: `Show ${rest}`, show: () => setExpanded(true) };
@@ -53,23 +59,23 @@ export function AgentRequest({ stored, preview }: { stored: Question; preview: M
   return (
     <>
       <div class="request-input">
-        {question.kind === 'permission' ? (
+        {request.kind === 'permission' ? (
           <PreviewView parts={parts} />
         ) : (
-          <Prompt question={question} parts={parts} hasForm={canAnswer} />
+          <Prompt request={request} parts={parts} hasForm={canAnswer} />
         )}
         {more && (!canAnswer || blocker !== undefined) && (
           <Button onClick={more.show}>{more.label}</Button>
         )}
-        <Warnings question={question} preview={preview} />
-        <Reason question={question} />
+        <Warnings request={request} preview={preview} />
+        <Reason request={request} />
         {showsBlocker && <p class="dim">{blocker}</p>}
       </div>
       {canAnswer ? (
-        <Answers {...{ question, preview, more }} isBlocked={blocker !== undefined} />
+        <Answers {...{ request, preview, more }} isBlocked={blocker !== undefined} />
       ) : (
         <Actions step="terminal">
-          <OpenTerminal sessionId={question.sessionId} />
+          <OpenTerminal sessionId={request.sessionId} />
         </Actions>
       )}
     </>
@@ -77,15 +83,15 @@ export function AgentRequest({ stored, preview }: { stored: Question; preview: M
 }
 
 interface AnswersProps {
-  readonly question: Question;
+  readonly request: SessionRequest;
   readonly preview: MaybePreview;
   readonly isBlocked: boolean;
   readonly more: Parameters<typeof Options>[0]['more'];
 }
 
-function Answers({ question, preview, isBlocked, more }: AnswersProps) {
+function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   const { decide } = useCard();
-  const payload = question.question;
+  const { payload } = request;
   const { blocks } = preview ?? { blocks: [] };
   const isFromHook = shownIn(payload) !== undefined;
   const offered = readItems(payload?.options).filter(
@@ -98,7 +104,7 @@ function Answers({ question, preview, isBlocked, more }: AnswersProps) {
     const options = offered.filter(({ id }) => id === 'deny');
     return (
       <Options {...{ options, isPlan }} rule={undefined} more={isBlocked ? undefined : more}>
-        {isBlocked && preview !== undefined && <OpenTerminal sessionId={question.sessionId} />}
+        {isBlocked && preview !== undefined && <OpenTerminal sessionId={request.sessionId} />}
       </Options>
     );
   }
@@ -113,7 +119,7 @@ function Answers({ question, preview, isBlocked, more }: AnswersProps) {
       </Fields>
     );
   }
-  if (offered.length === 0 && question.kind !== 'permission') {
+  if (offered.length === 0 && request.kind !== 'permission') {
     return <Fields fields={FREE_TEXT} blocks={[]} onSubmit={decide} />;
   }
   // Only the collector that has the preview accepts a rule.
@@ -122,10 +128,10 @@ function Answers({ question, preview, isBlocked, more }: AnswersProps) {
 }
 
 /** Returns why this page can't show all of a request, so that it can only be denied. */
-function findBlocker(stored: Question, preview: MaybePreview): string | undefined {
-  const { kind, command, question } = stored;
+function findBlocker(stored: SessionRequest, preview: MaybePreview): string | undefined {
+  const { kind, command, payload } = stored;
   if (kind !== 'permission') {
-    const isStored = findPrompt(stored) !== undefined || readItems(question?.fields).length > 0;
+    const isStored = findPrompt(stored) !== undefined || readItems(payload?.fields).length > 0;
     return isStored
       ? undefined
       : 'Your privacy setting hides the question. Answer it in the terminal.';
@@ -134,7 +140,7 @@ function findBlocker(stored: Question, preview: MaybePreview): string | undefine
   if (preview?.obstacle !== undefined) {
     return describeObstacle(preview.obstacle).replace(/\.$/, `, ${IN_TERMINAL}`);
   }
-  const place = shownIn(question);
+  const place = shownIn(payload);
   if (place === 'nowhere') {
     return 'Part of this is hidden, so you can only deny it. To show email addresses and phone numbers, set piiInQuestions in the program that asks.';
   }
@@ -143,41 +149,41 @@ function findBlocker(stored: Question, preview: MaybePreview): string | undefine
   return 'This is only part of the call. Allow it in the terminal, or in aepkit on the agent’s machine.';
 }
 
-function findPrompt({ question, text }: Question): string | undefined {
-  return ownString(question, 'prompt') ?? text ?? undefined;
+function findPrompt({ payload, text }: SessionRequest): string | undefined {
+  return ownString(payload, 'prompt') ?? text ?? undefined;
 }
 
 /** Returns the preview of a permission prompt, or else the stored text. */
-function findBlocks(question: Question, preview: MaybePreview): readonly Block[] {
-  const isPermission = question.kind === 'permission';
+function findBlocks(request: SessionRequest, preview: MaybePreview): readonly Block[] {
+  const isPermission = request.kind === 'permission';
   if (isPermission && preview && preview.blocks.length > 0) return preview.blocks;
-  const text = isPermission ? question.command : findPrompt(question);
+  const text = isPermission ? request.command : findPrompt(request);
   return typeof text === 'string' && isPaired() ? [{ type: 'command', name: '', text }] : [];
 }
 
 interface PromptProps {
-  readonly question: Question;
+  readonly request: SessionRequest;
   readonly parts: readonly Part[];
   readonly hasForm: boolean;
 }
 
-function Prompt({ question, parts, hasForm }: PromptProps) {
+function Prompt({ request, parts, hasForm }: PromptProps) {
   const text = parts.flatMap(({ shown }) => shown.map((line) => line.text)).join('\n');
   // The form shows its labels, and the same words needn't appear twice.
-  const labels = readItems(question.question?.fields).map(({ label }) => label);
-  const addsNothing = text === labels[0] || isGeneralPrompt(text, question.agent);
+  const labels = readItems(request.payload?.fields).map(({ label }) => label);
+  const addsNothing = text === labels[0] || isGeneralPrompt(text, request.agent);
   if (text === '' || (hasForm && labels.length > 0 && addsNothing)) return null;
   return (
     <p class="request-prompt">
-      <Text text={withAgentName(text, question.agent)} />
+      <Text text={withAgentName(text, request.agent)} />
     </p>
   );
 }
 
-function Warnings({ question, preview }: { question: Question; preview: MaybePreview }) {
+function Warnings({ request, preview }: { request: SessionRequest; preview: MaybePreview }) {
   return (
     <>
-      {listWarnings(question.question).map((warning) => (
+      {listWarnings(request.payload).map((warning) => (
         <p key={warning} class="inline bad">
           <Icon svg={icons.shield} />
           {warning}
@@ -199,7 +205,7 @@ function Warnings({ question, preview }: { question: Question; preview: MaybePre
   );
 }
 
-function Reason({ question: { reason } }: { question: Question }) {
+function Reason({ request: { reason } }: { request: SessionRequest }) {
   if (reason === null) return null;
   const isCut = reason.length > MAX_REASON_CHARS;
   return (

@@ -2,7 +2,7 @@
 import { findToolAction } from '@aepkit/activity';
 import type { Call } from '@aepkit/api';
 
-import { agentName, type Question } from '../data/live.js';
+import { agentName, type SessionRequest } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { isPaired } from '../data/source.js';
 import { visible } from '../ui/format.js';
@@ -13,7 +13,7 @@ const RECENT_ITEMS = 20;
 const MESSAGE_CHARS = 400;
 
 /** Returns the latest message, finished command and failed call of the turn that asks. */
-export function useRecentWork({ sessionId, turn }: Question) {
+export function useRecentWork({ sessionId, turn }: SessionRequest) {
   const input = isPaired() ? { sessionId, count: RECENT_ITEMS, chars: MESSAGE_CHARS } : undefined;
   const { data } = useLoad('GET /api/sessions/{sessionId}/conversation', input);
   const items = data?.items.filter((item) => item.turn === turn) ?? [];
@@ -27,14 +27,14 @@ export function useRecentWork({ sessionId, turn }: Question) {
   };
 }
 
-export function Context({ question }: { question: Question }) {
-  const { message, command } = useRecentWork(question);
+export function Context({ request }: { request: SessionRequest }) {
+  const { message, command } = useRecentWork(request);
   if (message === undefined && command === undefined) return null;
   return (
     <div class="request-context">
       {message !== undefined && (
         <div>
-          <h3 class="caption">{agentName(question.agent)} said</h3>
+          <h3 class="caption">{agentName(request.agent)} said</h3>
           <p>{toPlainLine(message)}</p>
         </div>
       )}

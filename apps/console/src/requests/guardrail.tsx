@@ -7,7 +7,7 @@ import {
 } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
-import { agentName, type Question, sessions } from '../data/live.js';
+import { agentName, type SessionRequest, sessions } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { sessionHref } from '../shell/route.js';
 import { formatCost, visible } from '../ui/format.js';
@@ -26,13 +26,13 @@ export function describeGuardrail(reason: GuardrailReason): string {
 }
 
 interface GuardrailProps {
-  readonly question: Question;
+  readonly request: SessionRequest;
   readonly reason: GuardrailReason;
   readonly hasTitle: boolean;
 }
 
-export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
-  const offered = isPaired() ? readItems(question.question?.options).map(({ id }) => id) : [];
+export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
+  const offered = isPaired() ? readItems(request.payload?.options).map(({ id }) => id) : [];
   const options = GUARDRAIL_OPTIONS.filter((id) => offered.includes(id)).map((id) => ({
     id,
     label: nameGuardrailOption(id, reason),
@@ -41,8 +41,8 @@ export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
     <>
       <div class="request-input">
         {!hasTitle && <b>{describeGuardrail(reason)}</b>}
-        {reason.rule === 'failures' && <Failure question={question} reason={reason} />}
-        {reason.rule === 'shared-folder' && <SharedFolder question={question} reason={reason} />}
+        {reason.rule === 'failures' && <Failure request={request} reason={reason} />}
+        {reason.rule === 'shared-folder' && <SharedFolder request={request} reason={reason} />}
         {'usd' in reason && (
           <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
         )}
@@ -53,13 +53,13 @@ export function Guardrail({ question, reason, hasTitle }: GuardrailProps) {
 }
 
 interface FailureProps {
-  readonly question: Question;
+  readonly request: SessionRequest;
   readonly reason: GuardrailReason & { rule: 'failures' };
 }
 
-function Failure({ question, reason }: FailureProps) {
-  const { failure } = useRecentWork(question);
-  const { failedBefore } = question;
+function Failure({ request, reason }: FailureProps) {
+  const { failure } = useRecentWork(request);
+  const { failedBefore } = request;
   const text = failedBefore?.times === reason.times ? failedBefore.text : null;
   return (
     <>
@@ -74,12 +74,12 @@ function Failure({ question, reason }: FailureProps) {
 }
 
 interface SharedFolderProps {
-  readonly question: Question;
+  readonly request: SessionRequest;
   readonly reason: GuardrailReason & { rule: 'shared-folder' };
 }
 
-function SharedFolder({ question, reason: { effect, files, sessionId } }: SharedFolderProps) {
-  const [command, ...lists] = usePreview(question, isPaired())?.blocks ?? [];
+function SharedFolder({ request, reason: { effect, files, sessionId } }: SharedFolderProps) {
+  const [command, ...lists] = usePreview(request, isPaired())?.blocks ?? [];
   const other = sessions.value.get(sessionId);
   const title = other ? `“${visible(other.name)}”` : 'another session';
   return (

@@ -4,7 +4,7 @@ import { ownString } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { minute, type Question, questions, sent, settled } from '../data/live.js';
+import { minute, type SessionRequest, openRequests, sent, settled } from '../data/live.js';
 import { api, type Payload } from '../data/source.js';
 import { address, go } from '../shell/route.js';
 import { randomId } from '../ui/format.js';
@@ -17,7 +17,7 @@ const RESULT_MS = 2000;
 export interface Slot {
   readonly key: string;
   /** The request as it was last seen waiting, so that an answer doesn't change its card. */
-  readonly question: Question;
+  readonly request: SessionRequest;
   /** Undefined while the request waits. Otherwise, what became of it. */
   readonly result: string | undefined;
   /** Whether it waits, or was answered just now. Afterwards, only its row is left. */
@@ -26,7 +26,7 @@ export interface Slot {
 
 interface Entry {
   readonly key: string;
-  readonly question: Question;
+  readonly request: SessionRequest;
   /** When it stopped waiting, and when the agent confirmed that, by this browser's clock. */
   readonly answeredAt?: number;
   readonly settledAt?: number;
@@ -37,17 +37,17 @@ const ownAnswers = new Set<string>();
 /** The collector scopes a key to its request and decision, so a page needs only one. */
 const IDEMPOTENCY_KEY = randomId();
 
-function identify({ sessionId, event }: Question): string {
+function identify({ sessionId, event }: SessionRequest): string {
   return `${sessionId} ${event}`;
 }
 
 /** Sends a decision, at most once. Rejects with ApiError, and another can be sent after that. */
-export async function decide(question: Question, decision: Payload): Promise<void> {
-  const id = identify(question);
+export async function decide(request: SessionRequest, decision: Payload): Promise<void> {
+  const id = identify(request);
   if (ownAnswers.has(id)) return;
   ownAnswers.add(id);
   try {
-    const input = { sessionId: question.sessionId, event: question.event, body: { decision } };
+    const input = { sessionId: request.sessionId, event: request.event, body: { decision } };
     const headers = { 'idempotency-key': IDEMPOTENCY_KEY };
     await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', input, { headers });
   } catch (error) {
@@ -58,8 +58,9 @@ export async function decide(question: Question, decision: Payload): Promise<voi
 
 /** Returns the requests of all sessions or of one, oldest first. */
 export function useSlots(sessionId?: number): Slot[] {
-  const isWanted = (each: Question): boolean => (sessionId ?? each.sessionId) === each.sessionId;
-  const waiting = questions.value.filter(isWanted);
+  const isWanted = (each: SessionRequest): boolean =>
+    (sessionId ?? each.sessionId) === each.sessionId;
+  const waiting = openRequests.value.filter(isWanted);
   // An agent that stays silent must not fill the list with unconfirmed answers for good.
   const unconfirmed = sent.value.filter(
     (each) => isWanted(each) && minute.value - (each.settledAt ?? 0) < QUIET_AFTER_MS,
@@ -78,49 +79,49 @@ export function useSlots(sessionId?: number): Slot[] {
     return () => clearTimeout(timer);
   }, [oldestFresh]);
 
-  return entries.current.map(({ key, question, answeredAt }) => {
-    if (answeredAt === undefined) return { key, question, result: undefined, isActive: true };
-    const id = identify(question);
+  return entries.current.map(({ key, request, answeredAt }) => {
+    if (answeredAt === undefined) return { key, request, result: undefined, isActive: true };
+    const id = identify(request);
     const ended = [...unconfirmed, ...settled.value].find((each) => identify(each) === id);
     const result = describeResult(ended, ownAnswers.has(id));
-    return { key, question, result, isActive: isFresh(answeredAt) };
+    return { key, request, result, isActive: isFresh(answeredAt) };
   });
 }
 
 /** Known requests keep their order, and new ones follow. */
 function updateEntries(
   known: readonly Entry[],
-  waiting: readonly Question[],
-  unconfirmed: readonly Question[],
+  waiting: readonly SessionRequest[],
+  unconfirmed: readonly SessionRequest[],
 ): Entry[] {
   const time = Date.now();
   const unplaced = new Map(waiting.map((each) => [identify(each), each]));
   const unplacedSent = new Map(unconfirmed.map((each) => [identify(each), each]));
-  const knownIds = new Set(known.map(({ question }) => identify(question)));
+  const knownIds = new Set(known.map(({ request }) => identify(request)));
   // After a deadline, the collector replaces a request with a copy, which takes over its place.
-  const findCopy = ({ sessionId, event }: Question): Question | undefined =>
+  const findCopy = ({ sessionId, event }: SessionRequest): SessionRequest | undefined =>
     [...unplaced.values()].find(
       (each) =>
         each.sessionId === sessionId &&
-        ownString(each.question, 'replaces') === event &&
+        ownString(each.payload, 'replaces') === event &&
         !knownIds.has(identify(each)),
     );
 
   const entries = known.flatMap((entry): Entry | [] => {
     const { key, answeredAt = time, settledAt = time } = entry;
-    const id = identify(entry.question);
+    const id = identify(entry.request);
     const isSent = unplacedSent.delete(id);
-    const question = unplaced.get(id) ?? findCopy(entry.question);
-    if (question !== undefined) {
-      unplaced.delete(identify(question));
-      return { key, question };
+    const request = unplaced.get(id) ?? findCopy(entry.request);
+    if (request !== undefined) {
+      unplaced.delete(identify(request));
+      return { key, request };
     }
-    if (isSent) return { key, question: entry.question, answeredAt };
+    if (isSent) return { key, request: entry.request, answeredAt };
     return time - settledAt < RESULT_MS ? { ...entry, answeredAt, settledAt } : [];
   });
-  for (const [key, question] of unplaced) entries.push({ key, question });
-  for (const [key, question] of unplacedSent) {
-    if (!unplaced.has(key)) entries.push({ key, question, answeredAt: 0 });
+  for (const [key, request] of unplaced) entries.push({ key, request });
+  for (const [key, request] of unplacedSent) {
+    if (!unplaced.has(key)) entries.push({ key, request, answeredAt: 0 });
   }
   return entries;
 }
@@ -129,7 +130,7 @@ function updateEntries(
 export const reviewWanted = signal(false);
 
 export function reviewOldest(): void {
-  if (questions.value.length === 0) return;
+  if (openRequests.value.length === 0) return;
   if (address.value.pathname !== '/') go('./');
   reviewWanted.value = true;
 }

@@ -37,20 +37,20 @@ interface RequestBodyProps {
 export function RequestBody(props: RequestBodyProps) {
   // A request that replaces another must inherit neither its preview nor its state.
   return (
-    <Boundary key={props.slot.question.event} what="this request">
+    <Boundary key={props.slot.request.event} what="this request">
       <Body {...props} />
     </Boundary>
   );
 }
 
 function Body({ slot, header, hasContext = false, onVerb, children }: RequestBodyProps) {
-  const { question } = slot;
+  const { request } = slot;
   const guard = useClickGuard();
   const { run, isBusy, alert } = useAction();
   const [isSent, setSent] = useState(false);
   // A permission prompt must never look like anything else.
-  const reason = question.kind === 'other' ? readGuardrailReason(question.question) : undefined;
-  const preview = usePreview(question, reason === undefined && mayDecide(question));
+  const reason = request.kind === 'other' ? readGuardrailReason(request.payload) : undefined;
+  const preview = usePreview(request, reason === undefined && mayDecide(request));
   const verb = findFileVerb(preview);
   useLayoutEffect(() => {
     if (verb !== undefined) onVerb?.(verb);
@@ -58,26 +58,26 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
 
   const result = slot.result ?? (isBusy || isSent ? 'Sending…' : undefined);
   const card = {
-    agent: question.agent,
-    decide: (decision: Payload) => run(() => decide(question, decision).then(() => setSent(true))),
+    agent: request.agent,
+    decide: (decision: Payload) => run(() => decide(request, decision).then(() => setSent(true))),
     arm: guard.arm,
     result,
-    note: [children, <HowToAnswer question={question} reason={reason} />],
+    note: [children, <HowToAnswer request={request} reason={reason} />],
   };
   // A loop's card has the last command already.
   const showsContext = hasContext && reason?.rule !== 'failures';
   return (
     <OnCard value>
-      {header?.(reason ? describeGuardrail(reason) : describeAction(question, preview))}
+      {header?.(reason ? describeGuardrail(reason) : describeAction(request, preview))}
       <div class={classes('request-body', showsContext && 'has-context')} {...guard.props}>
-        {showsContext && <Context question={question} />}
+        {showsContext && <Context request={request} />}
         <fieldset class="request-form" disabled={!connection.value.live || result !== undefined}>
-          <Sender sessionId={question.sessionId} />
+          <Sender sessionId={request.sessionId} />
           <Card value={card}>
             {reason ? (
-              <Guardrail question={question} reason={reason} hasTitle={header !== undefined} />
+              <Guardrail request={request} reason={reason} hasTitle={header !== undefined} />
             ) : (
-              <AgentRequest stored={question} preview={preview} />
+              <AgentRequest stored={request} preview={preview} />
             )}
           </Card>
           {alert}

@@ -15,10 +15,10 @@ import type { Slot } from './queue-state.js';
 import { RequestBody } from './request-body.js';
 import { describeDeadline } from './wording.js';
 
-function describeTime({ question }: Slot, prefix = ''): string {
-  const deadline = describeDeadline(question);
+function describeTime({ request }: Slot, prefix = ''): string {
+  const deadline = describeDeadline(request);
   if (deadline !== undefined) return `${deadline} to answer here`;
-  return prefix + formatAge(now.value - question.askedAt);
+  return prefix + formatAge(now.value - request.askedAt);
 }
 
 export function RequestCard({ slot }: { slot: Slot }) {
@@ -43,7 +43,7 @@ interface RequestSheetProps {
 }
 
 export function RequestSheet({ slot, session, onClose }: RequestSheetProps) {
-  const { name, sessionId } = slot.question;
+  const { name, sessionId } = slot.request;
   const header = (title: string) => (
     <header>
       <StateMark state="needs-you" />
@@ -53,7 +53,7 @@ export function RequestSheet({ slot, session, onClose }: RequestSheetProps) {
         <p class="wrap small dim">
           <ProjectLabel path={session?.project ?? null} />
           {session?.branch && <span class="cut">{visible(session.branch)}</span>}
-          <Agent agent={slot.question.agent} />
+          <Agent agent={slot.request.agent} />
           <span>{describeTime(slot, 'Waiting ')}</span>
         </p>
       </div>

@@ -4,7 +4,7 @@ import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
 import { useRef } from 'preact/hooks';
 
-import { now, type Question } from '../data/live.js';
+import { now, type SessionRequest } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { isPaired } from '../data/source.js';
 import { describeWant } from './wording.js';
@@ -12,19 +12,19 @@ import { describeWant } from './wording.js';
 const RETRY_MS = 1000;
 
 /** Whether the agent takes a decision from this browser, rather than only from its terminal. */
-export function mayDecide({ respondVia, expiresAt }: Question): boolean {
+export function mayDecide({ respondVia, expiresAt }: SessionRequest): boolean {
   return respondVia === 'control' && isPaired() && (expiresAt === null || now.value < expiresAt);
 }
 
 /**
- * Loads the preview of a question, if this browser may answer it. Returns null if the collector
+ * Loads the preview of a request, if this browser may answer it. Returns null if the collector
  * has none, and undefined while that is unknown.
  */
-export function usePreview(question: Question, isWanted: boolean): Preview | null | undefined {
-  const { session, event } = question;
+export function usePreview(request: SessionRequest, isWanted: boolean): Preview | null | undefined {
+  const { session, event } = request;
   const found = useRef<Preview | undefined>(undefined);
-  // A program sends its preview after its question, and again after a restart, as hooks do.
-  const isMissing = found.current === undefined && shownIn(question.question) === 'preview';
+  // A program sends its preview after its request, and again after a restart, as hooks do.
+  const isMissing = found.current === undefined && shownIn(request.payload) === 'preview';
   const { data, error } = useLoad(
     'GET /api/preview',
     isWanted && session !== undefined ? { session, event } : undefined,
@@ -36,15 +36,18 @@ export function usePreview(question: Question, isWanted: boolean): Preview | nul
   return found.current ?? (hasResponse ? null : undefined);
 }
 
-/** Returns a question with the unredacted text of its preview. */
-export function toRealQuestion(stored: Question, preview: Preview | null | undefined): Question {
-  if (!preview || stored.question === null) return stored;
-  const question = withRealText(stored.question, preview);
+/** Returns a request with the unredacted text of its preview. */
+export function toRealRequest(
+  stored: SessionRequest,
+  preview: Preview | null | undefined,
+): SessionRequest {
+  if (!preview || stored.payload === null) return stored;
+  const payload = withRealText(stored.payload, preview);
   const prompt = ownString(preview.request, 'prompt');
-  if (stored.kind !== 'permission' || prompt === undefined) return { ...stored, question };
+  if (stored.kind !== 'permission' || prompt === undefined) return { ...stored, payload };
   // With blocks, the prompt is only the heading above them.
   const { what, why } = readPermission(preview.blocks.length > 0 ? `${prompt}\n` : prompt);
-  return { ...stored, question, command: what, reason: why };
+  return { ...stored, payload, command: what, reason: why };
 }
 
 /** Returns `create`, `replace` or `delete`, if a call does that to all of its files. */
@@ -58,11 +61,14 @@ export function findFileVerb(preview: Preview | null | undefined): string | unde
 const COMMAND_TITLE = 'Allow this command?';
 
 /** Returns the title of a card. Without a preview, only the tool's name says what it does. */
-export function describeAction(question: Question, preview: Preview | null | undefined): string {
-  const blocks = question.kind === 'permission' ? (preview?.blocks ?? []) : [];
+export function describeAction(
+  request: SessionRequest,
+  preview: Preview | null | undefined,
+): string {
+  const blocks = request.kind === 'permission' ? (preview?.blocks ?? []) : [];
   const title = describeBlocks(blocks);
-  const { verb, object } = describeWant(question);
-  if (question.command !== null && findToolAction(question.tool ?? '') === 'command') {
+  const { verb, object } = describeWant(request);
+  if (request.command !== null && findToolAction(request.tool ?? '') === 'command') {
     return title ?? COMMAND_TITLE;
   }
   return title ?? `${verb} ${object}`.trim();

@@ -2,14 +2,14 @@
 import { computeOutcome, nameDecision } from '@aepkit/activity';
 import type { Request } from '@aepkit/api';
 
-import { now, type Question } from '../data/live.js';
+import { now, type SessionRequest } from '../data/live.js';
 import { team } from '../data/senders.js';
 import { formatAge } from '../ui/format.js';
 
 export { describeWant } from '@aepkit/activity';
 
 /** Returns the time left to answer, as in `42s left`. Undefined without a running deadline. */
-export function describeDeadline({ expiresAt }: Question): string | undefined {
+export function describeDeadline({ expiresAt }: SessionRequest): string | undefined {
   const left = (expiresAt ?? 0) - now.value;
   return left > 0 ? `${formatAge(left)} left` : undefined;
 }

@@ -3,7 +3,7 @@
 import { isTrusted } from '@aepkit/access/principal';
 import { effect, untracked } from '@preact/signals';
 
-import { hasLoaded, type Question, questions, sessions } from '../data/live.js';
+import { hasLoaded, type SessionRequest, openRequests, sessions } from '../data/live.js';
 import { preferences } from '../data/preferences.js';
 import { describeWant } from '../requests/wording.js';
 import { announce } from '../ui/announce.js';
@@ -19,7 +19,7 @@ const MAX_ICON = 9;
 
 export function announceRequests(): void {
   effect(() => {
-    const { length } = questions.value;
+    const { length } = openRequests.value;
     const count = length === 0 ? '' : `(${length}) `;
     document.title = count + [pageTitle.value, 'aepkit'].filter(Boolean).join(' · ');
     const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
@@ -28,23 +28,23 @@ export function announceRequests(): void {
 
   let known: ReadonlySet<string> | undefined;
   let spokenAt = 0;
-  const report = (added: readonly Question[]): void => {
+  const report = (added: readonly SessionRequest[]): void => {
     const [first] = added;
     if (first === undefined) return;
     if (Date.now() - spokenAt >= MIN_SPEECH_MS) {
       spokenAt = Date.now();
       announce(added.length === 1 ? describe(first) : `${added.length} new requests`);
     }
-    for (const question of added) {
-      const { sessionId, name, text, event } = question;
-      notify(sessionId, { name, lines: [describe(question), text && visible(text)], tag: event });
+    for (const request of added) {
+      const { sessionId, name, text, event } = request;
+      notify(sessionId, { name, lines: [describe(request), text && visible(text)], tag: event });
     }
   };
   effect(() => {
     if (!hasLoaded.value) return;
     // Requests that were waiting before the page opened aren't news.
-    const added = questions.value.filter(({ event }) => known?.has(event) === false);
-    known = new Set(questions.value.map(({ event }) => event));
+    const added = openRequests.value.filter(({ event }) => known?.has(event) === false);
+    known = new Set(openRequests.value.map(({ event }) => event));
     untracked(() => report(added));
   });
 
@@ -61,10 +61,10 @@ export function announceRequests(): void {
 }
 
 /** Returns `shop wants to edit a file`. */
-function describe(question: Question): string {
-  const project = sessions.value.get(question.sessionId)?.project;
-  const { verb, object } = describeWant(question);
-  const who = project ? projectName(project) : visible(question.name);
+function describe(request: SessionRequest): string {
+  const project = sessions.value.get(request.sessionId)?.project;
+  const { verb, object } = describeWant(request);
+  const who = project ? projectName(project) : visible(request.name);
   return `${who} ${verb.charAt(0).toLowerCase()}${verb.slice(1)} ${object}`.trim();
 }
 

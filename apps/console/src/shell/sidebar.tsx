@@ -1,5 +1,5 @@
 // The navigation: a sidebar, or a tab bar on phones.
-import { questions } from '../data/live.js';
+import { openRequests } from '../data/live.js';
 import { projects } from '../data/projects.js';
 import { team } from '../data/senders.js';
 import { Key } from '../ui/button.js';
@@ -39,7 +39,7 @@ export function Sidebar({ current }: { current: Section }) {
 
 function SectionLink({ section, isCurrent }: { section: Section; isCurrent: boolean }) {
   const { path, name, icon } = section;
-  const count = path === '/' ? questions.value.length : 0;
+  const count = path === '/' ? openRequests.value.length : 0;
   return (
     <a
       class={classes('section', path === '/inspect' && 'not-phone')}

@@ -5,19 +5,19 @@ import { expect } from 'vitest';
 import {
   applyUpdate,
   loadAll,
-  type Question,
-  questions,
+  type SessionRequest,
+  openRequests,
   sessions,
   tick,
 } from '../../src/data/live.js';
 import { buildSession, NOW } from './support/builders.js';
 import { type FakeCollector, it, settle } from './support/fixtures.js';
 
-type Request = Pick<Question, 'sessionId' | 'event'>;
+type Request = Pick<SessionRequest, 'sessionId' | 'event'>;
 
 const changes = (revision: number, more: Partial<Changes> = {}) =>
   ({ revision, now: NOW, sessions: [], deleted: [], ...more }) as Changes;
-const waiting = () => questions.value.map(({ event }) => event);
+const waiting = () => openRequests.value.map(({ event }) => event);
 
 /** Lets the collector list these sessions. Returns its open requests, which a test can change. */
 function serve(collector: FakeCollector, ...listed: Session[]): Request[] {
@@ -30,7 +30,7 @@ function serve(collector: FakeCollector, ...listed: Session[]): Request[] {
   return open;
 }
 
-it('a question that is asked while the sessions load is shown', async ({ collector }) => {
+it('a request that is asked while the sessions load is shown', async ({ collector }) => {
   const open = serve(collector);
   collector.respond('GET /api/sessions', async () => {
     await settle();
@@ -41,7 +41,7 @@ it('a question that is asked while the sessions load is shown', async ({ collect
   expect(waiting()).toEqual(['asked']);
 });
 
-it('a question comes and goes with the updates of its session', async ({ collector }) => {
+it('a request comes and goes with the updates of its session', async ({ collector }) => {
   const session = buildSession();
   const open = serve(collector, session);
   await loadAll();
@@ -54,7 +54,7 @@ it('a question comes and goes with the updates of its session', async ({ collect
   expect(waiting()).toEqual([]);
 });
 
-it('the question of a deleted session goes with it', async ({ collector }) => {
+it('the request of a deleted session goes with it', async ({ collector }) => {
   const session = buildSession({ openRequests: 1 });
   const open = serve(collector, session);
   open.push({ sessionId: session.sessionId, event: 'asked' });
@@ -64,7 +64,7 @@ it('the question of a deleted session goes with it', async ({ collector }) => {
   expect([waiting(), sessions.value.size]).toEqual([[], 0]);
 });
 
-it('questions are listed oldest first, across pages', async ({ collector }) => {
+it('requests are listed oldest first, across pages', async ({ collector }) => {
   serve(collector);
   collector.respond('GET /api/requests', ({ before }: { before?: number }) =>
     before === undefined
@@ -75,7 +75,7 @@ it('questions are listed oldest first, across pages', async ({ collector }) => {
   expect(waiting()).toEqual(['old', 'new']);
 });
 
-it('a slow response does not bring back a question that was settled since', async ({
+it('a slow response does not bring back a request that was settled since', async ({
   collector,
 }) => {
   const slow = Promise.withResolvers<object>();
@@ -100,7 +100,7 @@ it('an update that arrives during a load is not undone by the older response', a
   expect(sessions.value.get(session.sessionId)?.state).toBe('your-turn');
 });
 
-it('questions that fail to load are fetched again on the next tick', async ({ collector }) => {
+it('requests that fail to load are fetched again on the next tick', async ({ collector }) => {
   serve(collector);
   await loadAll();
   collector.refuse('GET /api/requests', 'the history is busy');

@@ -14,10 +14,17 @@ import { screen } from '@testing-library/dom';
 import { h } from 'preact';
 import { describe, expect, vi } from 'vitest';
 
-import { now, type Question, questions, sent, sessions, settled } from '../../src/data/live.js';
+import {
+  now,
+  type SessionRequest,
+  openRequests,
+  sent,
+  sessions,
+  settled,
+} from '../../src/data/live.js';
 import { useSlots } from '../../src/requests/queue-state.js';
 import { Queue } from '../../src/views/now/queue.js';
-import { ALLOW_OR_DENY, buildQuestion, buildSession, nextAsker, NOW } from './support/builders.js';
+import { ALLOW_OR_DENY, buildRequest, buildSession, nextAsker, NOW } from './support/builders.js';
 import {
   alertText,
   click,
@@ -53,17 +60,17 @@ function buildPreview(text = 'make', overrides: Partial<Preview> = {}): { previe
 }
 
 /** Returns a request from a hook that offers a rule. `shownIn` says where its whole input is. */
-function offeringRule(shownIn = 'preview', rule: Rule = RULE): Partial<Question> {
+function offeringRule(shownIn = 'preview', rule: Rule = RULE): Partial<SessionRequest> {
   const options = [...ALLOW_OR_DENY, { id: ALWAYS_ALLOW, label: formatRule(rule) }];
-  return { question: { prompt: 'make', options, [SHOWN_IN]: shownIn } };
+  return { payload: { prompt: 'make', options, [SHOWN_IN]: shownIn } };
 }
 
-function withFields(...fields: object[]): Partial<Question> {
-  return { kind: 'form', command: null, question: { prompt: 'Which?', fields } };
+function withFields(...fields: object[]): Partial<SessionRequest> {
+  return { kind: 'form', command: null, payload: { prompt: 'Which?', fields } };
 }
 
-async function ask(...overrides: Partial<Question>[]): Promise<void> {
-  questions.value = overrides.map(buildQuestion);
+async function ask(...overrides: Partial<SessionRequest>[]): Promise<void> {
+  openRequests.value = overrides.map(buildRequest);
   await show(Requests, {});
   await settle(GUARD_MS);
 }
@@ -125,7 +132,7 @@ describe('a permission request', () => {
   });
 
   it('a click is ignored for a moment after a card has appeared', async ({ collector }) => {
-    questions.value = [buildQuestion()];
+    openRequests.value = [buildRequest()];
     await show(Requests, {});
     await click('Allow');
     expect(collector.writes).toEqual([]);
@@ -135,9 +142,9 @@ describe('a permission request', () => {
   });
 
   it('the view of a session shows only its own requests', async () => {
-    questions.value = [
-      buildQuestion({ sessionId: 1, command: 'mine' }),
-      buildQuestion({ sessionId: 2, command: 'theirs' }),
+    openRequests.value = [
+      buildRequest({ sessionId: 1, command: 'mine' }),
+      buildRequest({ sessionId: 2, command: 'theirs' }),
     ];
     await show(Requests, { sessionId: 1 });
     expect([pageText().includes('mine'), pageText().includes('theirs')]).toEqual([true, false]);
@@ -146,9 +153,9 @@ describe('a permission request', () => {
   it.for([
     ['only its terminal can decide it', { respondVia: 'terminal' }],
     ['its deadline has passed', { expiresAt: NOW }],
-    ['it has no options', { question: { prompt: 'make' } }],
-  ] as const)('a request has no buttons if %s', async ([, question]) => {
-    await ask(question);
+    ['it has no options', { payload: { prompt: 'make' } }],
+  ] as const)('a request has no buttons if %s', async ([, request]) => {
+    await ask(request);
     expect([screen.getAllByRole('article').length, enabledButtons()]).toEqual([1, []]);
   });
 
@@ -205,13 +212,13 @@ describe('a permission request', () => {
     await ask({});
     expect(pageText()).not.toMatch(/sandbox|anonymously/);
     sessions.value = new Map([[asker, buildSession({ sender: ANONYMOUS })]]);
-    await ask({ question: { prompt: 'make', [LEAVES_SANDBOX]: true } });
+    await ask({ payload: { prompt: 'make', [LEAVES_SANDBOX]: true } });
     expect(pageText()).toMatch(/anonymously.*sandbox/);
   });
 });
 
 describe('nobody allows what they cannot see', () => {
-  it("a card shows the real text of a program's redacted question", async ({ collector }) => {
+  it("a card shows the real text of a program's redacted request", async ({ collector }) => {
     const request = { prompt: 'Refund kim@example.com?' };
     collector.respond(PREVIEW, buildPreview('', { blocks: [], request }));
     await ask({ ...offeringRule(), command: 'Refund [REDACTED:email]?' });
@@ -231,21 +238,18 @@ describe('nobody allows what they cannot see', () => {
     ['the command was not stored', { ...offeringRule('prompt'), command: null }, buildPreview()],
     [
       'nothing of its text was stored',
-      { text: null, command: null, question: { options: ALLOW_OR_DENY } },
+      { text: null, command: null, payload: { options: ALLOW_OR_DENY } },
       buildPreview(),
     ],
     ['a part is hidden', offeringRule('terminal'), buildPreview()],
     ['the preview has not loaded yet', offeringRule(), new Promise(() => undefined)],
     ['the collector has no preview', offeringRule(), { preview: null }],
     ['the call is too large', offeringRule(), buildPreview('make', { obstacle: 'too-large' })],
-  ] as const)(
-    'a request can only be denied if %s',
-    async ([, question, preview], { collector }) => {
-      collector.respond(PREVIEW, preview);
-      await ask(question);
-      expect(enabledButtons()).toEqual(DENY_ONLY);
-    },
-  );
+  ] as const)('a request can only be denied if %s', async ([, request, preview], { collector }) => {
+    collector.respond(PREVIEW, preview);
+    await ask(request);
+    expect(enabledButtons()).toEqual(DENY_ONLY);
+  });
 
   it.for([
     ['13 lines', `${'make\n'.repeat(12)}rm`],
@@ -321,8 +325,8 @@ describe('a form', () => {
     ['claude-code asks 1 question', false],
     ['claude-code needs these to deploy', true],
   ] as const)('the prompt "%s" is shown above it: %s', async ([prompt, isShown]) => {
-    const question = { prompt, fields: [{ id: 'db', label: 'Which database?', choices }] };
-    await ask({ agent: 'claude-code', kind: 'form', command: null, question });
+    const payload = { prompt, fields: [{ id: 'db', label: 'Which database?', choices }] };
+    await ask({ agent: 'claude-code', kind: 'form', command: null, payload });
     expect(pageText().includes(prompt.replace('claude-code ', ''))).toBe(isShown);
   });
 
@@ -369,9 +373,9 @@ it('a card that fails to render says so, offers no Allow, and leaves its row', a
 });
 
 describe('a pause by aepkit', () => {
-  const pausedBy = (reason: object, ...ids: string[]): Partial<Question> => ({
+  const pausedBy = (reason: object, ...ids: string[]): Partial<SessionRequest> => ({
     kind: 'other',
-    question: { prompt: 'Go on?', [GUARDRAIL_SUBJECT]: reason, options: ids.map((id) => ({ id })) },
+    payload: { prompt: 'Go on?', [GUARDRAIL_SUBJECT]: reason, options: ids.map((id) => ({ id })) },
   });
   const COST = { rule: 'turn-cost', usd: 5, next: 10 };
 
@@ -408,7 +412,10 @@ describe('a pause by aepkit', () => {
 });
 
 describe('the result', () => {
-  const decided = (decision: string, more: Partial<Question> = {}): Partial<Question> => ({
+  const decided = (
+    decision: string,
+    more: Partial<SessionRequest> = {},
+  ): Partial<SessionRequest> => ({
     outcome: 'answered',
     decision,
     decidedVia: 'control',
@@ -430,8 +437,8 @@ describe('the result', () => {
     ['No longer waiting', { outcome: 'dismissed' }],
   ] as const)('an answered card says "%s" for %j', async ([text, end]) => {
     await ask({});
-    settled.value = [buildQuestion({ event: 'other' }), buildQuestion({ ...end, settledAt: NOW })];
-    questions.value = [];
+    settled.value = [buildRequest({ event: 'other' }), buildRequest({ ...end, settledAt: NOW })];
+    openRequests.value = [];
     await settle();
     expect(pageText()).toContain(text);
     expect(enabledButtons()).toEqual([]);
@@ -443,8 +450,8 @@ describe('the queue', () => {
 
   it('the next card opens two seconds after an answer, and an unconfirmed one stays as a row', async () => {
     await ask({ event: 'one', name: 'One' }, { event: 'two', name: 'Two' });
-    sent.value = [buildQuestion({ event: 'one', outcome: 'sent', settledAt: NOW })];
-    questions.value = questions.value.slice(1);
+    sent.value = [buildRequest({ event: 'one', outcome: 'sent', settledAt: NOW })];
+    openRequests.value = openRequests.value.slice(1);
     await settle(1000);
     expect(enabledButtons()).toEqual(['Answer']);
     await settle(1500);
@@ -463,18 +470,18 @@ describe('the queue', () => {
       event: 'copy',
       name: 'One',
       respondVia: 'terminal',
-      question: { replaces: 'one' },
+      payload: { replaces: 'one' },
     } as const;
-    questions.value = [questions.value[1]!, buildQuestion(copy)];
+    openRequests.value = [openRequests.value[1]!, buildRequest(copy)];
     await settle();
     expect([cards(), enabledButtons()]).toEqual([['One', 'Two'], ['Answer']]);
   });
 
   it('a request cannot hide one that still waits by claiming to replace it', async () => {
     await ask({ event: 'one', name: 'One' });
-    questions.value = [
-      ...questions.value,
-      buildQuestion({ event: 'two', name: 'Two', question: { replaces: 'one' } }),
+    openRequests.value = [
+      ...openRequests.value,
+      buildRequest({ event: 'two', name: 'Two', payload: { replaces: 'one' } }),
     ];
     await settle();
     expect(cards()).toEqual(['One', 'Two']);

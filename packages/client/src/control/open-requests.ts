@@ -1,4 +1,3 @@
-// Requests are the questions of agents. This file finds the open ones.
 import {
   type AepEvent,
   captureOf,
@@ -22,22 +21,22 @@ export const REQUEST_TYPES: readonly string[] = [
 ];
 
 /**
- * Maximum number of open questions, and of remembered ends. An end can arrive before its question.
+ * Maximum number of open requests, and of remembered ends. An end can arrive before its request.
  */
 const MAX_REQUESTS = 10_000;
 
 /**
- * Finds the open questions in a stream of Events. An answer closes its question even if the answer
- * arrives first. `session.ended` closes only questions that have already arrived. Only the source
- * of a question can close it. Otherwise, any emitter could hide one.
+ * Finds the open requests in a stream of Events. An answer closes its request even if the answer
+ * arrives first. `session.ended` closes only requests that have already arrived. Only the source
+ * of a request can close it. Otherwise, any emitter could hide one.
  *
- * A question also stops being open at its `expires_at`, and with a `control.accepted` that has it
+ * A request also stops being open at its `expires_at`, and with a `control.accepted` that has it
  * as its subject: an answer is then on its way. `@aepkit/activity` has the same rule.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
   readonly #ended = new BoundedMap<AepEvent>(MAX_REQUESTS);
-  /** `source` of the latest question with each `id`, to notice two sources that use the same id. */
+  /** `source` of the latest request with each `id`, to notice two sources that use the same id. */
   readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
   readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
 
@@ -54,26 +53,26 @@ export class OpenRequests {
     }
   }
 
-  /** Returns the open questions, oldest first. */
+  /** Returns the open requests, oldest first. */
   list(): readonly WireEvent[] {
     return [...this.#open.values()]
       .filter(({ event }) => !hasExpired(event))
       .sort((one, other) => Date.parse(one.event.time) - Date.parse(other.event.time));
   }
 
-  /** Returns whether the question is open. */
+  /** Returns whether the request is open. */
   has(request: AepEvent): boolean {
     return this.#open.has(dedupeKey(request)) && !hasExpired(request);
   }
 
-  /** Returns the latest Event that ended the question. An expired one may have none. */
+  /** Returns the latest Event that ended the request. An expired one may have none. */
   endOf(request: AepEvent): AepEvent | undefined {
     return this.#ended.get(dedupeKey(request));
   }
 
   /**
-   * Returns whether another question has the same id. An answer names only the id, so an attacker
-   * could show a harmless question and get the answer for a dangerous one.
+   * Returns whether another request has the same id. An answer names only the id, so an attacker
+   * could show a harmless request and get the answer for a dangerous one.
    */
   isDisputed({ id }: AepEvent): boolean {
     return this.#disputedIds.has(id);
@@ -111,7 +110,7 @@ function hasExpired({ data }: AepEvent): boolean {
 }
 
 /**
- * Returns whether both Events have the same source and session, and the question has the lower
+ * Returns whether both Events have the same source and session, and the request has the lower
  * position.
  */
 function isBefore(request: AepEvent, end: AepEvent): boolean {
@@ -124,9 +123,9 @@ function isBefore(request: AepEvent, end: AepEvent): boolean {
 }
 
 /**
- * Returns whether two Events with the same source and id are the same question. A relay may have
+ * Returns whether two Events with the same source and id are the same request. A relay may have
  * removed content from one of them. An attacker could send another text under the same id, and get
- * the answer to the real question.
+ * the answer to the real request.
  */
 export function isSameRequest(one: WireEvent, other: WireEvent): boolean {
   if (one.json === other.json) return true;
@@ -136,13 +135,13 @@ export function isSameRequest(one: WireEvent, other: WireEvent): boolean {
   return serializeContent(gate(one, level).event) === serializeContent(gate(other, level).event);
 }
 
-/** Returns everything that the user sees of a question. */
+/** Returns everything that the user sees of a request. */
 function serializeContent({ session, run, agent, subject, data }: AepEvent): string {
   return canonicalJson([session ?? null, run ?? null, agent, subject ?? null, data ?? null]);
 }
 
 /**
- * Returns whether the question can be answered with a command. Undefined if it does not say
+ * Returns whether the request can be answered with a command. Undefined if it does not say
  * (AEP-0008).
  */
 export function isAnswerable(event: AepEvent): boolean | undefined {
@@ -150,7 +149,7 @@ export function isAnswerable(event: AepEvent): boolean | undefined {
   return Array.isArray(via) ? via.includes('control') : undefined;
 }
 
-/** Type of the command that answers a question. */
+/** Type of the command that answers a request. */
 export const RESPOND = 'control.attention.respond';
 
 /**

@@ -20,7 +20,7 @@ const open = (...wires: readonly WireEvent[]): string[] => {
 
 describe('OpenRequests', () => {
   it.each(['attention.answered', 'attention.resolved', 'attention.timeout'])(
-    '%s closes the question that it names as its subject',
+    '%s closes the request that it names as its subject',
     (type) => {
       const data = {
         'attention.answered': { answer: { option: 'allow' } },
@@ -36,7 +36,7 @@ describe('OpenRequests', () => {
     },
   );
 
-  it('the end of a session closes only its own questions', () => {
+  it('the end of a session closes only its own requests', () => {
     expect(
       open(
         request('a'),
@@ -46,12 +46,12 @@ describe('OpenRequests', () => {
     ).toEqual(['b']);
   });
 
-  it('a question that arrives after its end stays closed', () => {
+  it('a request that arrives after its end stays closed', () => {
     const late = request('a');
     expect(open(make('attention.timeout', { subject: 'a' }), late)).toEqual([]);
   });
 
-  it('only its own source can close a question, and two questions with the same id are disputed', () => {
+  it('only its own source can close a request, and two requests with the same id are disputed', () => {
     const requests = new OpenRequests();
     const mine = request('a', { source: 'aep://h/agent/real' });
     const fake = request('a', {
@@ -98,7 +98,7 @@ describe('OpenRequests', () => {
       { data: { kind: 'permission', prompt: 'rm', options: [{ id: 'allow', label: 'Deny' }] } },
     ],
     ['another session', { session: 't' }],
-  ])('a question is disputed if another Event with its identity has %s', (_, over) => {
+  ])('a request is disputed if another Event with its identity has %s', (_, over) => {
     const mine = request('a', { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
     const forged = request('a', {
       capture: 'redacted',
@@ -115,7 +115,7 @@ describe('OpenRequests', () => {
     }
   });
 
-  it('OpenRequests lists the oldest question first, whatever the order of the Events', () => {
+  it('OpenRequests lists the oldest request first, whatever the order of the Events', () => {
     const events = [
       request('c', { time: '2026-01-01T00:00:03Z' }),
       request('a', { time: '2026-01-01T00:00:01Z' }),
@@ -149,11 +149,11 @@ it.each([
   ['has expired', { data: { expires_at: '2020-01-01T00:00:00Z' } }, []],
   ['only says that the agent is idle', { subject: 'idle_prompt' }, []],
   ['has an answer on its way', {}, ['control.accepted']],
-])('a question is not open if it %s', (_, members, later) => {
+])('a request is not open if it %s', (_, members, later) => {
   const requests = new OpenRequests();
-  const question = make('attention.requested', { id: 'asked', ...members });
-  for (const wire of [question, ...later.map((type) => make(type, { subject: 'asked' }))]) {
+  const request = make('attention.requested', { id: 'asked', ...members });
+  for (const wire of [request, ...later.map((type) => make(type, { subject: 'asked' }))]) {
     requests.push(wire);
   }
-  expect([requests.list(), requests.has(question.event)]).toEqual([[], false]);
+  expect([requests.list(), requests.has(request.event)]).toEqual([[], false]);
 });

@@ -32,7 +32,7 @@ type Issue = Pick<PayloadIssue, 'severity' | 'message'> & {
 };
 
 /**
- * Maximum size of `questionLines`. A question that is never closed shows only at the end of the
+ * Maximum size of `requestLines`. A request that is never closed shows only at the end of the
  * file, but is reported with its own line.
  */
 const MAX_REMEMBERED = 1_000_000;
@@ -44,7 +44,7 @@ async function validate(
   flags: FlagsOf<typeof validateCommand>,
 ): Promise<void> {
   const stream = flags.stream ? new StreamValidator() : undefined;
-  const questionLines = new Map<string, number>();
+  const requestLines = new Map<string, number>();
   const counts = { event: 0, error: 0, warning: 0 };
 
   async function report(issue: Issue, line: number): Promise<void> {
@@ -57,8 +57,8 @@ async function validate(
 
   function checkEvent(event: AepEvent, line: number): Issue[] {
     counts.event += 1;
-    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) {
-      questionLines.set(event.id, line);
+    if (event.type === 'attention.requested' && requestLines.size < MAX_REMEMBERED) {
+      requestLines.set(event.id, line);
     }
     return [...eventIssues(event), ...(stream?.push(event) ?? [])];
   }
@@ -77,7 +77,7 @@ async function validate(
     for (const issue of issues) await report(issue, item.line);
   }
   for (const issue of stream?.end() ?? []) {
-    await report(issue, questionLines.get(issue.eventId) ?? lastLine);
+    await report(issue, requestLines.get(issue.eventId) ?? lastLine);
   }
 
   const totals = [

@@ -1,4 +1,4 @@
-// The question that a guardrail asks. Its payload has names and numbers only, so every capture
+// The request that a guardrail asks. Its payload has names and numbers only, so every capture
 // level keeps it. The page and notifications make their words from it.
 import type { JsonValue } from '@aepkit/envelope';
 import { formatCount } from '@aepkit/utils';

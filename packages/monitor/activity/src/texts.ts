@@ -9,7 +9,7 @@ import { plainType } from './vendor-events.js';
  * otherwise `command`.
  */
 export type TextPlace =
-  'prompt' | 'command' | 'path' | 'output' | 'answer' | 'thinking' | 'error' | 'question';
+  'prompt' | 'command' | 'path' | 'output' | 'answer' | 'thinking' | 'error' | 'request';
 
 /** A string that people search for. */
 export interface EventText {
@@ -48,7 +48,7 @@ const MEMBERS: Readonly<
   'tool.exited': ['output', ['result']],
   'tool.failed': ['error', ['error', 'message']],
   'tool.status': ['answer', ['reason']],
-  'attention.requested': ['question', ['prompt']],
+  'attention.requested': ['request', ['prompt']],
   'attention.answered': ['answer', ['answer', 'text']],
   'error.raised': ['error', ['error', 'message']],
 };
@@ -78,7 +78,7 @@ export function findSearchText({ type, data }: AepEvent): EventText | undefined 
     collectStrings(memberAt(data, ...path), parts);
     if (parts.length === 0) continue;
     const text = shorten(parts.join(' '));
-    const isProse = place === 'prompt' || place === 'answer' || place === 'question';
+    const isProse = place === 'prompt' || place === 'answer' || place === 'request';
     const line = (isProse ? toPlainText(text) : text).replace(/[\s\0]+/g, ' ');
     // macOS writes accents in file names as separate characters. `normalize` joins them, so that a
     // typed name matches.

@@ -20,7 +20,7 @@ describe('findSearchText', () => {
     ['tool.completed', { result: 'two\n  lines\0here' }, 'output', 'two lines here'],
     ['tool.failed', { error: { message: 'no rule' } }, 'error', 'no rule'],
     ['x.codex.run.error', { error: { message: 'quota exceeded' } }, 'error', 'quota exceeded'],
-    ['attention.requested', { prompt: 'Cafe\u0301?' }, 'question', 'Café?'],
+    ['attention.requested', { prompt: 'Cafe\u0301?' }, 'request', 'Café?'],
   ] as const)('finds the text of %s', (type, data, place, text) => {
     expect(findSearchText(eventOf(type, data))).toEqual({ place, text });
   });

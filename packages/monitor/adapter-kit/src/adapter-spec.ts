@@ -54,17 +54,17 @@ export interface AdapterSpec extends PayloadNames {
   readonly unmarkedSubagents?: boolean;
   /** When the hook was called, in milliseconds since 1970. Default, and if it is NaN: now. */
   readonly time?: (call: HookCall) => number | undefined;
-  /** Hooks whose output answers a question of the agent. Default: none. */
-  readonly questions?: Readonly<Record<string, QuestionHook>>;
+  /** Hooks whose output answers a request of the agent. Default: none. */
+  readonly requestHooks?: Readonly<Record<string, RequestHook>>;
 }
 
-/** A hook whose output answers a question of the agent. */
-export interface QuestionHook {
+/** A hook whose output answers a request of the agent. */
+export interface RequestHook {
   readonly terminal: TerminalPrompt;
-  /** When the terminal asks the questions of subagents. Default: the value of `terminal`. */
+  /** When the terminal asks the requests of subagents. Default: the value of `terminal`. */
   readonly subagentTerminal?: TerminalPrompt;
   /** Returns whether the output counts for this call. Default: always. */
   readonly accepts?: (call: HookCall) => boolean;
-  /** Returns what the hook prints, or undefined if the decision does not answer the question. */
+  /** Returns what the hook prints, or undefined if the decision does not answer the request. */
   readonly output: (call: HookCall, decision: Decision) => string | undefined;
 }

@@ -133,7 +133,7 @@ export function commonHooks(agent: string, ...names: readonly CommonHook[]): Ada
   return Object.fromEntries(names.map((name) => [name, hooks[name]]));
 }
 
-/** Returns what a hook prints to answer a question, in the form that Claude Code has introduced. */
+/** Returns what a hook prints to answer a request, in the form that Claude Code has introduced. */
 export function hookOutput(call: HookCall, members: object): string {
   return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, ...members } });
 }

@@ -7,16 +7,19 @@ import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { AdapterOptions, HookAdapter, TerminalPrompt } from './hook-adapter.js';
 import type { HookEvent } from './hook-event.js';
-import { createOutput, findTerminalPrompt } from './questions.js';
+import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { type CallDescription, describeCall } from './read-call.js';
 import { TableAdapter } from './table-adapter.js';
 
 /** The adapter of an agent. */
-export interface AdapterDefinition extends Pick<HookAdapter, 'agent' | 'question' | 'output'> {
+export interface AdapterDefinition extends Pick<
+  HookAdapter,
+  'agent' | 'terminalPrompt' | 'output'
+> {
   /** Names of the hooks that have a mapping. */
   readonly hooks: readonly string[];
-  /** Hooks that can answer a question, and when the terminal asks it. */
-  readonly questions: Readonly<Record<string, TerminalPrompt>>;
+  /** Hooks that can answer a request, and when the terminal asks it. */
+  readonly requestHooks: Readonly<Record<string, TerminalPrompt>>;
   /**
    * Returns what a hook call says, unredacted. `events` replace those from the table. Throws
    * {@link AdapterError} `invalid-payload`.
@@ -40,7 +43,7 @@ const AGENT_NAME = /^[a-z0-9][a-z0-9_-]{0,63}$/;
  * const events = mine.handle({ session_id: 's1', hook_event_name: 'Prompt' });
  */
 export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
-  const { agent, questions = {} } = spec;
+  const { agent, requestHooks = {} } = spec;
   if (!AGENT_NAME.test(agent)) {
     throw new AdapterError(
       'invalid-definition',
@@ -48,14 +51,14 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
       'must have lower-case letters, digits, - and _ only',
     );
   }
-  const terminals = Object.entries(questions).map(
+  const terminals = Object.entries(requestHooks).map(
     ([hook, { terminal }]) => [hook, terminal] as const,
   );
   return {
     agent,
     hooks: Object.freeze(Object.keys(spec.hooks)),
-    questions: Object.fromEntries(terminals),
-    question: (payload) => findTerminalPrompt(spec, payload),
+    requestHooks: Object.fromEntries(terminals),
+    terminalPrompt: (payload) => findTerminalPrompt(spec, payload),
     output: (payload, decision) => createOutput(spec, payload, decision),
     describe: (payload, events) => describeCall(spec, payload, events),
     create: (options) => new TableAdapter(spec, options),

@@ -14,7 +14,7 @@ import type { SessionRedactor } from './session-secrets.js';
  */
 export type TerminalPrompt = 'meanwhile' | 'afterwards' | 'either';
 
-/** The decision of a person about a question of an agent. */
+/** The decision of a person about a request of an agent. */
 export interface Decision {
   readonly behavior: 'allow' | 'deny';
   /** With `allow`: the agent also keeps the rule that its request has offered. */
@@ -244,10 +244,10 @@ export interface HookAdapter {
   /** Returns the open requests of a session. */
   requests(session: string): readonly RequestState[];
   /**
-   * Returns when the agent's terminal asks the question of a call; undefined if the hook cannot
+   * Returns when the agent's terminal asks the request of a call; undefined if the hook cannot
    * answer it. Throws {@link AdapterError} `invalid-payload`.
    */
-  question(payload: unknown): TerminalPrompt | undefined;
+  terminalPrompt(payload: unknown): TerminalPrompt | undefined;
   /**
    * Returns what the hook prints for the agent. Throws {@link AdapterError} `invalid-payload` if
    * the decision does not answer the call.

@@ -81,7 +81,7 @@ export { sessionReader } from './session-reader.js';
 export { isFromTraces, TRACE_HOST } from './trace-source.js';
 
 export type { AdapterDefinition } from './define-adapter.js';
-export type { AdapterSpec, HookMapping, QuestionHook } from './adapter-spec.js';
+export type { AdapterSpec, HookMapping, RequestHook } from './adapter-spec.js';
 export type { CommonHook, CommonSpec, PermissionDetails } from './common-hooks.js';
 export type { PluginHost, PluginMessage } from './session-calls.js';
 export type { LineReader, SessionHeader } from './session-reader.js';

@@ -27,7 +27,7 @@ import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-
 import { isIdempotencyKey } from './idempotency-key.js';
 import { findDamage } from './parse-payload.js';
 import { addPreview } from './preview/record-preview.js';
-import { findTerminalPrompt } from './questions.js';
+import { findTerminalPrompt } from './request-hooks.js';
 import { forSession } from './session-secrets.js';
 
 const WITHOUT_CONTENT = resolveCeilings({ ceiling: 'metadata' });
@@ -149,7 +149,7 @@ function describeResponding(
 ): JsonObject {
   // `oob` is out of band: only the terminal of the agent can answer.
   if (terminal === undefined) return { respond_via: ['oob'] };
-  // A question that the terminal shows as well does not expire.
+  // A request that the terminal shows as well does not expire.
   if (terminal === 'meanwhile' || expiresAt === undefined) return { respond_via: ['control'] };
   return { respond_via: ['control'], expires_at: new Date(expiresAt).toISOString() };
 }

@@ -41,7 +41,7 @@ import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
 import type { Observation } from './observation.js';
-import { createOutput, findTerminalPrompt } from './questions.js';
+import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { type CallReader, readCall } from './read-call.js';
 import { firstString } from './read-json.js';
 import { reconcile } from './reconcile.js';
@@ -271,7 +271,7 @@ export class TableAdapter implements HookAdapter {
     }));
   }
 
-  question(payload: unknown): TerminalPrompt | undefined {
+  terminalPrompt(payload: unknown): TerminalPrompt | undefined {
     return findTerminalPrompt(this.#reader.spec, payload);
   }
 

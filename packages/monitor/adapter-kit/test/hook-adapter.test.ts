@@ -355,14 +355,14 @@ it('a record tells whether it is dropped first, and whether it may make no Event
 });
 
 it('an adapter answers the calls that ask something, if the decision fits', () => {
-  expect(definition.questions).toEqual({ Ask: 'afterwards', Form: 'meanwhile' });
-  expect(['Done', 'Ask', 'Form'].map((hook) => definition.question(call(hook)))).toEqual([
+  expect(definition.requestHooks).toEqual({ Ask: 'afterwards', Form: 'meanwhile' });
+  expect(['Done', 'Ask', 'Form'].map((hook) => definition.terminalPrompt(call(hook)))).toEqual([
     undefined,
     'afterwards',
     undefined,
   ]);
   const form = call('Form', { answerable: true });
-  expect(definition.question(form)).toBe('meanwhile');
+  expect(definition.terminalPrompt(form)).toBe('meanwhile');
   expect(definition.output(form, { behavior: 'allow', values: { 1: 'a' } })).toBe('{"1":"a"}');
   for (const payload of [call('Done'), call('Form'), form]) {
     expect(() => definition.output(payload, { behavior: 'allow' })).toThrow(AdapterError);

@@ -27,7 +27,7 @@ const definition = defineAdapter({
   },
   unannouncedRuns: true,
   watchedTools: ['Bash'],
-  questions: { PermissionRequest: { terminal: 'afterwards', output: () => '' } },
+  requestHooks: { PermissionRequest: { terminal: 'afterwards', output: () => '' } },
 });
 
 const START = Date.parse('2026-01-01');

@@ -114,7 +114,7 @@ export const definition: AdapterDefinition = defineAdapter({
   },
   run: (call) => call.token('turn'),
   subagent: (call) => call.identifier('helping'),
-  questions: {
+  requestHooks: {
     Ask: { terminal: 'afterwards', output: (_call, { behavior }) => behavior },
     Form: {
       terminal: 'meanwhile',

@@ -110,7 +110,7 @@ function suggestUpgrade(
   { adapter, hookSettings, steering }: Agent,
   hooks: readonly InstalledHook[],
 ): string | undefined {
-  const { agent: name, questions } = adapter;
+  const { agent: name, requestHooks } = adapter;
   const parsed = hooks.map(({ event, command }) => ({ event, ...parseHookCommand(command, name) }));
 
   const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
@@ -122,7 +122,8 @@ function suggestUpgrade(
   }
   // `meanwhile`: the terminal shows the prompt while the hook waits, so waiting costs nothing.
   const neverWaits = parsed.some(
-    ({ event, approvalWaitS }) => questions[event] === 'meanwhile' && approvalWaitS === undefined,
+    ({ event, approvalWaitS }) =>
+      requestHooks[event] === 'meanwhile' && approvalWaitS === undefined,
   );
   if (neverWaits) {
     return `to answer permission prompts in aepkit as well, run: aep agents connect ${name}`;
@@ -147,7 +148,7 @@ function warnOfUnknownVersion(
 
 /** Returns the wait that the user chose. Only a hook that delays the terminal's prompt has it. */
 function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): number | undefined {
-  const waiting = hooks.find(({ event }) => adapter.questions[event] === 'afterwards');
+  const waiting = hooks.find(({ event }) => adapter.requestHooks[event] === 'afterwards');
   if (waiting === undefined) return undefined;
   const seconds = parseHookCommand(waiting.command, adapter.agent)?.approvalWaitS;
   return seconds === undefined ? undefined : Math.min(seconds, MAX_APPROVAL_WAIT_S);

@@ -146,14 +146,14 @@ export function defaultHooks(
 async function wantedEvents(agent: Agent, options: InstallOptions): Promise<readonly string[]> {
   const { holdS, events } = options;
   const { title } = agent.hookSettings;
-  const { hooks, questions } = agent.adapter;
+  const { hooks, requestHooks } = agent.adapter;
   if (holdS !== undefined && holdS > MAX_APPROVAL_WAIT_S) {
     throw new HookError(
       'unsupported',
       `the wait for an answer is at most ${MAX_APPROVAL_WAIT_S} seconds`,
     );
   }
-  if (holdS !== undefined && Object.keys(questions).length === 0) {
+  if (holdS !== undefined && Object.keys(requestHooks).length === 0) {
     throw new HookError('unsupported', `${title} doesn't let hooks answer requests`);
   }
 
@@ -177,7 +177,7 @@ function createHook(
   options: InstallOptions,
 ): WantedHook {
   const { timeoutUnitMs = 1000, maxTimeoutsS } = hookSettings;
-  const waits = chooseWaits(adapter.questions[event], options.holdS);
+  const waits = chooseWaits(adapter.requestHooks[event], options.holdS);
   const commandOptions = {
     agent: adapter.agent,
     folder: chooseHookFolder(options),

@@ -45,7 +45,9 @@ it.for(agents)(
       subagents: both.some(({ data }) => data?.subagent !== undefined),
       tokens: both.some(({ type }) => type.endsWith('.run.usage')),
       permissions: live.some(({ data }) => data?.kind === 'permission'),
-      answers: agent.lines.some(({ payload }) => agent.adapter.question(payload) !== undefined),
+      answers: agent.lines.some(
+        ({ payload }) => agent.adapter.terminalPrompt(payload) !== undefined,
+      ),
       past: past.some(({ type }) => type === 'run.finished'),
     };
     expect(SUBJECTS.filter((subject) => !seen[subject]).sort()).toEqual(

@@ -36,7 +36,7 @@ export const EVENT_PLACES = [
   'path',
   'output',
   'error',
-  'question',
+  'request',
   'thinking',
 ] as const;
 /** Where a search can find words. */

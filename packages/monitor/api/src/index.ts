@@ -20,7 +20,7 @@ export { type AgentLimits, LIMITS, type Limits, type SessionGauges } from './rou
 export { type Seen } from './routes/marks.js';
 export { type SessionFilter } from './routes/parameters.js';
 export type { Reply, ReplyObstacle, ReplyState } from './routes/replies.js';
-export { FIRST_DECISION, type FirstDecision, type Question } from './routes/requests.js';
+export { FIRST_DECISION, type FirstDecision, type SessionRequest } from './routes/requests.js';
 export {
   CALL,
   type Call,

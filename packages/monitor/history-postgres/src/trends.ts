@@ -1,4 +1,4 @@
-// The table `facts` has a row for each turn, call, question (kind `requests`) and token usage of a
+// The table `facts` has a row for each turn, call, request (kind `requests`) and token usage of a
 // session. Its details are JSON in `data`.
 import type {
   NotableCall,
@@ -53,7 +53,7 @@ export function usage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsag
   return bySession(query, USAGE, period);
 }
 
-/** Returns the questions of a period. */
+/** Returns the requests of a period. */
 export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
   return bySession(query, WAITS, period);
 }

@@ -43,7 +43,7 @@ export interface TurnUsage extends SessionOfPeriod, Omit<Usage, 'number' | 'run'
   readonly time: number;
 }
 
-/** A question of an agent, and how long it waited. Times are in milliseconds since 1970. */
+/** A request of an agent, and how long it waited. Times are in milliseconds since 1970. */
 export type Wait = SessionOfPeriod &
   Readonly<Pick<Request, 'askedAt' | 'settledAt' | 'expiresAt' | 'outcome'>>;
 

@@ -93,7 +93,7 @@ it('the history adds up tokens by turn and model, with long requests apart from 
   ).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
 });
 
-it('the history adds up calls by tool, and finds the questions of a period', async () => {
+it('the history adds up calls by tool, and finds the requests of a period', async () => {
   await using store = await testStore();
   const call = (
     name: string,

@@ -52,7 +52,7 @@ export async function passLines(handlers: LineHandlers): Promise<void> {
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
     });
   });
-  // After the last call, only questions that wait for a decision keep this process running. They
+  // After the last call, only requests that wait for a decision keep this process running. They
   // must not outlive the agent.
   lines.on('close', () => {
     void passed.then(() => {

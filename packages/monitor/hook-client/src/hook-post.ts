@@ -97,7 +97,7 @@ export async function postHook(
     let head = await responses.head();
     for (; head.status < 200; head = await responses.head()) {
       // A status below 200 is an interim response (RFC 9110 §15.2). With 102, the collector says
-      // that it has the call, and that the question waits.
+      // that it has the call, and that the request waits.
       if (head.status !== 102 || approvalWaitMs === 0 || isPending) continue;
       isPending = true;
       clearTimeout(timer);

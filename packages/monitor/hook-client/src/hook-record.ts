@@ -163,7 +163,7 @@ async function sendRecord(
   const known = target.isOwn ? secrets.of(record.session).values() : [];
   const found = known.length === 0 ? {} : { secrets: known };
 
-  if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
+  if (approvalWaitMs > 0 && isTrusted && adapter.terminalPrompt(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
     const asked = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
     const waiting = target.isOwn ? asked : await locate(asked);
@@ -171,7 +171,7 @@ async function sendRecord(
     const preview = target.isOwn ? waiting.preview : undefined;
     const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });
     const result = await sendCall(call, toRequest([line]));
-    // A collector that does not let the question wait rejects it, and then gets it as an ordinary
+    // A collector that does not let the request wait rejects it, and then gets it as an ordinary
     // call.
     if (result !== 'rejected') return result === 'taken';
   }

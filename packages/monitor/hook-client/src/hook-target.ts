@@ -91,14 +91,14 @@ export interface HookCall {
   /** ULID of the call. */
   readonly idempotencyKey: string;
   /**
-   * How long a question of the agent waits for a decision in aepkit, in milliseconds. 0: not at
+   * How long a request of the agent waits for a decision in aepkit, in milliseconds. 0: not at
    * all.
    */
   readonly approvalWaitMs: number;
-  /** How long such a question waits for a collector that is busy or restarts, in milliseconds. */
+  /** How long such a request waits for a collector that is busy or restarts, in milliseconds. */
   readonly patienceMs: number;
   /**
-   * Called when the question starts to wait. Default: from then on, this process ends with its
+   * Called when the request starts to wait. Default: from then on, this process ends with its
    * parent.
    */
   readonly onPending: (() => void) | undefined;

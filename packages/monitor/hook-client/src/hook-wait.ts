@@ -1,4 +1,4 @@
-// A question of an agent outlasts a collector that is busy or restarts.
+// A request of an agent outlasts a collector that is busy or restarts.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { parseBoundedJson } from '@aepkit/utils';
@@ -12,15 +12,15 @@ import { STOPPING } from './protocol/approval.js';
 const RETRY_MS = 250;
 
 /**
- * Sends a question, and returns the body of the response that ends its wait. If the connection
- * breaks while the question waits, it sends the question again. The collector knows it by its
+ * Sends a request, and returns the body of the response that ends its wait. If the connection
+ * breaks while the request waits, it sends the request again. The collector knows it by its
  * idempotency key. Rejects as {@link postHook} does.
  */
 export async function waitForDecision(call: HookCall, request: HookRequest): Promise<string> {
   const deadline = Date.now() + call.approvalWaitMs;
   let giveUpAt = Math.min(deadline, Date.now() + call.patienceMs);
   let parentCheck: NodeJS.Timeout | undefined;
-  /** How often the collector has said that the question waits. */
+  /** How often the collector has said that the request waits. */
   let waits = 0;
 
   const onPending = (): void => {
@@ -50,7 +50,7 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
         return await post();
       } catch (error) {
         if (waits > waitsBefore) giveUpAt = Math.min(deadline, Date.now() + call.patienceMs);
-        // Without a collector, a new question goes to the spool, and the agent must not wait.
+        // Without a collector, a new request goes to the spool, and the agent must not wait.
         if (waits === 0 || isFinal(error) || Date.now() >= giveUpAt) throw error;
       }
       await sleep(RETRY_MS);

@@ -16,10 +16,10 @@ import { sendCall } from './send-call.js';
 const MAX_DISK_MS = 5000;
 /** How long a hook that has timed out may take to count its call as lost, in milliseconds. */
 const MAX_COUNTING_MS = 2000;
-/** A plugin does not block its agent, so its questions wait as long as the collector allows. */
+/** A plugin does not block its agent, so its requests wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 /**
- * How long a question waits for a collector that is busy or restarts, in milliseconds. If the
+ * How long a request waits for a collector that is busy or restarts, in milliseconds. If the
  * terminal asks only after the hook, the person is kept waiting as well.
  */
 const PATIENCE_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
@@ -42,7 +42,7 @@ const loadSlowPart = () => import('./hook-record.js');
  * standard input to the collector, or puts it into the spool.
  *
  * It ends soon, with exit code 0 unless it hangs and kills itself. For an agent, exit code 2 means
- * "block this call", and output is an answer. So it prints nothing but the answer to a question of
+ * "block this call", and output is an answer. So it prints nothing but the answer to a request of
  * the agent, a stop, or `{}` for an agent that expects JSON. With `--hold` it waits for that
  * answer, if the collector allows it.
  *
@@ -215,7 +215,7 @@ async function findApprovalWait(
     // for one.
     if (hookSettings.isAttended?.(process.env) === false) return NO_WAIT;
 
-    const terminal = adapter.question(await payload());
+    const terminal = adapter.terminalPrompt(await payload());
     if (terminal === undefined) return NO_WAIT;
     // `either`: the agent may ask in its terminal only after this wait, so a separate limit
     // applies. This is so for subagents of Claude Code.

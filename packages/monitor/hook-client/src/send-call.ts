@@ -16,7 +16,7 @@ export type SendResult = 'taken' | 'too-large' | 'rejected' | 'failed';
 const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
 
 /**
- * Sends a new call, and waits for the decision if it is a question that may wait. Never rejects.
+ * Sends a new call, and waits for the decision if it is a request that may wait. Never rejects.
  */
 export async function sendCall(call: HookCall, request: HookRequest): Promise<SendResult> {
   const { target, idempotencyKey, approvalWaitMs } = call;

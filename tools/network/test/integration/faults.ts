@@ -100,18 +100,18 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
   async function askAndSteer(): Promise<void> {
     const session = await agent.session();
     const decision = session.ask('May I?');
-    const findQuestion = () =>
+    const findRequest = () =>
       consumers[2]!.events.findLast((event) => event.session === session.name && event.seq === 0);
     const answering = vi
-      .waitUntil(findQuestion, PATIENT)
-      .then((question) =>
+      .waitUntil(findRequest, PATIENT)
+      .then((request) =>
         insist(
-          dispatcher.respond(question, { option: 'allow' }).wire,
+          dispatcher.respond(request, { option: 'allow' }).wire,
           () => session.openRequests.length === 0,
         ),
       );
     const [{ option }] = await Promise.all([decision, answering]);
-    if (option !== 'allow') throw new Error('a question ended without its answer');
+    if (option !== 'allow') throw new Error('a request ended without its answer');
     const pause = buildWire({
       id: createId(),
       type: 'control.pause',

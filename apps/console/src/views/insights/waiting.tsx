@@ -71,7 +71,7 @@ function Approved({ data }: { data: Insights }) {
             ? undefined
             : toSessions(data, {
                 agent: name,
-                place: 'question',
+                place: 'request',
                 q: `"${text.replaceAll('"', ' ')}"`,
               })
         }

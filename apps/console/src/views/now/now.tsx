@@ -8,7 +8,7 @@ import { useId, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
 import { limits } from '../../data/limits.js';
-import { agents, hasLoaded, lostCalls, minute, questions, sessions } from '../../data/live.js';
+import { agents, hasLoaded, lostCalls, minute, openRequests, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { NewSessionButton } from '../../launch/entry.js';
 import { useSlots } from '../../requests/queue-state.js';
@@ -33,7 +33,7 @@ const LimitsSheet = lazy(async () => (await import('./limits-sheet.js')).LimitsS
 export function Now() {
   const slots = useSlots();
   const { isInUse, handlers } = useInUse();
-  const asking = new Set(slots.map(({ question }) => question.sessionId));
+  const asking = new Set(slots.map(({ request }) => request.sessionId));
   const { yourTurn, working, programs } = useGroups(asking, isInUse);
   const isClear = slots.length + yourTurn.length + working.length === 0;
 
@@ -47,7 +47,7 @@ export function Now() {
       <div class="scroll">
         <div class="now">
           {slots.length > 0 && (
-            <Group name="Needs you" count={questions.value.length}>
+            <Group name="Needs you" count={openRequests.value.length}>
               <Queue slots={slots} />
             </Group>
           )}

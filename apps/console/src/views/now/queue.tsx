@@ -4,7 +4,7 @@ import '../../requests/request.css';
 import { shortenPaths } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { connection, now, type Question, sessions } from '../../data/live.js';
+import { connection, now, type SessionRequest, sessions } from '../../data/live.js';
 import { reviewWanted, type Slot } from '../../requests/queue-state.js';
 import { describeDeadline, describeWant } from '../../requests/wording.js';
 import { Button } from '../../ui/button.js';
@@ -40,8 +40,8 @@ interface RequestProps {
 }
 
 function Request({ slot, isFirst, isOldest }: RequestProps) {
-  const { question, result, isActive } = slot;
-  const session = sessions.value.get(question.sessionId);
+  const { request, result, isActive } = slot;
+  const session = sessions.value.get(request.sessionId);
   const card = useRef<HTMLElement>(null);
   const [isChosen, setChosen] = useState(false);
   const [fileVerb, setFileVerb] = useState<string>();
@@ -65,14 +65,14 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
     <article
       ref={card}
       class={classes('request', !isActive && 'answered')}
-      aria-label={visible(question.name)}
+      aria-label={visible(request.name)}
       tabIndex={-1}
       data-keys
     >
       <Row
-        sessionId={question.sessionId}
+        sessionId={request.sessionId}
         session={session}
-        name={question.name}
+        name={request.name}
         state={isActive ? 'needs-you' : 'working'}
         time={<Time slot={slot} />}
         summary={<Summary {...{ slot, isOpen, fileVerb }} />}
@@ -92,9 +92,9 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   );
 }
 
-function Time({ slot: { question, result } }: { slot: Slot }) {
-  const deadline = result === undefined ? describeDeadline(question) : undefined;
-  return deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - question.askedAt);
+function Time({ slot: { request, result } }: { slot: Slot }) {
+  const deadline = result === undefined ? describeDeadline(request) : undefined;
+  return deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - request.askedAt);
 }
 
 interface SummaryProps {
@@ -103,10 +103,10 @@ interface SummaryProps {
   readonly fileVerb: string | undefined;
 }
 
-function Summary({ slot: { question, result }, isOpen, fileVerb }: SummaryProps) {
+function Summary({ slot: { request, result }, isOpen, fileVerb }: SummaryProps) {
   if (!isOpen && result === undefined && !connection.value.live) return 'Reconnect to answer';
-  const { verb, object } = describeWant(question);
-  const input = object === '' ? undefined : findInput(question, isOpen);
+  const { verb, object } = describeWant(request);
+  const input = object === '' ? undefined : findInput(request, isOpen);
   return (
     <>
       {result !== undefined && !isOpen ? (
@@ -118,12 +118,12 @@ function Summary({ slot: { question, result }, isOpen, fileVerb }: SummaryProps)
         </b>
       )}{' '}
       {input !== undefined && <code>{input}</code>}
-      {object === '' && !isOpen && toPlainLine(question.text ?? '')}
+      {object === '' && !isOpen && toPlainLine(request.text ?? '')}
     </>
   );
 }
 
-function findInput({ command, text, folder = null }: Question, isOpen: boolean) {
+function findInput({ command, text, folder = null }: SessionRequest, isOpen: boolean) {
   const stored = command ?? text;
   // An open card shows the real text, and a redacted copy above it would only confuse.
   if (stored === null || (isOpen && stored.includes('[REDACTED:'))) return undefined;

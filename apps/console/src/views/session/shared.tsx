@@ -3,7 +3,7 @@ import type { ChangedFiles, Conversation, Session, Turn } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
 import { aep } from '../../data/aep-command.js';
-import { questions } from '../../data/live.js';
+import { openRequests } from '../../data/live.js';
 import type { Loaded } from '../../data/load.js';
 import { ReplyBox } from '../../reply/reply-box.js';
 import { describeWant } from '../../requests/wording.js';
@@ -47,12 +47,12 @@ interface RequestLinkProps {
 
 /** Leads to a request that's out of sight. */
 export function RequestLink({ sessionId, onJump }: RequestLinkProps) {
-  const question = questions.value.find((each) => each.sessionId === sessionId);
+  const request = openRequests.value.find((each) => each.sessionId === sessionId);
   const jump =
     onJump ?? (() => go(sessionHref(sessionId, { tab: 'conversation' }), { replace: true }));
-  useKeys({ a: question && jump });
-  if (question === undefined) return null;
-  const { verb, object } = describeWant(question);
+  useKeys({ a: request && jump });
+  if (request === undefined) return null;
+  const { verb, object } = describeWant(request);
   return (
     <Button class="request-link" onClick={jump}>
       <StateMark state="needs-you" />

@@ -40,7 +40,7 @@ export const PLACE_NAMES: Readonly<Record<(typeof PLACES)[number], string>> = {
   path: 'File',
   output: 'Output',
   error: 'Error',
-  question: 'Request',
+  request: 'Request',
   thinking: 'Thinking',
 };
 

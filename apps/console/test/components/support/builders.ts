@@ -1,6 +1,6 @@
 import type { KnownAgent, Session, SettingState, Turn } from '@aepkit/api';
 
-import type { Question } from '../../../src/data/live.js';
+import type { SessionRequest } from '../../../src/data/live.js';
 
 /** The time at which every test starts. */
 export const NOW = Date.UTC(2026, 0, 15, 12);
@@ -67,7 +67,7 @@ export const ALLOW_OR_DENY = [
 ];
 
 /** Returns an open request to run `make`, which aepkit can decide. */
-export function buildQuestion(overrides: Partial<Question> = {}): Question {
+export function buildRequest(overrides: Partial<SessionRequest> = {}): SessionRequest {
   return {
     sessionId: lastAskerId,
     session: 'abc',
@@ -78,7 +78,7 @@ export function buildQuestion(overrides: Partial<Question> = {}): Question {
     tool: 'Bash',
     text: 'make',
     command: 'make',
-    question: { prompt: 'make', options: ALLOW_OR_DENY },
+    payload: { prompt: 'make', options: ALLOW_OR_DENY },
     reason: null,
     failedBefore: null,
     respondVia: 'control',
@@ -91,7 +91,7 @@ export function buildQuestion(overrides: Partial<Question> = {}): Question {
     decidedVia: null,
     approver: null,
     ...overrides,
-  } as Question;
+  } as SessionRequest;
 }
 
 export function buildSetting(

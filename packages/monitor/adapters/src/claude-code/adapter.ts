@@ -237,7 +237,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   subagent: (call) => call.identifier('agent_id'),
   // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from
   // aepkit, or after that.
-  questions: {
+  requestHooks: {
     // The call does not say whether a subagent works in the background. If it does, the terminal
     // asks after the hook, or in older versions never.
     PermissionRequest: {

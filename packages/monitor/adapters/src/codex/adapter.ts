@@ -197,7 +197,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   watchedTools: ['Bash', 'apply_patch'],
   subagent,
   // `afterwards`: the terminal asks only if the hook ends without an answer.
-  questions: { PermissionRequest: { terminal: 'afterwards', output: permissionOutput } },
+  requestHooks: { PermissionRequest: { terminal: 'afterwards', output: permissionOutput } },
 });
 
 /**

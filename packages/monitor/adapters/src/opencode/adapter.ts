@@ -109,7 +109,7 @@ export function createAdapter(agent: string): AdapterDefinition {
       }),
     },
     // `meanwhile`: the terminal asks at the same time as aepkit, and the first answer counts.
-    questions: {
+    requestHooks: {
       PermissionRequest: {
         terminal: 'meanwhile',
         output: formatPermissionOutput,

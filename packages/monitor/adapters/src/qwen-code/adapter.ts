@@ -116,7 +116,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     TodoCompleted: (call) => changeTodo('completed', call),
   },
   time: (call) => Date.parse(call.text('timestamp') ?? ''),
-  questions: {
+  requestHooks: {
     PermissionRequest: {
       // `afterwards`: the terminal asks only if the hook ends without an answer.
       terminal: 'afterwards',

@@ -44,17 +44,17 @@ const elicitation = {
 describe('a question of Claude Code', () => {
   it('a hook can answer a question while the terminal shows it, and a question of an MCP server before that', () => {
     for (const payload of [...asking, questions]) {
-      expect(adapter.question(payload)).toBe('meanwhile');
+      expect(adapter.terminalPrompt(payload)).toBe('meanwhile');
     }
-    expect(adapter.question(elicitation)).toBe('afterwards');
+    expect(adapter.terminalPrompt(elicitation)).toBe('afterwards');
     for (const { hook, payload } of recorded) {
-      if (hook !== 'PermissionRequest') expect(adapter.question(payload)).toBeUndefined();
+      if (hook !== 'PermissionRequest') expect(adapter.terminalPrompt(payload)).toBeUndefined();
     }
-    expect(adapter.question({ ...elicitation, mode: 'url' })).toBeUndefined();
+    expect(adapter.terminalPrompt({ ...elicitation, mode: 'url' })).toBeUndefined();
   });
 
   it('the question of a subagent may reach the terminal only after the hook', () => {
-    expect(adapter.question({ ...(asking[0] as object), agent_id: 'a1' })).toBe('either');
+    expect(adapter.terminalPrompt({ ...(asking[0] as object), agent_id: 'a1' })).toBe('either');
   });
 
   it('a question of Claude Code says that it is answered through control only while its hook waits [T-125]', () => {

@@ -280,10 +280,10 @@ describe('a permission that is held', () => {
   });
 
   it('only a permission prompt can become a pending approval', () => {
-    expect(adapter.question(payload)).toBe('afterwards');
+    expect(adapter.terminalPrompt(payload)).toBe('afterwards');
     for (const hook_event_name of adapter.hooks) {
       if (hook_event_name !== 'PermissionRequest') {
-        expect(adapter.question({ ...payload, hook_event_name })).toBeUndefined();
+        expect(adapter.terminalPrompt({ ...payload, hook_event_name })).toBeUndefined();
       }
     }
   });

@@ -335,7 +335,7 @@ describe('a notification', () => {
   it('a notification cannot become a pending approval', () => {
     for (const hook_event_name of [...adapter.hooks, 'Unknown']) {
       expect(
-        adapter.question({ session_id: 's', hook_event_name, tool_name: 't' }),
+        adapter.terminalPrompt({ session_id: 's', hook_event_name, tool_name: 't' }),
       ).toBeUndefined();
     }
     expect(() =>

@@ -125,7 +125,7 @@ it('the plugin passes a decision on to OpenCode 2, unless the terminal was first
 it('a question of OpenCode 2 is not offered for an answer', async () => {
   const asked = (await play(until('form.created'))).host.sent.at(-1);
   expect(asked?.hook).toBe('Question');
-  expect(adapter.question(asked?.payload)).toBeUndefined();
+  expect(adapter.terminalPrompt(asked?.payload)).toBeUndefined();
 });
 
 it('a turn that waits for a subagent ends when that subagent is interrupted', async () => {

@@ -35,7 +35,7 @@ it('a hook can answer a permission prompt of Qwen Code, but not a question', () 
     hookSpecificOutput: { hookEventName: 'PermissionRequest', decision },
   });
   expect(
-    adapter.question(call('PermissionRequest', { tool_name: 'ask_user_question' })),
+    adapter.terminalPrompt(call('PermissionRequest', { tool_name: 'ask_user_question' })),
   ).toBeUndefined();
 });
 

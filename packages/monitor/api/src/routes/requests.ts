@@ -1,4 +1,4 @@
-// Questions of agents to people, and their decisions.
+// Agents' requests, and their decisions.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -17,25 +17,25 @@ import { integer, limit, PERSON, SESSION_ID, string } from './parameters.js';
 import { REQUEST } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
-const QUESTION = Type.Object({
+const SESSION_REQUEST = Type.Object({
   ...REQUEST.properties,
   agent: Type.Optional(METADATA),
   session: Type.Optional(METADATA),
   name: Type.Optional(SESSION_NAME),
   folder: Type.Optional(CONTENT),
-  question: nullable(prefiltered(ANY_OBJECT)),
+  payload: nullable(prefiltered(ANY_OBJECT)),
   command: CONTENT,
   reason: CONTENT,
   failedBefore: nullable(Type.Object({ tool: METADATA, text: CONTENT, times: NUMBER })),
 });
 /**
  * A request with the session that asks.
- * - `question`: the payload of its Event. Null if it was not stored.
+ * - `payload`: the payload of its Event. Null if it was not stored.
  * - `command`, `reason`: what a permission prompt wants to run, open or change, and why.
  * - `failedBefore`: the last call that failed shortly before an open request, and how often the
  *   same input failed.
  */
-export type Question = Data<typeof QUESTION>;
+export type SessionRequest = Data<typeof SESSION_REQUEST>;
 
 /** Schema of {@link FirstDecision}. */
 export const FIRST_DECISION = Type.Object({
@@ -46,10 +46,10 @@ export const FIRST_DECISION = Type.Object({
   via: nullable(METADATA),
   at: NUMBER_OR_NULL,
 });
-/** How a question was settled: the property `first` of the errors `settled` and `not-accepted`. */
+/** How a request was settled: the property `first` of the errors `settled` and `not-accepted`. */
 export type FirstDecision = Data<typeof FIRST_DECISION>;
 
-/** Routes for questions. */
+/** Routes for requests. */
 export const REQUEST_ROUTES = routeTable(
   defineRoute('GET /api/requests', {
     summary: "agents' requests, the latest first",
@@ -68,7 +68,7 @@ export const REQUEST_ROUTES = routeTable(
     },
     response: Type.Object({
       now: NUMBER,
-      requests: Type.Array(QUESTION),
+      requests: Type.Array(SESSION_REQUEST),
       next: Type.Optional(NUMBER),
     }),
   }),

@@ -1,4 +1,4 @@
-// The calls that a person keeps allowing, and the rules that would spare those questions.
+// The calls that a person keeps allowing, and the rules that would spare those requests.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';

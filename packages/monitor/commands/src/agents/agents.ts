@@ -198,7 +198,7 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
     context.say(
       `You can answer ${title}'s requests for commands and edits in aepkit or in its terminal. If you run it without its shared server, that needs: aep agents connect ${agent} --hold 60`,
     );
-  } else if (adapter.questions.PermissionRequest === 'afterwards') {
+  } else if (adapter.requestHooks.PermissionRequest === 'afterwards') {
     context.say(
       `${title} asks for permission in its terminal. To answer in aepkit first, run: aep agents connect ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`,
     );

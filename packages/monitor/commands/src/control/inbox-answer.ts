@@ -68,8 +68,8 @@ async function respond(
   targets: readonly string[],
   flags: RespondFlags,
 ): Promise<void> {
-  // The question is always the last argument.
-  const [request = '', sessionId] = targets.toReversed();
+  // The request is always the last argument.
+  const [requestId = '', sessionId] = targets.toReversed();
   if (targets.length > 2) {
     throw new CliError(
       "pass the request's id, optionally preceded by its session's id",
@@ -80,34 +80,34 @@ async function respond(
 
   const namedSession = sessionId && (await new HistoryClient(context, flags).wholeId(sessionId));
   const endpoint = await findEndpoint(context, flags);
-  const question = await findQuestion(context, endpoint, request, namedSession);
-  const session = question?.session ?? namedSession;
+  const request = await findRequest(context, endpoint, requestId, namedSession);
+  const session = request?.session ?? namedSession;
   if (session === undefined) {
     throw new CliError(
-      `couldn't find the request ${request}. To list open requests, run: aep inbox. If you know its session, run: aep inbox answer <session> ${request}`,
+      `couldn't find the request ${requestId}. To list open requests, run: aep inbox. If you know its session, run: aep inbox answer <session> ${requestId}`,
     );
   }
-  if (question !== undefined && checkAllows(question, answer) && flags.confirmPaths !== true) {
-    await rejectDetours(context, endpoint, question);
+  if (request !== undefined && checkAllows(request, answer) && flags.confirmPaths !== true) {
+    await rejectDetours(context, endpoint, request);
   }
 
   const create: CreateCommand = (sender, window) => {
-    if (question !== undefined) return sender.respond(question, answer, window);
-    // The endpoint may not have stored the question. Then only the agent can check the answer.
+    if (request !== undefined) return sender.respond(request, answer, window);
+    // The endpoint may not have stored the request. Then only the agent can check the answer.
     return sender.command('control.attention.respond', {
       session,
-      subject: request,
-      cause: request,
+      subject: requestId,
+      cause: requestId,
       data: { answer },
       ...window,
     });
   };
-  const isAwaited: IsAwaited = (event) => event.subject === request && closesRequest(event);
+  const isAwaited: IsAwaited = (event) => event.subject === requestId && closesRequest(event);
   // The decision route would call a repeat settled, while the agent sends its first ack again.
   const deliver =
-    question === undefined || flags.id !== undefined
+    request === undefined || flags.id !== undefined
       ? undefined
-      : (await openRequests(context, endpoint)).route(question, answer);
+      : (await openRequests(context, endpoint)).route(request, answer);
   const isResult = await sendCommand(context, session, create, { flags, isAwaited, deliver });
   if (isResult === false) throw new CliError(ENDED_ELSEWHERE, EXIT.rejected);
 }
@@ -132,21 +132,21 @@ async function rejectDetours(context: MonitorContext, endpoint: Endpoint, reques
 }
 
 /** Returns whether an answer allows the request. Throws CliError if it can't be given. */
-function checkAllows(question: AepEvent, answer: JsonObject): boolean {
-  const verdict = checkAnswer(question, answer);
+function checkAllows(request: AepEvent, answer: JsonObject): boolean {
+  const verdict = checkAnswer(request, answer);
   if (verdict.type === 'valid') {
     // The collector checks this, too. But at `metadata`, its rejection cannot say why.
-    const problem = findAllowProblem(shownIn(question.data), true);
-    const allows = needsWholeText(question.data, verdict.answer.option);
+    const problem = findAllowProblem(shownIn(request.data), true);
+    const allows = needsWholeText(request.data, verdict.answer.option);
     if (!allows || problem === undefined) return allows;
     throw new CliError(problem, EXIT.rejected);
   }
-  const offered = parseChoices(question.data?.options).map(({ id }) => id);
+  const offered = parseChoices(request.data?.options).map(({ id }) => id);
   const advice = offered.length === 0 ? '' : `. Options: ${offered.join(', ')}`;
   throw new CliError(verdict.detail + advice, EXIT.usage);
 }
 
-async function findQuestion(
+async function findRequest(
   context: MonitorContext,
   endpoint: Endpoint,
   id: string,
@@ -159,7 +159,7 @@ async function findQuestion(
     session,
   })) {
     const { event } = wire;
-    // If two different questions have this id, the user may have read one of them while the answer
+    // If two different requests have this id, the user may have read one of them while the answer
     // goes to the other.
     if (
       found !== undefined &&

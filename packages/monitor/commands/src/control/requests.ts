@@ -1,6 +1,6 @@
 // Where `aep inbox` gets open requests, and where its decisions go. A collector has the routes that
 // the page uses. A relay has only Events, and a restricted token can read only those.
-import type { Question } from '@aepkit/api';
+import type { SessionRequest } from '@aepkit/api';
 import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import type { Endpoint } from '@aepkit/commands';
 import { type Deliver, storedEvents } from '@aepkit/commands/control';
@@ -92,9 +92,9 @@ class CollectorRequests implements Requests {
 
   readonly load = coalesced(async () => {
     const open = new Map<string, StoredRequest>();
-    for (const question of (await this.#readOpen()).toReversed()) {
-      const key = `${question.sessionId} ${question.event}`;
-      const request = this.#open.get(key) ?? (await this.#readEvent(question));
+    for (const row of (await this.#readOpen()).toReversed()) {
+      const key = `${row.sessionId} ${row.event}`;
+      const request = this.#open.get(key) ?? (await this.#readEvent(row));
       if (request !== undefined) open.set(key, request);
     }
     this.#open = open;
@@ -141,19 +141,19 @@ class CollectorRequests implements Requests {
   }
 
   /** Returns the open requests of the chosen sessions, latest first. */
-  async #readOpen(): Promise<Question[]> {
-    const questions: Question[] = [];
+  async #readOpen(): Promise<SessionRequest[]> {
+    const rows: SessionRequest[] = [];
     let before: number | undefined;
     do {
       const page = await this.#api.call('GET /api/requests', { limit: PAGE_SIZE, before });
-      questions.push(...page.requests);
+      rows.push(...page.requests);
       before = page.next;
     } while (before !== undefined);
-    return questions.filter(({ session = '' }) => this.#sessions?.includes(session) ?? true);
+    return rows.filter(({ session = '' }) => this.#sessions?.includes(session) ?? true);
   }
 
   /** Returns undefined if the session has been deleted since it was listed. */
-  async #readEvent({ sessionId, event: id }: Question): Promise<StoredRequest | undefined> {
+  async #readEvent({ sessionId, event: id }: SessionRequest): Promise<StoredRequest | undefined> {
     try {
       const input = { sessionId, id };
       const { body } = await this.#api.send('GET /api/sessions/{sessionId}/events/{id}', input);

@@ -1,4 +1,4 @@
-// An agent that asks three questions in one turn, and obeys commands.
+// An agent that asks three requests in one turn, and obeys commands.
 import { type CommandHandler, createEmitter, type Session } from '@aepkit/emitter';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
 import { createId } from '@aepkit/envelope';
@@ -8,7 +8,7 @@ import { defined } from '@aepkit/utils';
 const AGENT = 'asker';
 const ACCEPTS = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'];
 
-const QUESTIONS: readonly {
+const REQUESTS: readonly {
   readonly subject: string;
   readonly data: PayloadOf<'attention.requested'>;
 }[] = [
@@ -51,28 +51,28 @@ const QUESTIONS: readonly {
 ];
 
 export async function startAskingAgent(url: string, token: string | undefined) {
-  /** The ids of the questions so far, and their answers. */
-  const questionIds: string[] = [];
+  /** The ids of the requests so far, and their answers. */
+  const requestIds: string[] = [];
   const answers: unknown[] = [];
   const run = createId();
   const ended = Promise.withResolvers<undefined>();
-  const questions = QUESTIONS.values();
-  /** Id of the open question. Undefined after the end. */
+  const requests = REQUESTS.values();
+  /** Id of the open request. Undefined after the end. */
   let asked: string | undefined;
 
   function askNext(session: Session): void {
-    const question = questions.next().value;
-    if (question === undefined) {
+    const request = requests.next().value;
+    if (request === undefined) {
       session.emit('run.finished', { run });
       end(session, 'normal');
     } else {
       asked = session.emit('attention.requested', {
-        subject: question.subject,
+        subject: request.subject,
         run,
         severity: 'notice',
-        data: { ...question.data, respond_via: ['control'] },
+        data: { ...request.data, respond_via: ['control'] },
       });
-      questionIds.push(asked);
+      requestIds.push(asked);
     }
   }
 
@@ -111,7 +111,7 @@ export async function startAskingAgent(url: string, token: string | undefined) {
       };
     }
     if (respond === undefined || respond.request.id !== asked) {
-      return { type: 'rejected', reason: 'invalid', detail: 'this question is not open' };
+      return { type: 'rejected', reason: 'invalid', detail: 'this request is not open' };
     }
     return {
       type: 'accepted',
@@ -141,5 +141,5 @@ export async function startAskingAgent(url: string, token: string | undefined) {
     cancel(session, 'user');
     return closed;
   };
-  return { session: session.name, questionIds, answers, closed, interrupt };
+  return { session: session.name, requestIds, answers, closed, interrupt };
 }

@@ -161,7 +161,7 @@ it.each([
     'laptop',
   ],
   [
-    'the sender that reports it, if the command was for another question',
+    'the sender that reports it, if the command was for another request',
     respond('x', 'allow'),
     'laptop',
   ],

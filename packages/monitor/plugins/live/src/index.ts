@@ -42,5 +42,5 @@ export type { SessionName } from './session/session-name.js';
 // Only so that a list of plugins has a type that can be named. The service itself is private.
 export type { Sessions } from './session/sessions.js';
 export type { SessionSteps, TraceSteps } from './session/trace-steps.js';
-export type { PauseQuestion, Pauses } from './steering/index.js';
+export type { PauseRequest, Pauses } from './steering/index.js';
 export type { FindTerminal, Pane, SessionPane, Snapshot } from './terminal/index.js';

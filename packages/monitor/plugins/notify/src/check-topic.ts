@@ -7,7 +7,7 @@ const TIMEOUT_MS = 5000;
 
 /**
  * Checks whether the settings are enough to read the ntfy topic. Then an agent that reads them can
- * press the buttons of its own questions. It finds nothing if the server does not answer.
+ * press the buttons of its own requests. It finds nothing if the server does not answer.
  */
 export async function* checkTopicReaders(values: NotifyValues): AsyncGenerator<Finding> {
   const topic = values['notify-ntfy'];

@@ -1,4 +1,4 @@
-// A trigger is a reason to notify: a question that waits, or the end of a turn. A channel is a
+// A trigger is a reason to notify: a request that waits, or the end of a turn. A channel is a
 // way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 
@@ -83,7 +83,7 @@ export class Notifier {
   }
 
   /**
-   * Begins to notify. Changes since the construction count, and so do questions that still wait.
+   * Begins to notify. Changes since the construction count, and so do requests that still wait.
    */
   start(): void {
     const { signal } = this.#closing;
@@ -94,7 +94,7 @@ export class Notifier {
       if (!values['notify-on'].includes(trigger.reason) || this.#pending.size >= MAX_PENDING) {
         return;
       }
-      if (deps.sent.hasQuestion(trigger.id)) return;
+      if (deps.sent.hasRequest(trigger.id)) return;
       const pending: Promise<void> = this.#notify(trigger)
         .catch(onError)
         .finally(() => this.#pending.delete(pending));
@@ -162,7 +162,7 @@ export class Notifier {
   }
 
   async #notify(trigger: Trigger): Promise<void> {
-    if (await this.#repeatsQuestion(trigger)) return;
+    if (await this.#repeatsRequest(trigger)) return;
     if (!(await this.#waitUntilDue(trigger))) return;
     const { message, options } = await composeMessage(this.#deps, trigger, this.#values);
     const [publicUrl] = this.#values['public-url'];
@@ -174,7 +174,7 @@ export class Notifier {
         options.map((option) => this.#createDecisionButton(channel, trigger, option)),
       );
       const isSent = await this.#deliver(channel, { ...full, buttons: buttons.flat() }, trigger);
-      if (isSent && trigger.reason === 'asks-you') await this.#deps.sent.addQuestion(trigger.id);
+      if (isSent && trigger.reason === 'asks-you') await this.#deps.sent.addRequest(trigger.id);
       return isSent;
     };
     const names = new Set(this.#channels.map(({ name }) => name));
@@ -212,17 +212,17 @@ export class Notifier {
     return alternative ? offerAlternative(message, sessionId, alternative) : message;
   }
 
-  /** A question that moves from aepkit to the terminal gets a new request, but is no news. */
-  async #repeatsQuestion(trigger: Trigger): Promise<boolean> {
+  /** A request that moves from aepkit to the terminal gets a new request, but is no news. */
+  async #repeatsRequest(trigger: Trigger): Promise<boolean> {
     if (trigger.reason !== 'asks-you') return false;
     const { history, sent } = this.#deps;
     const stored = await history.event(trigger.activity.source, trigger.request.event);
     const replaced = ownString(stored?.event.data, 'replaces');
-    return replaced !== undefined && sent.hasQuestion(toTriggerId(trigger.sessionId, replaced));
+    return replaced !== undefined && sent.hasRequest(toTriggerId(trigger.sessionId, replaced));
   }
 
   /**
-   * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer,
+   * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a request waits longer,
    * and other triggers are dropped. Returns whether to send.
    */
   async #waitUntilDue(trigger: Trigger): Promise<boolean> {

@@ -7,12 +7,12 @@ import * as Type from 'typebox';
 
 import type { Channel } from './channel.js';
 
-const MAX_QUESTIONS = 2000;
+const MAX_REQUESTS = 2000;
 const MAX_BUTTONS = 1000;
 const MAX_LEASES = 1000;
 /** Longer than all attempts to deliver a message. */
 const LEASE_MS = 120_000;
-/** A hook call can itself start the first collector, so its question is this much older. */
+/** A hook call can itself start the first collector, so its request is this much older. */
 const BEFORE_START_MS = 10_000;
 
 /** What a button does. Without a `decision`, it only shows that buttons work. */
@@ -38,6 +38,7 @@ export interface SentButton extends ButtonAction {
 
 interface Saved {
   readonly since: number;
+  /** Trigger ids of the announced requests. Saved state already uses this name. */
   readonly questions: readonly string[];
   readonly buttons: readonly SentButton[];
 }
@@ -82,7 +83,7 @@ const LEASES: StateDefinition<readonly Lease[]> = {
 
 /** The notifications and buttons that were sent. */
 export class SentLog {
-  /** Start of the log, in milliseconds since 1970. It says nothing about earlier questions. */
+  /** Start of the log, in milliseconds since 1970. It says nothing about earlier requests. */
   readonly since: number;
   readonly #state: State<Saved>;
   readonly #leases: State<readonly Lease[]>;
@@ -121,14 +122,14 @@ export class SentLog {
     await this.#leases.update((all = []) => withLease(all, { id, until: isSent ? null : 0 }));
   }
 
-  /** Returns whether the question with this trigger id was announced. */
-  hasQuestion(id: string): boolean {
+  /** Returns whether the request with this trigger id was announced. */
+  hasRequest(id: string): boolean {
     return this.#state.value?.questions.includes(id) === true;
   }
 
-  addQuestion(id: string): Promise<void> {
+  addRequest(id: string): Promise<void> {
     return this.save(({ questions }) => ({
-      questions: [...new Set(questions).add(id)].slice(-MAX_QUESTIONS),
+      questions: [...new Set(questions).add(id)].slice(-MAX_REQUESTS),
     }));
   }
 

@@ -10,7 +10,7 @@ import {
 import type { History, SessionSummary } from '@aepkit/history';
 import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
-/** A reason to notify a person: a question that waits, or the end of a turn. */
+/** A reason to notify a person: a request that waits, or the end of a turn. */
 export type Trigger = {
   readonly id: string;
   /** Id of the session in the history. */
@@ -28,10 +28,10 @@ export type Trigger = {
 
 /** Older ends of turns cause no notification. They come from an import, or have waited on disk. */
 const MAX_AGE_MS = 600_000;
-/** The same for questions. They stay urgent while they wait, unless their agent is long gone. */
-const MAX_QUESTION_AGE_MS = 86_400_000;
-/** At the start, the sessions of this many of the latest open questions are checked. */
-const MAX_EARLIER_QUESTIONS = 200;
+/** The same for requests. They stay urgent while they wait, unless their agent is long gone. */
+const MAX_REQUEST_AGE_MS = 86_400_000;
+/** At the start, the sessions of this many of the latest open requests are checked. */
+const MAX_EARLIER_REQUESTS = 200;
 /**
  * Ends of turns from this long before the start still count, because a hook call can itself start
  * the collector.
@@ -93,7 +93,7 @@ export async function isStillNeeded(history: History, trigger: Trigger): Promise
 interface WatchOptions {
   /** Revision of the history after which changes count. */
   readonly since: number;
-  /** Questions from this time on count even without a change, in milliseconds since 1970. */
+  /** Requests from this time on count even without a change, in milliseconds since 1970. */
   readonly askedSince: number;
   readonly signal: AbortSignal;
   readonly onTrigger: (trigger: Trigger) => void;
@@ -113,9 +113,9 @@ export function watchTriggers(
   const reportNew = (sessions: readonly SessionSummary[]): void => {
     const now = Date.now();
     const earliestEnd = Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS);
-    const earliestQuestion = Math.max(askedSince, now - MAX_QUESTION_AGE_MS);
+    const earliestRequest = Math.max(askedSince, now - MAX_REQUEST_AGE_MS);
     for (const trigger of sessions.flatMap((summary) => findTriggers(summary, now))) {
-      const earliest = trigger.reason === 'asks-you' ? earliestQuestion : earliestEnd;
+      const earliest = trigger.reason === 'asks-you' ? earliestRequest : earliestEnd;
       if (known.has(trigger.id) || trigger.since < earliest) continue;
       known.set(trigger.id, true);
       onTrigger(trigger);
@@ -143,12 +143,12 @@ export function watchTriggers(
   findAskingSessions(history).then(reportNew).catch(onError);
 }
 
-/** Returns the sessions with open questions, the one with the latest question first. */
+/** Returns the sessions with open requests, the one with the latest request first. */
 async function findAskingSessions(history: History): Promise<SessionSummary[]> {
   const rows = await history.rows('requests', {
     outcomes: ['open'],
     order: 'descending',
-    limit: MAX_EARLIER_QUESTIONS,
+    limit: MAX_EARLIER_REQUESTS,
   });
   const sessionIds = new Set(rows.map(({ sessionId }) => sessionId));
   const found = await Promise.all(

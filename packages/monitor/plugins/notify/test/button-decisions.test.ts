@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { checkConfirmation, describeFailure, sendDecision } from '../src/button-decisions.js';
 
-const DECISION = { sessionId: 7, event: 'question', option: 'deny' };
+const DECISION = { sessionId: 7, event: 'request', option: 'deny' };
 const CONFIRMED = { ...DECISION, outcome: 'answered', answeredVia: 'control' };
 
 beforeEach(() => void vi.useFakeTimers());
@@ -27,7 +27,7 @@ it('a button decides as a caller who cannot read previews or change settings', a
       {
         name: 'aepkit-notification',
         sessionId: 7,
-        event: 'question',
+        event: 'request',
         decision: { option: 'deny' },
         principal: { ceiling: 'redacted', scopes: new Set(['observe', 'control']) },
       },
@@ -51,10 +51,10 @@ it.each([
   [{ outcome: 'sent' }, "Your answer wasn't confirmed"],
   [{ outcome: 'expired' }, "Your answer wasn't confirmed"],
   [{ event: 'deleted', outcome: 'open' }, undefined],
-])('a question that ends with %j leads to the message %s', async (change, title) => {
+])('a request that ends with %j leads to the message %s', async (change, title) => {
   const history = fakeHistory([
     { ...CONFIRMED, sessionId: 8 },
-    { ...CONFIRMED, event: 'another question' },
+    { ...CONFIRMED, event: 'another request' },
     { ...CONFIRMED, ...change },
   ]);
 

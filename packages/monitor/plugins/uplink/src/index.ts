@@ -32,11 +32,11 @@ export const uplinkPlugin = definePlugin({
     retention?.keepAfter(() => readSentOffset(history, uplink));
     // Few collectors need this file, and its WebSocket client is slow to load.
     const remote = uplink.acceptsDecisions ? await import('./remote-decisions.js') : undefined;
-    const questions = (await remote?.readSentQuestions(history, uplink)) ?? [];
+    const requests = (await remote?.readSentRequests(history, uplink)) ?? [];
     return {
       ready() {
         if (remote !== undefined) decisions = new remote.RemoteDecisions(uplink, { id, hub, log });
-        decisions?.sent(questions);
+        decisions?.sent(requests);
         uploader = new UplinkUploader({
           settings: uplink,
           id,

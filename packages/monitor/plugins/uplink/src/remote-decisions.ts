@@ -15,7 +15,7 @@ import { isTemporaryStatus } from '@aepkit/utils/http';
 import type { UplinkSettings } from './settings.js';
 import { readSentOffset } from './uploader.js';
 
-/** Beyond this many open questions, the central collector can no longer answer the oldest. */
+/** Beyond this many open requests, the central collector can no longer answer the oldest. */
 const MAX_OPEN = 100;
 const CENTRAL_COLLECTOR: Principal = {
   name: 'uplink',
@@ -37,8 +37,8 @@ const PEER: PeerConnection = {
   send: () => false,
 };
 
-/** Returns the open questions that the central collector has from before this start. */
-export async function readSentQuestions(
+/** Returns the open requests that the central collector has from before this start. */
+export async function readSentRequests(
   history: History,
   uplink: UplinkSettings,
 ): Promise<WireEvent[]> {
@@ -48,25 +48,25 @@ export async function readSentQuestions(
     order: 'descending',
     limit: MAX_OPEN,
   });
-  const questions: WireEvent[] = [];
+  const requests: WireEvent[] = [];
   for (const { sessionId, event } of rows.toReversed()) {
     const [summary] = await history.sessions({ sessionId });
     const stored = summary && (await history.event(summary.source, event));
     if (stored !== undefined && stored.offset <= sentOffset) {
-      questions.push(gate(stored, uplink.capture));
+      requests.push(gate(stored, uplink.capture));
     }
   }
-  return questions;
+  return requests;
 }
 
 /**
- * Lets people at the central collector answer the questions of agents on this machine. The uplink
+ * Lets people at the central collector answer the requests of agents on this machine. The uplink
  * sends Events by POST, but only an Event on a WebSocket claims a session (AEP-0003 §4.1). So this
- * class sends each open question again, on its own WebSocket. Acks reach the central collector as
+ * class sends each open request again, on its own WebSocket. Acks reach the central collector as
  * all other Events do.
  */
 export class RemoteDecisions {
-  /** Open questions that the central collector has stored and may answer, by {@link toKey}. */
+  /** Open requests that the central collector has stored and may answer, by {@link toKey}. */
   readonly #open = new BoundedMap<WireEvent>(MAX_OPEN);
   readonly #host: Pick<Host, 'hub' | 'log'>;
   readonly #socket: SocketClient;
@@ -104,7 +104,7 @@ export class RemoteDecisions {
   sent(events: readonly WireEvent[]): void {
     for (const wire of events) {
       const { id, type, capture, session, subject = '' } = wire.event;
-      // People must see what they allow. The uplink cannot redact, so it lowers a `full` question
+      // People must see what they allow. The uplink cannot redact, so it lowers a `full` request
       // to `metadata` if `uplink-capture` is `redacted`.
       if (acceptsRespond(wire) && (capture === 'redacted' || capture === 'full')) {
         this.#open.set(toKey(session, id), wire);
@@ -119,13 +119,13 @@ export class RemoteDecisions {
     return this.#socket.close();
   }
 
-  #claim(questions: readonly WireEvent[]): void {
-    // If this fails, `onStatus` sends all open questions again on the next connection.
-    if (questions.length > 0) this.#socket.send(questions).catch(() => undefined);
+  #claim(requests: readonly WireEvent[]): void {
+    // If this fails, `onStatus` sends all open requests again on the next connection.
+    if (requests.length > 0) this.#socket.send(requests).catch(() => undefined);
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // The setting allows only decisions on the questions in `#open`, whatever the central collector
+    // The setting allows only decisions on the requests in `#open`, whatever the central collector
     // sends.
     const { type, session, subject = '' } = command.event;
     if (type !== RESPOND || !this.#open.has(toKey(session, subject))) return;
@@ -144,7 +144,7 @@ export class RemoteDecisions {
   }
 }
 
-/** Any sender can use the id of a question in a session of its own. */
+/** Any sender can use the id of a request in a session of its own. */
 function toKey(session: string | undefined, id: string): string {
   return JSON.stringify([session, id]);
 }

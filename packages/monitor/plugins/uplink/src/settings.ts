@@ -36,7 +36,7 @@ export interface UplinkSettings {
   readonly url: string;
   readonly token: string | undefined;
   readonly capture: Capture;
-  /** Whether people at the central collector may answer the questions of agents here. */
+  /** Whether people at the central collector may answer the requests of agents here. */
   readonly acceptsDecisions: boolean;
 }
 

@@ -5,7 +5,7 @@ import { formatCount } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
-import { now, questions } from '../../../data/live.js';
+import { now, openRequests } from '../../../data/live.js';
 import { useLoad } from '../../../data/load.js';
 import { Markdown } from '../../../markdown/markdown.js';
 import { describeApprover } from '../../../requests/wording.js';
@@ -37,7 +37,7 @@ export function Items({ session, loaded: { items, start } }: { session: Session;
   const costs = useTurnCosts(session);
   const targetFold = items.find(({ id }) => id === start.id)?.fold?.id;
   const marksTarget = start.place.turn === undefined;
-  const isAsking = questions.value.some((each) => each.sessionId === sessionId);
+  const isAsking = openRequests.value.some((each) => each.sessionId === sessionId);
 
   const seenFolds = new Set<string>();
   return items.map((item) => {

@@ -43,7 +43,7 @@ export function fetchRows(input: Input<typeof ROUTE>): Promise<TurnRows> {
 
 /**
  * Loads the rows that are in view, and again when an argument changes. Meanwhile the old rows
- * stay. No page is ever final: an answered question or a growing fold changes rows in the middle of
+ * stay. No page is ever final: an answered request or a growing fold changes rows in the middle of
  * a turn.
  *
  * @param open numbers of the open folds. A fold is one row for several quick calls of the same tool

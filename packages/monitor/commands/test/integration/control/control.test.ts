@@ -29,10 +29,10 @@ afterAll(async () => {
 async function startDemo() {
   const owner = await proveOwner(home.file('data/owner-token'));
   const agent = await startAskingAgent(collector.url, owner?.token);
-  /** Returns the id of question number `n`, once the collector has stored it. */
+  /** Returns the id of request number `n`, once the collector has stored it. */
   const request = (n: number): Promise<string> =>
     vi.waitUntil(
-      async () => (await events(agent.session)).find(({ id }) => id === agent.questionIds[n])?.id,
+      async () => (await events(agent.session)).find(({ id }) => id === agent.requestIds[n])?.id,
       10_000,
     );
   return { ...agent, request };
@@ -73,7 +73,7 @@ const events = async (
   );
 
 describe('commands to an agent', () => {
-  it('inbox answer answers a question once, and gets the same ack if it is repeated [T-119]', async () => {
+  it('inbox answer answers a request once, and gets the same ack if it is repeated [T-119]', async () => {
     const demo = await startDemo();
     const request = await demo.request(0);
     const response = await fetch(
@@ -275,7 +275,7 @@ describe('commands to an agent', () => {
     });
   });
 
-  it('commands to an agent report a missing collector, and an unknown question', async () => {
+  it('commands to an agent report a missing collector, and an unknown request', async () => {
     expect(await aep.run(['pause', 's', '--url', 'http://127.0.0.1:9'])).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(/[^.]\. Is the collector running\?/) as string,

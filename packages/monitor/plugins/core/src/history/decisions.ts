@@ -18,7 +18,7 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { findEvent, findSummary } from './views.js';
 
-/** Maximum number of questions that are read for one millisecond. */
+/** Maximum number of requests that are read for one millisecond. */
 export const MAX_PER_MILLISECOND = 200;
 /**
  * Sources of a session that `hasLookalike` checks. A real session has a few. At this limit it
@@ -35,23 +35,23 @@ const CLI_DISPATCHER = {
   agent: 'aep-cli',
 };
 
-/** A decision about a question, and who gives it. */
+/** A decision about a request, and who gives it. */
 export interface GivenDecision {
   readonly history: History;
   readonly hub: Hub;
   readonly principal: Principal;
-  /** Name of the sender. The question has it as `decidedBy` afterwards. */
+  /** Name of the sender. The request has it as `decidedBy` afterwards. */
   readonly name: string;
   /** Id that `aep inbox` has chosen for the command, which then comes from `aep` and not `name`. */
   readonly cliCommand?: string | undefined;
   readonly sessionId: number;
-  /** Id of the Event with the question. */
+  /** Id of the Event with the request. */
   readonly event: string;
   readonly decision: JsonObject;
 }
 
 /**
- * Answers a question. Rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
+ * Answers a request. Rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
  * `not-shown`, `ambiguous` or `not-accepted`.
  */
 export async function decideRequest(given: GivenDecision): Promise<CommandOutcome> {
@@ -94,7 +94,7 @@ function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>):
   return "the agent didn't accept the answer. The request may have been answered in the terminal or elsewhere";
 }
 
-/** Returns the Event with the question. Rejects with RouteError `unknown-request` or `settled`. */
+/** Returns the Event with the request. Rejects with RouteError `unknown-request` or `settled`. */
 async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
   const { history, sessionId } = given;
   const request = (await findEvent(history, sessionId, given.event))?.event;
@@ -114,7 +114,7 @@ async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
   );
 }
 
-/** Returns how a question was settled. Undefined if the history does not say so yet. */
+/** Returns how a request was settled. Undefined if the history does not say so yet. */
 async function findFirstDecision(
   request: AepEvent,
   { history, sessionId, principal }: GivenDecision,
@@ -141,8 +141,8 @@ async function findFirstDecision(
 }
 
 /**
- * Returns whether another source has an Event with the id of a question. A decision names only
- * session and id. So an attacker could send a harmless copy of a question, and the decision about
+ * Returns whether another source has an Event with the id of a request. A decision names only
+ * session and id. So an attacker could send a harmless copy of a request, and the decision about
  * it would allow the real one.
  */
 async function hasLookalike(

@@ -1,20 +1,20 @@
-import type { Question } from '@aepkit/api';
+import type { SessionRequest } from '@aepkit/api';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
-/** Number of calls before a question that are checked. */
+/** Number of calls before a request that are checked. */
 const RECENT_CALLS = 20;
 
 type Call = StoredRow<'calls'>;
 
 /**
- * Returns the last failure shortly before a question, which often explains why the agent asks.
+ * Returns the last failure shortly before a request, which often explains why the agent asks.
  * Earlier turns do not count. Neither does a call that has passed since: it would argue for the
  * wrong answer.
  */
 export async function findFailureBefore(
   history: HistoryReader,
   { sessionId, turn, askedAt }: StoredRow<'requests'>,
-): Promise<Question['failedBefore']> {
+): Promise<SessionRequest['failedBefore']> {
   // Filter here, not in the query. In search of enough failed calls of this turn, the query could
   // read a long session back to its start.
   const calls = await history.rows('calls', {

@@ -42,7 +42,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     revision: () => history.revision(),
     caughtUp: (part) => history.caughtUp(part),
     checkpoint: (name) => history.checkpoint(name),
-    // Only to find a forged copy of a question, which may be anywhere.
+    // Only to find a forged copy of a request, which may be anywhere.
     has: (source, id) => history.has(source, id),
     sessions: (query) => history.sessions({ ...query, senders }),
     rows: (table, query) => history.rows(table, { ...query, senders }),

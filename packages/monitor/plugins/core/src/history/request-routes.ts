@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
 import { computeOutcome, readPermission } from '@aepkit/activity';
-import { type Question, ROUTES } from '@aepkit/api';
+import { type SessionRequest, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/client/control';
 import { type AepEvent, type JsonObject, timeMs, type WireEvent } from '@aepkit/envelope';
@@ -22,11 +22,13 @@ export function requestsRoute(api: AddRoute, history: History): void {
   api(ROUTES['GET /api/requests'], async (query, caller) => {
     const { rows, next } = await readRequestPage(history, query);
     const now = Date.now();
-    // An agent that was killed does not report that its question has expired.
+    // An agent that was killed does not report that its request has expired.
     const listed = rows.filter(
       (row) => query.state !== 'open' || computeOutcome(row, now) === 'open',
     );
-    const requests = await Promise.all(listed.map((row) => viewQuestion(history, row, caller)));
+    const requests = await Promise.all(
+      listed.map((row) => viewSessionRequest(history, row, caller)),
+    );
     return { now, next, requests: requests.sort((a, b) => b.askedAt - a.askedAt) };
   });
 }
@@ -56,7 +58,7 @@ export function decisionRoute(api: AddRoute, history: History, hub: Hub): void {
   });
 }
 
-/** Stored outcomes of the questions in each list. */
+/** Stored outcomes of the requests in each list. */
 const OUTCOMES = {
   open: ['open'],
   sent: ['sent'],
@@ -70,7 +72,7 @@ interface RequestQuery {
   readonly limit: number;
 }
 
-/** Reads the latest questions first, so that no number of old ones can hide a new one. */
+/** Reads the latest requests first, so that no number of old ones can hide a new one. */
 async function readRequestPage(history: History, { state, before, limit }: RequestQuery) {
   const outcomes = OUTCOMES[state];
   const page = await history.rows('requests', {
@@ -84,7 +86,7 @@ async function readRequestPage(history: History, { state, before, limit }: Reque
   if (next === undefined) return { rows: page };
 
   // `next` is a time, and the following page skips that millisecond. So this page needs all
-  // questions of that millisecond, even above `limit`.
+  // requests of that millisecond, even above `limit`.
   const lastMillisecond = await history.rows('requests', {
     outcomes,
     since: next,
@@ -115,12 +117,12 @@ function decideOnce(
   return outcome;
 }
 
-/** Returns a request with the whole question, and the session that asks. */
-async function viewQuestion(
+/** Returns a request with its payload, and the session that asks. */
+async function viewSessionRequest(
   history: History,
   row: StoredRow<'requests'>,
   caller: Principal,
-): Promise<Question> {
+): Promise<SessionRequest> {
   const [session] = await viewSessions(history, [row.sessionId], caller);
   const stored = session && (await history.event(session.source, row.event));
   const event = stored && viewEvent(stored, caller).event;
@@ -134,7 +136,7 @@ async function viewQuestion(
     session: session?.session,
     name: session?.name,
     folder: session?.folder,
-    question: event?.data ?? null,
+    payload: event?.data ?? null,
     command: permission?.what ?? null,
     reason: permission?.why ?? null,
   };

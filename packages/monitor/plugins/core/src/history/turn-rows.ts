@@ -21,18 +21,18 @@ const COMMANDS = /bash|shell|exec|command|terminal/i;
 /** Maximum number of calls that {@link findTarget} searches, back from the time of the Event. */
 const TARGET_CALLS = 5000;
 
-type GapOrQuestion = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
+type GapOrRequest = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
 
-/** Returns the questions of a turn that were settled, and the gaps in its Events, by time. */
-export async function gapsAndQuestions(
+/** Returns the requests of a turn that were settled, and the gaps in its Events, by time. */
+export async function gapsAndRequests(
   history: HistoryReader,
   summary: SessionSummary,
   turn: number,
-): Promise<readonly GapOrQuestion[]> {
+): Promise<readonly GapOrRequest[]> {
   const { sessionId } = summary;
   const query = { sessionId, turn, outcomes: SETTLED, limit: Infinity };
   const requests = await history.rows('requests', query);
-  const questions = requests.map((request): GapOrQuestion => ({
+  const settled = requests.map((request): GapOrRequest => ({
     kind: 'request',
     at: request.askedAt,
     until: request.settledAt ?? request.askedAt,
@@ -41,15 +41,15 @@ export async function gapsAndQuestions(
 
   // Most sessions have no gap to look for: one epoch, and an Event for each `seq` up to the last.
   const [epoch, seq] = summary.activity?.last ?? [0, 0];
-  if (epoch === 0 && seq < summary.count) return questions;
+  if (epoch === 0 && seq < summary.count) return settled;
 
   const [row] = await history.rows('turns', { sessionId, after: turn - 1, limit: 1 });
   const startedAt = row?.startedAt ?? 0;
   const endedAt = row?.endedAt ?? Infinity;
   const gaps = (await history.gaps(sessionId))
     .filter(({ since, until }) => until >= startedAt && since <= endedAt)
-    .map(({ since, until, events }): GapOrQuestion => ({ kind: 'gap', at: since, until, events }));
-  return [...questions, ...gaps].sort(byTime);
+    .map(({ since, until, events }): GapOrRequest => ({ kind: 'gap', at: since, until, events }));
+  return [...settled, ...gaps].sort(byTime);
 }
 
 function byTime(a: TurnRow, b: TurnRow): number {
@@ -82,26 +82,26 @@ interface RowChoice {
 
 /**
  * Returns the rows of a turn. Without a filter, quick calls of one tool that follow each other
- * share a row, and pauses have rows. The question about a call is in the row of that call.
+ * share a row, and pauses have rows. The request about a call is in the row of that call.
  *
- * @param others questions and gaps, by time
+ * @param others requests and gaps, by time
  */
 export function buildRows(
   calls: readonly CallOutline[],
-  others: readonly GapOrQuestion[],
+  others: readonly GapOrRequest[],
   { only, open }: RowChoice,
 ): readonly TurnRow[] {
   if (only === undefined) return foldRows(calls, others, new Set(open));
 
   const passed = calls.filter((call) => only.some((filter) => PASSES[filter](call))).map(toCallRow);
   if (!only.includes('asks')) return passed;
-  const questions = others.filter(({ kind }) => kind === 'request');
-  return [...questions, ...passed].sort(byTime);
+  const requests = others.filter(({ kind }) => kind === 'request');
+  return [...requests, ...passed].sort(byTime);
 }
 
 function foldRows(
   calls: readonly CallOutline[],
-  others: readonly GapOrQuestion[],
+  others: readonly GapOrRequest[],
   open: ReadonlySet<number>,
 ): readonly TurnRow[] {
   const rows: TurnRow[] = [];
@@ -137,10 +137,10 @@ function foldRows(
   return [...rows, ...waiting];
 }
 
-/** Returns the last question about each of the calls, by the number of the call. */
+/** Returns the last request about each of the calls, by the number of the call. */
 function findRequestsByCall(
   calls: readonly CallOutline[],
-  others: readonly GapOrQuestion[],
+  others: readonly GapOrRequest[],
 ): ReadonlyMap<number | null, Request> {
   const numbers = new Set<number | null>(calls.map(({ number }) => number));
   const requests = others.flatMap((other) => (other.kind === 'request' ? other.request : []));
@@ -148,7 +148,7 @@ function findRequestsByCall(
 }
 
 /** Removes the first rows of a list, up to a time, and returns them. */
-function takeUntil(rows: GapOrQuestion[], time: number): GapOrQuestion[] {
+function takeUntil(rows: GapOrRequest[], time: number): GapOrRequest[] {
   const firstLater = rows.findIndex(({ at }) => at > time);
   return rows.splice(0, firstLater < 0 ? rows.length : firstLater);
 }
@@ -248,8 +248,8 @@ export function indexOfRow(
   }
   if (time === undefined) return undefined;
 
-  const question = rows.findIndex((row) => 'request' in row && row.request?.event === event);
-  if (question >= 0) return question;
+  const request = rows.findIndex((row) => 'request' in row && row.request?.event === event);
+  if (request >= 0) return request;
   const last = rows.findLastIndex(({ at }) => at <= time);
   return Math.max(0, last);
 }

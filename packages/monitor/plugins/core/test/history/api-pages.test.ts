@@ -49,7 +49,7 @@ beforeAll(async () => {
   collector = await startHistory();
   authorization = (await collector.authorize('owner')).authorization!;
   const tool = { name: 'Bash', call_id: 'c' };
-  const questions = [4, 4, 5].map(
+  const requests = [4, 4, 5].map(
     (second) => [second, 'attention.requested', { kind: 'input' }] as const,
   );
   const shop = eventsOf('shop', [
@@ -57,7 +57,7 @@ beforeAll(async () => {
     [1, 'tool.requested', { tool, args_redacted: { command: 'make' } }],
     [2, 'tool.completed', { tool, result_redacted: 'ab😀cd', duration_ms: 1000 }],
     [3, 'tool.failed', { tool: { name: 'Read' }, error: { message: 'no rule' }, duration_ms: 10 }],
-    ...questions,
+    ...requests,
     [
       6,
       'x.codex.run.usage',
@@ -67,7 +67,7 @@ beforeAll(async () => {
   ]);
   await post(
     collector.url,
-    ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...questions])]),
+    ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...requests])]),
   );
   await vi.waitFor(async () => expect((await get('find?text=Write')).hits).toHaveLength(1), 20_000);
 }, 30_000);
@@ -104,13 +104,13 @@ it('calls, counts and the search for sessions reveal no content without a key', 
 });
 
 it.each(['open', 'settled'])(
-  'pages have each %s question once, also those of the same time',
+  'pages have each %s request once, also those of the same time',
   async (state) => {
     expect(await allPages(`requests?state=${state}&limit=1`, 'requests')).toHaveLength(3);
   },
 );
 
-it('the rows of a turn can be limited to questions', async () => {
+it('the rows of a turn can be limited to requests', async () => {
   expect(await get('sessions/1/turns/1/rows?only=asks')).toMatchObject({ total: 3 });
 });
 

@@ -55,12 +55,12 @@ async function findFailureBefore(session: string, steps: readonly Step[]) {
   return requests.find(({ sessionId }) => sessionId === id)?.failedBefore;
 }
 
-it('a question does not name a failed command that has passed since', async () => {
+it('a request does not name a failed command that has passed since', async () => {
   const steps = [...runCommand('npm test', 'failed'), ...runCommand('npm test', 'completed')];
   expect(await findFailureBefore('passed', steps)).toBeNull();
 });
 
-it('a question names the failures of a command since it last passed', async () => {
+it('a request names the failures of a command since it last passed', async () => {
   const steps = (['failed', 'completed', 'failed', 'failed'] as const).flatMap((end) =>
     runCommand('npm test', end),
   );

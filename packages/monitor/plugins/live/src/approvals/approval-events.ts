@@ -58,7 +58,7 @@ function withdraw(adapter: HookAdapter, { id, session = '', run }: AepEvent): Wi
 
 /**
  * Returns a copy of a request at its own capture level. Its `oob` (out of band) says that aepkit
- * cannot answer it. `replaces` tells consumers that the question is not a new one.
+ * cannot answer it. `replaces` tells consumers that the request is not a new one.
  */
 function askAgain(
   adapter: HookAdapter,
@@ -67,8 +67,8 @@ function askAgain(
 ): readonly WireEvent[] {
   const copy = { ...request, id: createId(), time: new Date().toISOString() };
   if (request.data !== undefined) {
-    const { expires_at: _expiresAt, held_by: _heldBy, ...question } = request.data;
-    copy.data = { ...question, respond_via: ['oob'], ...members };
+    const { expires_at: _expiresAt, held_by: _heldBy, ...payload } = request.data;
+    copy.data = { ...payload, respond_via: ['oob'], ...members };
   }
   return adapter.append(request.session ?? '', [copy]);
 }

@@ -1,4 +1,4 @@
-// A local program sends the real text of a redacted question beside its Event. The preview lasts as
+// A local program sends the real text of a redacted request beside its Event. The preview lasts as
 // long as that request stays open, and only that long does the program accept Allow.
 import { addAbortListener } from 'node:events';
 
@@ -23,7 +23,7 @@ import { ignoreErrors, isObject, own } from '@aepkit/utils';
 import { checkAllow } from './allow-rights.js';
 import type { PreviewSource } from './previews.js';
 
-const MAX_HELD_QUESTIONS = 64;
+const MAX_HELD_REQUESTS = 64;
 
 interface Held {
   readonly request: AepEvent;
@@ -43,7 +43,7 @@ export function takeProgramPreviews(
   /** Returns a response that stays open, and keeps the preview until either side closes it. */
   function hold(request: AepEvent, preview: Preview, signal: AbortSignal): Response {
     const key = requestKey(request);
-    if (!held.has(key) && held.size >= MAX_HELD_QUESTIONS) {
+    if (!held.has(key) && held.size >= MAX_HELD_REQUESTS) {
       throw new RouteError(503, 'overloaded', 'too many requests are waiting. Answer some first');
     }
     const { promise: result, resolve } = Promise.withResolvers<undefined>();
@@ -71,7 +71,7 @@ export function takeProgramPreviews(
       throw new RouteError(404, 'unknown-request', 'no local program has made this request');
     }
     const real = await bodies.take(c, caller, (bytes) => {
-      // Any agent can read the agent key, and would send a harmless text for another's question.
+      // Any agent can read the agent key, and would send a harmless text for another's request.
       const isGenuine = digestPreview(bytes) === own(request.data, PREVIEW_DIGEST);
       return isGenuine
         ? own(

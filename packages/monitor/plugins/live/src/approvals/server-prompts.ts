@@ -102,7 +102,7 @@ export class ServerPrompts implements SessionPart {
   async takeOver(hint: Hint): Promise<boolean> {
     const { steering, adapter } = this.#agent ?? {};
     if (steering?.server?.prompts === undefined) return false;
-    if (!Object.hasOwn(adapter?.questions ?? {}, hint.hook)) return false;
+    if (!Object.hasOwn(adapter?.requestHooks ?? {}, hint.hook)) return false;
 
     // A person who has chosen to hold prompts can still answer those that the server doesn't take.
     const staysWithHook = hint.payload === undefined || (hint.isHeld && !this.#canAnswer(hint));

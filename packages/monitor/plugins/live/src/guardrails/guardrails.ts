@@ -13,7 +13,7 @@ import { coalesced } from '@aepkit/utils';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
-import type { PauseQuestion, Pauses } from '../steering/index.js';
+import type { PauseRequest, Pauses } from '../steering/index.js';
 import type { BlindSpots } from './blind-spots.js';
 import { checkCost, findLoop, type OpenTurn, type Spending, sumSince, sumTurn } from './rules.js';
 import { type GuardrailValues, isOn } from './settings.js';
@@ -97,7 +97,7 @@ export class Guardrails implements SessionPart {
     if (hasCostLimit(values) && !running.allowsNumbers) {
       blindSpots.addAgentWithoutNumbers(name.agent);
     }
-    // Without numbers, a question would have no payload, and nobody could answer it.
+    // Without numbers, a request would have no payload, and nobody could answer it.
     if (!running.allowsNumbers || !pauses.canAsk(name)) return;
     const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
     const summary = summaries.find(({ agent }) => agent === name.agent);
@@ -113,7 +113,7 @@ export class Guardrails implements SessionPart {
     const violation = await this.#findViolation(open, turn.run);
     // Another pause may have begun meanwhile. The rules are checked again when that ends.
     if (violation === undefined || !pauses.canAsk(name)) return;
-    pauses.ask(name, turn.run, toQuestion(violation.reason, violation.onContinue));
+    pauses.ask(name, turn.run, toPauseRequest(violation.reason, violation.onContinue));
   }
 
   async #findViolation(open: OpenTurn, run: string): Promise<Violation | undefined> {
@@ -185,7 +185,7 @@ export class Guardrails implements SessionPart {
   }
 }
 
-export function toQuestion(reason: GuardrailReason, onContinue: () => void): PauseQuestion {
+export function toPauseRequest(reason: GuardrailReason, onContinue: () => void): PauseRequest {
   return {
     subject: GUARDRAIL_SUBJECT,
     prompt: describeGuardrailReason(reason),

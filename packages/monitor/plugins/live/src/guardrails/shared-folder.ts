@@ -25,7 +25,7 @@ import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 import type { FileWork } from '../hooks/file-work.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
-import { type GuardrailsContext, toQuestion } from './guardrails.js';
+import { type GuardrailsContext, toPauseRequest } from './guardrails.js';
 
 const MAX_FILES = 1000;
 const MAX_LISTED_FILES = 12;
@@ -113,18 +113,18 @@ export class SharedFolderGuard implements SessionPart {
   async #check(actions: readonly GitAction[], input: JsonValue): Promise<void> {
     const { name, running } = this.#session;
     const deadline = Date.now() + CHECK_MS;
-    // Without numbers, a question would have no payload, and nobody could answer it.
+    // Without numbers, a request would have no payload, and nobody could answer it.
     if (actions.length === 0 || running?.allowsNumbers !== true) return;
     const run = await this.#findOpenRun();
     if (run === undefined) return;
 
-    const question = await this.#createQuestion(await this.#findThreats(actions, run), input, run);
-    // After the deadline the command has run, and the question would hold an innocent one.
-    if (question && Date.now() < deadline) this.#context.pauses.ask(name, run, question);
+    const request = await this.#createRequest(await this.#findThreats(actions, run), input, run);
+    // After the deadline the command has run, and the request would hold an innocent one.
+    if (request && Date.now() < deadline) this.#context.pauses.ask(name, run, request);
   }
 
   /** The reason is about the worst effect and its first session. The preview has all files. */
-  async #createQuestion(threats: readonly Threat[], input: JsonValue, run: string) {
+  async #createRequest(threats: readonly Threat[], input: JsonValue, run: string) {
     const { effect, files = [] } =
       threats.find((each) => each.effect === 'discard') ?? threats[0] ?? {};
     const owner = files[0]?.owner;
@@ -133,11 +133,14 @@ export class SharedFolderGuard implements SessionPart {
 
     const taken = threats.flatMap((threat) => threat.files);
     const count = listNames(files.filter((file) => file.owner === owner)).length;
-    const question = toQuestion({ rule: 'shared-folder', effect, files: count, sessionId }, () => {
-      if (effect === 'stage') for (const { edit } of taken) this.#staged.set(edit, run);
-    });
+    const request = toPauseRequest(
+      { rule: 'shared-folder', effect, files: count, sessionId },
+      () => {
+        if (effect === 'stage') for (const { edit } of taken) this.#staged.set(edit, run);
+      },
+    );
     const hasText = this.#session.running?.allowsPreviews === true;
-    return hasText ? { ...question, preview: await this.#describe(input, taken) } : question;
+    return hasText ? { ...request, preview: await this.#describe(input, taken) } : request;
   }
 
   async #findThreats(actions: readonly GitAction[], run: string): Promise<Threat[]> {

@@ -158,8 +158,8 @@ export function hookRoute({
     // Calls that wait on disk are older, so they are stored first.
     await spools.flush();
 
-    // A large call is not parsed yet, so it may be a question.
-    const mayWait = isLarge || adapter.question(payload) !== undefined;
+    // A large call is not parsed yet, so it may be a request.
+    const mayWait = isLarge || adapter.terminalPrompt(payload) !== undefined;
     const waitMs = Number(c.req.header(WAIT_HEADER));
     const deadline = mayWait ? findDeadline(adapter, principal, waitMs) : undefined;
 
@@ -215,7 +215,7 @@ export function hookRoute({
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
       const deadline = findDeadline(adapter, principal, waitMs);
-      // The record already says that its question can be answered in aepkit, so it must not be
+      // The record already says that its request can be answered in aepkit, so it must not be
       // stored as an ordinary call.
       if (deadline === undefined) {
         throw new RouteError(

@@ -42,7 +42,7 @@ export function captureVariables(values: HookValues): Readonly<Record<string, st
 }
 
 /**
- * Returns how long questions of each agent may wait, in milliseconds. Agents with 0 seconds are
+ * Returns how long requests of each agent may wait, in milliseconds. Agents with 0 seconds are
  * left out. An item of `hold` is a number of seconds for every agent, or `agent=seconds`. A later
  * item beats an earlier one. Throws EndpointError `config-unreadable`.
  */

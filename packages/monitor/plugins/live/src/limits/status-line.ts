@@ -13,8 +13,8 @@ import type { SessionName } from '../session/session-name.js';
 import type { Pauses } from '../steering/index.js';
 
 const MAX_INPUT_BYTES = 65_536;
-/** Only the sessions of this many of the latest open questions are counted. */
-const MAX_QUESTIONS = 50;
+/** Only the sessions of this many of the latest open requests are counted. */
+const MAX_REQUESTS = 50;
 
 /** Creates the handler of `POST /status-line/{agent}`. It passes the figures to `onGauges`. */
 export function statusLineRoute(
@@ -41,7 +41,7 @@ export function statusLineRoute(
 }
 
 async function countOthersAsking(history: HistoryReader, own: SessionName): Promise<number> {
-  const query = { outcomes: ['open'], order: 'descending', limit: MAX_QUESTIONS } as const;
+  const query = { outcomes: ['open'], order: 'descending', limit: MAX_REQUESTS } as const;
   const sessionIds = new Set((await history.rows('requests', query)).map((row) => row.sessionId));
   const found = await Promise.all(
     Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),

@@ -127,7 +127,7 @@ export class Sessions implements LiveSessions {
     return this.all().flatMap(({ name, running }) => (running === undefined ? [] : [name]));
   }
 
-  /** Returns the preview of the question about a pause. Only the owner's agents can be paused. */
+  /** Returns the preview of the request about a pause. Only the owner's agents can be paused. */
   findPreview(session: string, request: string): HeldPreview | undefined {
     const [preview] = this.all().flatMap(({ name, pausePoints }) =>
       name.session === session ? (pausePoints?.findPreview(request) ?? []) : [],

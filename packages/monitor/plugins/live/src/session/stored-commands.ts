@@ -15,7 +15,7 @@ export function lowerCommand(command: WireEvent, options: Omit<AdapterOptions, '
   const { type, agent, session = '', data } = command.event;
   if (data === undefined) return command;
 
-  // An answer belongs to its question, so it never shows more than questions do.
+  // An answer belongs to its request, so it never shows more than requests do.
   const ceilings = resolveCeilings(options);
   const level = lowerLevel(ceilingOf(ceilings, type), ceilingOf(ceilings, 'attention.answered'));
   const { redactor, secrets, findStranger } = options;

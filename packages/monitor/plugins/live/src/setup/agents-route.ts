@@ -34,7 +34,7 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
           // `afterwards`: the agent shows its own prompt only after the hook has ended. Unless its
           // server takes answers, it then waits for aepkit only if its hooks have `--hold`.
           needsHold:
-            adapter.questions.PermissionRequest === 'afterwards' &&
+            adapter.requestHooks.PermissionRequest === 'afterwards' &&
             loaded.steering?.server?.prompts === undefined,
           untried: coverage.recordedVersion === undefined,
           canStop: server !== undefined && findAbilities(loaded).stops,

@@ -41,8 +41,8 @@ export function steeringCommands(agents: ReadonlyMap<string, Agent>): PartComman
 
 function decide(steerer: Steerer, received: ReceivedCommand) {
   const { command, adapter } = received;
-  const request = steerer.turn?.request;
-  if (command.type === RESPOND && (request === undefined || command.subject !== request)) {
+  const requestId = steerer.turn?.requestId;
+  if (command.type === RESPOND && (requestId === undefined || command.subject !== requestId)) {
     return undefined;
   }
 
@@ -90,7 +90,7 @@ async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandV
   }
   if (option === 'go-on') return accept(received, () => steerer.resume(run, cause));
   if (option === 'deny') return accept(received, () => steerer.deny(run, cause, text));
-  // If the stop channel has gone away since the question, denying the call is all that is left.
+  // If the stop channel has gone away since the request, denying the call is all that is left.
   return accept(received, () => steerer.stop(run, channel, cause));
 }
 

@@ -10,10 +10,10 @@ import { FIND_TERMINAL } from '../terminal/index.js';
 import { Channels } from './channels.js';
 import { steeringCommands } from './commands.js';
 import { commandRoutes } from './routes.js';
-import { describePause, type PauseQuestion } from './steered-turn.js';
+import { describePause, type PauseRequest } from './steered-turn.js';
 import { Steerer } from './steerer.js';
 
-export type { PauseQuestion } from './steered-turn.js';
+export type { PauseRequest } from './steered-turn.js';
 
 /** Lets a plugin pause an agent, and ask a person about it. */
 export interface Pauses {
@@ -21,10 +21,10 @@ export interface Pauses {
   canAsk(name: SessionName): boolean;
   /**
    * Pauses the agent before its next call of this run, and then asks whether to continue. Does
-   * nothing if the session can't wait. During another pause, the question comes after that. If the
+   * nothing if the session can't wait. During another pause, the request comes after that. If the
    * run ends first, nobody is asked.
    */
-  ask(name: SessionName, run: string, question: PauseQuestion): void;
+  ask(name: SessionName, run: string, request: PauseRequest): void;
   /** Returns why a session is paused, for its terminal. Undefined if it isn't. */
   describe(name: SessionName): string | undefined;
 }
@@ -65,9 +65,9 @@ export const steeringPlugin = definePlugin({
         const turn = find(name)?.turn;
         return turn?.phase === 'paused' ? describePause(turn) : undefined;
       },
-      ask(name, run, question) {
+      ask(name, run, request) {
         const steerer = find(name);
-        if (steerer?.channels.canPause() === true) steerer.ask(run, question);
+        if (steerer?.channels.canPause() === true) steerer.ask(run, request);
       },
     });
   },

@@ -8,7 +8,7 @@ import { defined } from '@aepkit/utils';
 import type { SessionName } from '../session/session-name.js';
 
 /** Asks whether to continue while an agent is paused. */
-export interface PauseQuestion {
+export interface PauseRequest {
   /** The `subject` of its request. */
   readonly subject: string;
   /** It is stored at every capture level, so it must have no content. */
@@ -57,19 +57,19 @@ export interface SteeredTurn {
   cancelTimer: () => void;
   /** When the agent was last interrupted, in milliseconds since 1970. */
   interruptedAt: number;
-  readonly question: PauseQuestion | undefined;
-  /** Questions that came during this pause. The agent also waits for their answers. */
-  readonly later: PauseQuestion[];
-  /** Id of the request for `question`, once that is asked. */
-  request: string | undefined;
-  /** The option that was chosen, or `timeout`. Undefined if the question has just gone away. */
+  readonly request: PauseRequest | undefined;
+  /** Requests that came during this pause. The agent also waits for their answers. */
+  readonly later: PauseRequest[];
+  /** Event id of `request`, once it has been emitted. */
+  requestId: string | undefined;
+  /** The option that was chosen, or `timeout`. Undefined if the request has just gone away. */
   answer: string | undefined;
   /** What the person wrote with `deny`. */
   note?: string | undefined;
 }
 
 /** Creates a turn that is not steered yet. */
-export function createTurn(name: SessionName, run: string, question?: PauseQuestion): SteeredTurn {
+export function createTurn(name: SessionName, run: string, request?: PauseRequest): SteeredTurn {
   return {
     name: { agent: name.agent, session: name.session },
     run,
@@ -80,22 +80,22 @@ export function createTurn(name: SessionName, run: string, question?: PauseQuest
     expiresAt: 0,
     cancelTimer: () => undefined,
     interruptedAt: 0,
-    question,
+    request,
     later: [],
-    request: undefined,
+    requestId: undefined,
     answer: undefined,
   };
 }
 
 /** Returns what the agent's terminal says while it's paused. */
-export function describePause({ name, question }: Readonly<SteeredTurn>): string {
-  if (question === undefined) return `Paused from aepkit. Run: aep resume ${name.session}`;
-  return `Paused by aepkit: ${question.prompt} Run: aep inbox`;
+export function describePause({ name, request }: Readonly<SteeredTurn>): string {
+  if (request === undefined) return `Paused from aepkit. Run: aep resume ${name.session}`;
+  return `Paused by aepkit: ${request.prompt} Run: aep inbox`;
 }
 
 /** Returns what the model reads about a call that was denied. */
-export function describeDenial({ question, note }: Readonly<SteeredTurn>): string {
-  const parts = ['Denied from aepkit.', question?.prompt, note && `The user says: ${note}`];
+export function describeDenial({ request, note }: Readonly<SteeredTurn>): string {
+  const parts = ['Denied from aepkit.', request?.prompt, note && `The user says: ${note}`];
   return parts.filter(Boolean).join(' ');
 }
 
@@ -107,20 +107,20 @@ export function reportPhase(adapter: HookAdapter, turn: SteeredTurn): WireEvent[
   return [adapter.createEvent(name.session, draft)];
 }
 
-/** Returns the request for the question of a paused turn, unless it was asked before. */
+/** Returns the Event for the request of a paused turn, unless it was asked before. */
 export function openRequest(
   adapter: HookAdapter,
   turn: SteeredTurn,
   options: readonly string[],
 ): WireEvent[] {
-  const { name, run, question, expiresAt } = turn;
-  if (question === undefined || turn.request !== undefined || turn.phase !== 'paused') return [];
+  const { name, run, request, expiresAt } = turn;
+  if (request === undefined || turn.requestId !== undefined || turn.phase !== 'paused') return [];
   if (adapter.openRun(name.session) !== run) return [];
 
-  const { subject, prompt } = question;
-  const reason = readGuardrailReason(question.data);
+  const { subject, prompt } = request;
+  const reason = readGuardrailReason(request.data);
   const data = {
-    ...question.data,
+    ...request.data,
     kind: 'other',
     prompt,
     options: options.map((id) => ({ id, label: nameGuardrailOption(id, reason) })),
@@ -128,21 +128,22 @@ export function openRequest(
     respond_via: ['control'],
   };
   const draft = { type: 'attention.requested', subject, prompt, data };
-  const request = adapter.createEvent(name.session, draft);
-  turn.request = request.event.id;
-  return [request];
+  const wire = adapter.createEvent(name.session, draft);
+  turn.requestId = wire.event.id;
+  return [wire];
 }
 
 /** Returns the Events that close the request of a turn that is no longer paused. */
 export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent[] {
-  const { name, run, request, answer, note, cause } = turn;
-  const isOpen = adapter.requests(name.session).some(({ id }) => id === request);
+  const { name, run, requestId, answer, note, cause } = turn;
+  const isOpen = adapter.requests(name.session).some(({ id }) => id === requestId);
   if (!isOpen || turn.phase === 'paused') return [];
 
   const create = (type: string, link: string | undefined, data?: JsonObject): WireEvent =>
-    adapter.createEvent(name.session, { type, subject: request, run, cause: link, data });
-  if (answer === 'timeout') return [create('attention.timeout', request)];
-  if (answer === undefined) return [create('attention.resolved', request, { resolution: 'auto' })];
+    adapter.createEvent(name.session, { type, subject: requestId, run, cause: link, data });
+  if (answer === 'timeout') return [create('attention.timeout', requestId)];
+  if (answer === undefined)
+    return [create('attention.resolved', requestId, { resolution: 'auto' })];
   const given = defined({ option: answer, text: note });
   const data = defined({ answer: given, by: cause?.by, via: 'control' });
   const answered = create('attention.answered', cause?.id, data);

@@ -28,7 +28,7 @@ import {
   describeDenial,
   describePause,
   openRequest,
-  type PauseQuestion,
+  type PauseRequest,
   type PauseVerdict,
   reportPhase,
   type SteeredTurn,
@@ -79,19 +79,19 @@ export class Steerer implements SessionPart, PausePoints {
   }
 
   /** Lets the agent wait before its next call. A turn that stops stays so. */
-  pause(run: string, cause?: Cause, question?: PauseQuestion): void {
+  pause(run: string, cause?: Cause, request?: PauseRequest): void {
     if (this.#session.isClosed) return;
-    const turn = this.#steer(run, question);
+    const turn = this.#steer(run, request);
     if (turn.phase === 'working') turn.phase = 'pausing';
     if (turn.phase !== 'cancelling') turn.cause = cause;
     void this.channels.armPausePoint();
     void this.#report(turn);
   }
 
-  /** Pauses with a question. During another pause, it's asked once that has ended. */
-  ask(run: string, question: PauseQuestion): void {
-    if (this.#turn?.run !== run) this.pause(run, undefined, question);
-    else if (this.#turn.later.length < MAX_WAITERS) this.#turn.later.push(question);
+  /** Pauses with a request. During another pause, it's asked once that has ended. */
+  ask(run: string, request: PauseRequest): void {
+    if (this.#turn?.run !== run) this.pause(run, undefined, request);
+    else if (this.#turn.later.length < MAX_WAITERS) this.#turn.later.push(request);
   }
 
   /** Ends a pause. A turn that stops stays so. */
@@ -100,9 +100,9 @@ export class Steerer implements SessionPart, PausePoints {
     if (turn.phase === 'cancelling') return;
     turn.cause = cause;
     turn.answer = 'go-on';
-    turn.question?.onContinue();
+    turn.request?.onContinue();
     void this.#finish(turn, 'go');
-    for (const question of turn.later) this.ask(run, question);
+    for (const request of turn.later) this.ask(run, request);
   }
 
   /** Ends a pause by denying the calls that wait. The agent reads the note, and continues. */
@@ -112,7 +112,7 @@ export class Steerer implements SessionPart, PausePoints {
     turn.cause = cause;
     turn.answer ??= 'deny';
     turn.note = note;
-    if (note !== undefined) turn.question?.onNote?.();
+    if (note !== undefined) turn.request?.onNote?.();
     void this.#finish(turn, 'deny');
   }
 
@@ -152,8 +152,8 @@ export class Steerer implements SessionPart, PausePoints {
     return this.#turn?.phase === 'cancelling' || pausePoint.pauses === true;
   }
 
-  findPreview(request: string): Preview | undefined {
-    return this.#turn?.request === request ? this.#turn.question?.preview : undefined;
+  findPreview(requestId: string): Preview | undefined {
+    return this.#turn?.requestId === requestId ? this.#turn.request?.preview : undefined;
   }
 
   async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
@@ -193,7 +193,7 @@ export class Steerer implements SessionPart, PausePoints {
       if (this.#turn !== undefined) return [];
       const turn = createTurn(name, adapter.openRun(name.session) ?? '');
       const requests = adapter.requests(name.session);
-      turn.request = requests.find(({ subject }) => subject === GUARDRAIL_SUBJECT)?.id;
+      turn.requestId = requests.find(({ subject }) => subject === GUARDRAIL_SUBJECT)?.id;
       return [...closeRequest(adapter, turn), ...reportPhase(adapter, turn)];
     });
   }
@@ -203,10 +203,10 @@ export class Steerer implements SessionPart, PausePoints {
     if (this.#turn !== undefined) await this.#finish(this.#turn, 'go');
   }
 
-  #steer(run: string, question?: PauseQuestion): SteeredTurn {
+  #steer(run: string, request?: PauseRequest): SteeredTurn {
     if (this.#turn?.run === run) return this.#turn;
     if (this.#turn !== undefined) void this.#finish(this.#turn, 'go');
-    this.#turn = createTurn(this.#session.name, run, question);
+    this.#turn = createTurn(this.#session.name, run, request);
     this.#session.pausePoints = this;
     return this.#turn;
   }
@@ -239,7 +239,7 @@ export class Steerer implements SessionPart, PausePoints {
   }
 
   #startPause(turn: SteeredTurn, maxMs: number): void {
-    const ms = Math.min(maxMs, turn.question?.waitMs ?? Infinity);
+    const ms = Math.min(maxMs, turn.request?.waitMs ?? Infinity);
     turn.phase = 'paused';
     turn.expiresAt = Date.now() + ms;
     turn.cancelTimer = after(backgroundTimers, ms, () => void this.#expire(turn));
@@ -335,7 +335,7 @@ export class Steerer implements SessionPart, PausePoints {
   /** Stores the state that a turn has at the time of the commit. So the last Event is right. */
   #report(turn: SteeredTurn): Promise<void> {
     return this.#store(async (adapter: HookAdapter) => {
-      const asks = turn.phase === 'paused' && turn.question !== undefined;
+      const asks = turn.phase === 'paused' && turn.request !== undefined;
       const options = asks ? await this.#listOptions() : [];
       return [
         ...closeRequest(adapter, turn),

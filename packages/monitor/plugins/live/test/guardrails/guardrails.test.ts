@@ -123,13 +123,13 @@ async function start(settings: Record<string, number>) {
         const price = { cost, currency: 'USD', inputTokens: 0, outputTokens: 0 };
         usages.push({ ...row(), ...price, sender, time: Date.now(), ...members });
       },
-      /** Sends an Event of the session. Returns the question that it has caused, if any. */
+      /** Sends an Event of the session. Returns the request that it has caused, if any. */
       async check(type = 'tool.completed') {
         pauses.ask.mockClear();
         live.get(name)?.onEvents([buildWire({ ...name, type, run: 'run-1', data: {} })]);
         await tick();
-        const question = pauses.ask.mock.lastCall?.[2];
-        return question && { ...question, reason: question.data.brake };
+        const request = pauses.ask.mock.lastCall?.[2];
+        return request && { ...request, reason: request.data.brake };
       },
     };
     self.startTurn();
@@ -224,9 +224,9 @@ describe('the cost of a turn', () => {
     session.spend(0.5);
     expect((await session.check())?.reason).toEqual({ rule: 'turn-cost', usd: 5, next: 10 });
     session.spend(7.256);
-    const question = await session.check();
-    expect(question?.reason).toEqual({ rule: 'turn-cost', usd: 12.26, next: 15 });
-    question?.onContinue();
+    const request = await session.check();
+    expect(request?.reason).toEqual({ rule: 'turn-cost', usd: 12.26, next: 15 });
+    request?.onContinue();
     session.spend(2);
     expect(await session.check()).toBeUndefined();
     session.spend(1);
@@ -261,9 +261,9 @@ describe.each([
   it('counts a new model like its relative, and marks the guess', async () => {
     const { session, noticed } = await start(settings);
     session.spend(null, { outputTokens: 25, model: 'new' });
-    const question = await session.check();
-    expect(question?.reason).toMatchObject({ usd: 25, guessedUsd: 25 });
-    expect(question?.prompt).toContain('~$25.00');
+    const request = await session.check();
+    expect(request?.reason).toMatchObject({ usd: 25, guessedUsd: 25 });
+    expect(request?.prompt).toContain('~$25.00');
     expect(noticed()).toEqual([]);
   });
 
@@ -320,11 +320,11 @@ describe('the cost of a day', () => {
   it('the allowance ends at midnight, even if the answer comes after it', async () => {
     const { session, clock } = await start(DAY_COST);
     session.spend(100);
-    const question = await session.check();
-    question?.onContinue();
+    const request = await session.check();
+    request?.onContinue();
     await clock.advance(DAY_MS);
     expect(await session.check()).toBeUndefined();
-    question?.onContinue();
+    request?.onContinue();
     session.spend(20);
     expect(await session.check()).toBeDefined();
   });
@@ -350,9 +350,9 @@ describe('the settings', () => {
     session.fail(2);
     session.spend(100);
     for (const rule of ['failures', 'turn-cost', 'day-cost']) {
-      const question = await session.check();
-      expect(question?.reason).toMatchObject({ rule });
-      question?.onContinue();
+      const request = await session.check();
+      expect(request?.reason).toMatchObject({ rule });
+      request?.onContinue();
     }
     expect(await session.check()).toBeUndefined();
   });

@@ -10,7 +10,7 @@ import { serial } from '@aepkit/utils';
 import { onTestFinished, vi } from 'vitest';
 
 import { SESSIONS } from '../../src/session/sessions.js';
-import { type PauseQuestion, PAUSES, steeringPlugin } from '../../src/steering/index.js';
+import { type PauseRequest, PAUSES, steeringPlugin } from '../../src/steering/index.js';
 import { FIND_TERMINAL, type FindTerminal } from '../../src/terminal/index.js';
 import { fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 
@@ -141,10 +141,10 @@ export function createStage() {
       describe: () => endpoint.service(PAUSES)?.describe(name),
       canAsk: () => endpoint.service(PAUSES)?.canAsk(name),
       /** Asks whether to continue, as a guardrail does. Returns the spy for "Continue". */
-      async ask(changes: Partial<PauseQuestion> = {}) {
+      async ask(changes: Partial<PauseRequest> = {}) {
         const onContinue = vi.fn();
-        const question = { subject: 'brake', prompt: 'Go on?', data: { n: 1 }, waitMs: 600_000 };
-        endpoint.service(PAUSES)?.ask(name, self.run, { ...question, onContinue, ...changes });
+        const request = { subject: 'brake', prompt: 'Go on?', data: { n: 1 }, waitMs: 600_000 };
+        endpoint.service(PAUSES)?.ask(name, self.run, { ...request, onContinue, ...changes });
         await tick();
         return onContinue;
       },

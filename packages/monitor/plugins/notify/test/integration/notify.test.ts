@@ -181,7 +181,7 @@ function stopTimers(length: number): (count: number) => Promise<(() => void)[]> 
   return (count) => vi.waitUntil(() => stopped.length >= count && stopped.splice(0), PATIENCE);
 }
 
-it('a webhook gets a signed question without its command, which it can only deny', async () => {
+it('a webhook gets a signed request without its command, which it can only deny', async () => {
   await useWebhook();
   const agent = ask('shop', 'make secret-plan');
   const { headers, body, json } = await server.next();
@@ -206,7 +206,7 @@ it('each button of a notification works once', async () => {
   expect(new Set(await Promise.all([press(allow), press(allow)]))).toEqual(new Set([200, 403]));
   expect(await agent).toContain('allow');
 
-  // The other button must not answer the next question.
+  // The other button must not answer the next request.
   const again = ask('shop', 'make more');
   const next = await server.next();
   expect(await press(deny)).toBe(409);
@@ -354,7 +354,7 @@ it('a session stays silent if a person reacts within the delay, or if its state 
   expect((await server.next()).json.session).toBe('slow');
 });
 
-it('quiet hours drop the end of a turn, and a question comes after them', async () => {
+it('quiet hours drop the end of a turn, and a request comes after them', async () => {
   const clock = (hours: number): string =>
     new Date(Date.now() + hours * 3_600_000).toTimeString().slice(0, 5);
   await useWebhook({ 'notify-quiet': `${clock(-2)}-${clock(2)}` });
@@ -371,7 +371,7 @@ it('quiet hours drop the end of a turn, and a question comes after them', async 
   expect((await server.next()).json).toMatchObject({ session: 'morning', buttons: [] });
 });
 
-it('questions beyond twenty a minute wait', async () => {
+it('requests beyond twenty a minute wait', async () => {
   await useWebhook();
   const minutes = stopTimers(60_000);
   await tell(
@@ -384,7 +384,7 @@ it('questions beyond twenty a minute wait', async () => {
   await tell('flood', ['session.ended']);
 });
 
-it('a question is announced once across restarts, also if it was still delayed, and its button keeps working', async () => {
+it('a request is announced once across restarts, also if it was still delayed, and its button keeps working', async () => {
   await useWebhook({ 'notify-delay-ms': 12_345 });
   const delays = stopTimers(12_345);
   const restart = async (): Promise<void> => {

@@ -25,7 +25,7 @@ const WEIGHTS: Readonly<Record<Match['place'], number>> = {
   command: 3,
   path: 3,
   error: 3,
-  question: 2,
+  request: 2,
   thinking: 1,
   output: 1,
 };

@@ -1,5 +1,5 @@
 import { OWNER, type Principal } from '@aepkit/access';
-import type { Question } from '@aepkit/api';
+import type { SessionRequest } from '@aepkit/api';
 import type { Caller } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId, wireEvent } from '@aepkit/envelope';
 import { callbackSink, type PeerConnection } from '@aepkit/hub';
@@ -95,7 +95,7 @@ async function start() {
     },
     async list(query: string, as?: Caller) {
       interface Page {
-        requests: Question[];
+        requests: SessionRequest[];
         next?: number;
       }
       return (await endpoint.call<Page>(`GET /api/requests?${query}`, { as })).body;
@@ -111,16 +111,16 @@ function useFakeClock(...toFake: ('Date' | 'setTimeout' | 'clearTimeout')[]): vo
 const refusal = (status: number, error: string) => ({ status, error });
 
 describe('a decision', () => {
-  it('reaches only the session and the question that it names', async () => {
+  it('reaches only the session and the request that it names', async () => {
     const { agent, ask, decide } = await start();
     await ask();
     await ask({}, { session: 's2' });
-    const question = await ask({}, { session: 's2' });
+    const request = await ask({}, { session: 's2' });
 
-    expect(await decide(question)).toMatchObject(refusal(404, 'unknown-request'));
-    expect(await decide(question, { sessionId: 2, option: 'deny' })).toBe('accepted');
+    expect(await decide(request)).toMatchObject(refusal(404, 'unknown-request'));
+    expect(await decide(request, { sessionId: 2, option: 'deny' })).toBe('accepted');
     expect(agent.commands).toMatchObject([
-      { session: 's2', cause: question.id, data: { answer: { option: 'deny' } } },
+      { session: 's2', cause: request.id, data: { answer: { option: 'deny' } } },
     ]);
   });
 
@@ -133,19 +133,19 @@ describe('a decision', () => {
   ])('from %j is refused with %i', async (as, status) => {
     const { endpoint, agent, ask, decide } = await start();
     await endpoint.authorize(CONTROLLER);
-    const question = await ask();
+    const request = await ask();
 
-    expect(await decide(question, { as })).toMatchObject({ status });
+    expect(await decide(request, { as })).toMatchObject({ status });
     expect(agent.commands).toEqual([]);
-    expect(await decide(question, { as: CONTROLLER })).toBe('accepted');
+    expect(await decide(request, { as: CONTROLLER })).toBe('accepted');
   });
 
-  it('needs a question, and an option that the question offers', async () => {
+  it('needs a request, and an option that the request offers', async () => {
     const { agent, ask, tell, decide } = await start();
-    const question = await ask();
+    const request = await ask();
 
     expect(await decide(await tell({}))).toMatchObject(refusal(404, 'unknown-request'));
-    expect(await decide(question, { option: 'always' })).toMatchObject(
+    expect(await decide(request, { option: 'always' })).toMatchObject(
       refusal(400, 'invalid-answer'),
     );
     expect(agent.commands).toEqual([]);
@@ -153,11 +153,11 @@ describe('a decision', () => {
 
   it.each(['terminal', 'an-unknown-place'])('only denies a call shown in %s', async (place) => {
     const { agent, ask, decide } = await start();
-    const question = await ask({ [SHOWN_IN]: place });
+    const request = await ask({ [SHOWN_IN]: place });
 
-    expect(await decide(question)).toMatchObject(refusal(409, 'not-shown'));
+    expect(await decide(request)).toMatchObject(refusal(409, 'not-shown'));
     expect(agent.commands).toEqual([]);
-    expect(await decide(question, { option: 'deny' })).toBe('accepted');
+    expect(await decide(request, { option: 'deny' })).toBe('accepted');
   });
 
   it('allows a call with a preview only if the caller may read the preview', async () => {
@@ -177,15 +177,15 @@ describe('a decision', () => {
     const { agent, ask, decideUnderCeiling } = await start();
     const options = [...PERMISSION.options, { id: ALWAYS_ALLOW, label: 'Always allow' }];
     for (const place of ['terminal', 'preview']) {
-      const question = await ask({ options, [SHOWN_IN]: place });
-      await expect(decideUnderCeiling(question, ALWAYS_ALLOW)).rejects.toMatchObject({
+      const request = await ask({ options, [SHOWN_IN]: place });
+      await expect(decideUnderCeiling(request, ALWAYS_ALLOW)).rejects.toMatchObject({
         code: 'not-shown',
       });
     }
     expect(agent.commands).toEqual([]);
   });
 
-  it('is refused if a second source has sent a question with the same id', async () => {
+  it('is refused if a second source has sent a request with the same id', async () => {
     const { agent, ask, decide } = await start();
     const [copied, other] = [await ask(), await ask()];
     await ask({ prompt: 'Bash: ls' }, { id: copied.id, source: 'aep://test/forger' });
@@ -209,13 +209,13 @@ describe('a decision', () => {
 });
 
 describe('a late decision', () => {
-  it('learns of the one that came first, while another question stays open', async () => {
+  it('learns of the one that came first, while another request stays open', async () => {
     const { agent, ask, tell, decide } = await start();
-    const [open, question] = [await ask(), await ask()];
+    const [open, request] = [await ask(), await ask()];
     const data = { answer: { option: 'deny' }, via: 'oob' };
-    await tell({ type: 'attention.answered', subject: question.id, cause: question.id, data });
+    await tell({ type: 'attention.answered', subject: request.id, cause: request.id, data });
 
-    expect(await decide(question)).toMatchObject({
+    expect(await decide(request)).toMatchObject({
       ...refusal(409, 'settled'),
       first: { outcome: 'answered', decision: 'deny', via: 'oob' },
     });
@@ -223,14 +223,14 @@ describe('a late decision', () => {
     expect(await decide(open)).toBe('accepted');
   });
 
-  it('is refused once the question has expired, even if the agent never says so', async () => {
+  it('is refused once the request has expired, even if the agent never says so', async () => {
     const { agent, ask, decide, list } = await start();
-    const question = await ask({ expires_at: new Date(Date.now() + 60_000).toISOString() });
+    const request = await ask({ expires_at: new Date(Date.now() + 60_000).toISOString() });
     expect((await list('state=open')).requests).toHaveLength(1);
 
     useFakeClock('Date');
     vi.setSystemTime(Date.now() + 120_000);
-    expect(await decide(question)).toMatchObject({
+    expect(await decide(request)).toMatchObject({
       ...refusal(409, 'settled'),
       first: { outcome: 'expired' },
     });
@@ -240,10 +240,10 @@ describe('a late decision', () => {
 
   it('fails if the agent has gone', async () => {
     const { ask, decide, disconnect } = await start();
-    const question = await ask();
+    const request = await ask();
     disconnect();
 
-    expect(await decide(question)).toMatchObject({
+    expect(await decide(request)).toMatchObject({
       ...refusal(409, 'not-accepted'),
       outcome: { type: 'refused' },
     });
@@ -251,11 +251,11 @@ describe('a late decision', () => {
 
   it('fails if the agent stays silent, even if it accepts another command', async () => {
     const { endpoint, agent, ask, tell, decide } = await start();
-    const question = await ask();
+    const request = await ask();
     agent.ack = undefined;
     useFakeClock('setTimeout', 'clearTimeout');
 
-    const deciding = decide(question);
+    const deciding = decide(request);
     await endpoint.waitForEvent('control.attention.respond');
     await tell({ type: 'control.accepted', cause: 'another-command', data: {} });
     await vi.advanceTimersByTimeAsync(60_000);
@@ -269,44 +269,44 @@ describe('a late decision', () => {
 describe('an idempotency key', () => {
   it('gives a retry the first result, without a second command', async () => {
     const { agent, ask, decide } = await start();
-    const question = await ask();
-    const retry = () => decide(question, { key: 'k' });
+    const request = await ask();
+    const retry = () => decide(request, { key: 'k' });
 
     expect(await Promise.all([retry(), retry()])).toEqual(['accepted', 'accepted']);
     expect(await retry()).toBe('accepted');
     expect(agent.commands).toHaveLength(1);
   });
 
-  it('does not lend a success to another decision, caller, key, session or question', async () => {
+  it('does not lend a success to another decision, caller, key, session or request', async () => {
     const { agent, ask, decide } = await start();
-    const [question, other] = [await ask(), await ask()];
+    const [request, other] = [await ask(), await ask()];
     await ask({}, { session: 's2' });
-    expect(await decide(question, { key: 'k' })).toBe('accepted');
+    expect(await decide(request, { key: 'k' })).toBe('accepted');
 
     agent.ack = 'control.rejected';
     for (const change of [{ option: 'deny' }, { as: CONTROLLER }, { key: 'j' }, { key: '' }]) {
-      expect(await decide(question, { key: 'k', ...change })).toMatchObject({ status: 409 });
+      expect(await decide(request, { key: 'k', ...change })).toMatchObject({ status: 409 });
     }
-    expect(await decide(question, { key: 'k', sessionId: 2 })).toMatchObject({ status: 404 });
+    expect(await decide(request, { key: 'k', sessionId: 2 })).toMatchObject({ status: 404 });
     expect(await decide(other, { key: 'k' })).toMatchObject({ status: 409 });
   });
 
   it('lets a decision that the agent has rejected be tried again', async () => {
     const { agent, ask, decide } = await start();
-    const question = await ask();
+    const request = await ask();
     agent.ack = 'control.rejected';
-    expect(await decide(question, { key: 'k' })).toMatchObject({
+    expect(await decide(request, { key: 'k' })).toMatchObject({
       ...refusal(409, 'not-accepted'),
       outcome: { type: 'rejected' },
     });
 
     agent.ack = 'control.accepted';
-    expect(await decide(question, { key: 'k' })).toBe('accepted');
+    expect(await decide(request, { key: 'k' })).toBe('accepted');
   });
 });
 
-describe('the list of questions', () => {
-  it('keeps the questions of one millisecond on one page', async () => {
+describe('the list of requests', () => {
+  it('keeps the requests of one millisecond on one page', async () => {
     const { ask, list } = await start();
     const now = Date.now();
     const askAgo = async (ms: number) =>

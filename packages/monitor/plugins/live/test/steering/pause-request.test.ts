@@ -10,7 +10,7 @@ const GO = { verdict: 'go' };
 const END_TURN = { verdict: 'stop', output: { continue: false } };
 const WAIT_MS = 600_000;
 
-/** Starts a session that waits at its question. */
+/** Starts a session that waits at its request. */
 async function startAsking(agent?: string) {
   const stage = await startStage(agent);
   const onContinue = await stage.session.ask();
@@ -23,7 +23,7 @@ async function startAsking(agent?: string) {
   return { ...stage, onContinue, call, afterRequest };
 }
 
-it('the question is asked once, and only when the agent waits', async () => {
+it('the request is asked once, and only when the agent waits', async () => {
   const { session } = await startStage();
   await session.ask();
   expect([session.phases(), session.request()]).toEqual([['pausing'], undefined]);
@@ -127,7 +127,7 @@ it.for([
   },
 );
 
-it('an answer to another question is left to the approvals', async () => {
+it('an answer to another request is left to the approvals', async () => {
   const { session, open, call } = await startAsking();
   expect(await session.answer({ option: 'go-on' }, 'a-permission-prompt')).toBe('invalid');
 
@@ -148,7 +148,7 @@ it.for([{ option: 'allow' }, { text: 'carry on' }, {}])(
   },
 );
 
-it('a question without an answer times out, and stops the turn', async () => {
+it('a request without an answer times out, and stops the turn', async () => {
   const { clock, call, onContinue, afterRequest } = await startAsking();
   await clock.advance(WAIT_MS - 1);
   expect(call.response).toBeUndefined();
@@ -158,7 +158,7 @@ it('a question without an answer times out, and stops the turn', async () => {
   expect(onContinue).not.toHaveBeenCalled();
 });
 
-it('a question times out before its hook does', async () => {
+it('a request times out before its hook does', async () => {
   const { session, clock } = await startStage();
   await session.ask();
   const call = await session.arrive({ waitMs: STOP_MARGIN_MS + 1000 });
@@ -166,7 +166,7 @@ it('a question times out before its hook does', async () => {
   expect(call.response).toMatchObject(END_TURN);
 });
 
-it('an answer is rejected if the question times out while it is checked', async () => {
+it('an answer is rejected if the request times out while it is checked', async () => {
   const { session, clock, onContinue, delayTerminalSearch } = await startAsking();
   const endSearch = delayTerminalSearch();
   const outcome = session.answer({ option: 'go-on' });
@@ -176,14 +176,14 @@ it('an answer is rejected if the question times out while it is checked', async 
   expect(onContinue).not.toHaveBeenCalled();
 });
 
-it('a question is withdrawn if the agent stops waiting', async () => {
+it('a request is withdrawn if the agent stops waiting', async () => {
   const { call, onContinue, afterRequest } = await startAsking();
   await call.abort();
   expect(afterRequest()).toMatchObject([{ data: { resolution: 'auto' } }]);
   expect(onContinue).not.toHaveBeenCalled();
 });
 
-it.for(['resume', 'next turn'])('a question that a %s overtakes is never asked', async (change) => {
+it.for(['resume', 'next turn'])('a request that a %s overtakes is never asked', async (change) => {
   const { session, delayTerminalSearch } = await startStage();
   await session.ask();
   const endSearch = delayTerminalSearch();
@@ -227,9 +227,9 @@ it('after a crash, the next collector reports that paused agents continue', asyn
     ...[summarize(paused), summarize(working), summarize(foreign, 'laptop')],
   ];
   await crash();
-  const question = paused.events().find(({ subject }) => subject === 'brake');
+  const request = paused.events().find(({ subject }) => subject === 'brake');
   expect(paused.events().slice(-2)).toMatchObject([
-    { type: 'attention.resolved', subject: question?.id },
+    { type: 'attention.resolved', subject: request?.id },
     { data: { phase: 'working' } },
   ]);
   expect([working.phases(), foreign.phases()]).toEqual([[], ['pausing', 'paused']]);
