@@ -29,7 +29,7 @@ function reader(subscription: Subscription) {
     while (seen.at(-1) !== lastSeq) {
       const { value: item } = await items.next();
       if (item === undefined) break;
-      if (item.type === 'event') seen.push(item.event.event.seq);
+      if (item.type === 'event') seen.push(item.event.seq);
       else if (item.type === 'gap') seen.push(item.reason);
       else if (item.type === 'invalid' || item.type === 'rejected') seen.push(item);
     }

@@ -35,7 +35,7 @@ describe('relay', () => {
     const consumer = connect(socketOf(relay.url));
     const got: string[] = [];
     for await (const item of consumer.subscribe({ from: 'all' }).items()) {
-      if (item.type === 'event' && got.push(item.event.json) === 4) break;
+      if (item.type === 'event' && got.push(item.json) === 4) break;
     }
     expect(got).toEqual(events.map(({ json }) => json));
     expect(await (await fetch(`${relay.url}/events`)).json()).toMatchObject({

@@ -157,7 +157,7 @@ export class Inbox {
     for (;;) {
       const { done, value } = await this.#items.next();
       if (done === true) return undefined;
-      if (value.type === 'event') return value.event;
+      if (value.type === 'event') return value;
       this.others.push(value);
     }
   }

@@ -65,7 +65,7 @@ export class Trial {
   ): Promise<WireEvent[]> {
     const events = [];
     for await (const chunk of log.replay(from, upTo, { sessions: new Set([this.session]) })) {
-      events.push(...chunk.flatMap((step) => (step.type === 'event' ? step.event : [])));
+      events.push(...chunk.flatMap((step) => (step.type === 'event' ? step.wire : [])));
     }
     return events.filter(({ event }) => event.session === this.session);
   }

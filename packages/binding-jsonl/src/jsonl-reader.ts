@@ -29,7 +29,7 @@ export interface JsonlLineRange {
 export type JsonlItem = JsonlLineRange &
   /** A line with a valid Event. */
   (
-    | { readonly type: 'event'; readonly event: WireEvent }
+    | ({ readonly type: 'event' } & WireEvent)
     /**
      * An invalid line, which the reader skips. `path` is the JSON path of the problem. `message`
      * contains member names, but never values.
@@ -92,7 +92,7 @@ type CompleteLine = Exclude<JsonlItem, { type: 'note' | 'tail' }>;
  * @example
  * ```ts
  * const reader = new JsonlReader();
- * for (const item of reader.push(bytes)) if (item.type === 'event') show(item.event.json);
+ * for (const item of reader.push(bytes)) if (item.type === 'event') show(item.json);
  * ```
  */
 export class JsonlReader {
@@ -184,8 +184,10 @@ export class JsonlReader {
       // The line is within `maxLineBytes`. `parseEvent` is faster without options, so lift its own
       // size limit only if that is the lower one.
       const options = this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined;
-      const event = parseEvent(text, options);
-      return { type: 'event', event, line: range.line, start: range.start, end: range.end };
+      const { event, json, received } = parseEvent(text, options);
+      const { line, start, end } = range;
+      const item = { type: 'event', event, json, line, start, end } as const;
+      return received === undefined ? item : { ...item, received };
     } catch (error) {
       if (!(error instanceof EnvelopeError)) throw error;
       const { code, path, message } = error;
@@ -255,7 +257,7 @@ const STEP_BYTES = 65_536;
  * @example
  * ```ts
  * for await (const item of readJsonl(createReadStream(path))) {
- *   if (item.type === 'event') show(item.event.json);
+ *   if (item.type === 'event') show(item.json);
  * }
  * ```
  */

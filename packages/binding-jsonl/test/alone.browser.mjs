@@ -13,10 +13,10 @@ export async function run() {
   };
   const streamed = [];
   for await (const item of readJsonl(source())) {
-    streamed.push(streamed.length === 0 ? item.event.json : item.type);
+    streamed.push(streamed.length === 0 ? item.json : item.type);
   }
   const pushed = [...new JsonlReader().push(bytes.subarray(0, bytes.length - 1))].map(
-    (item) => item.event.json,
+    (item) => item.json,
   );
   return { streamed, pushed };
 }

@@ -585,7 +585,7 @@ describe('position of a follower', () => {
     await follower.until((items) => ids(items).includes(names[59]!));
     await follower.stop();
     const end = follower.items.findIndex(
-      (item) => item.type === 'event' && item.event.event.id === names[59],
+      (item) => item.type === 'event' && item.event.id === names[59],
     );
     expect(follower.items.slice(end + 1)).toEqual([]);
     return { items: follower.items.slice(0, end), position: follower.follower.position()! };
@@ -611,7 +611,7 @@ describe('position of a follower', () => {
           for await (const item of follower) {
             items.push(item);
             positions.push(follower.position()!);
-            if (item.type === 'event' && item.event.event.id === names[3]) break;
+            if (item.type === 'event' && item.event.id === names[3]) break;
           }
           return { items, positions };
         };

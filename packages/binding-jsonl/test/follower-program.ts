@@ -15,6 +15,6 @@ for await (const item of followJsonl(path, {
   maxLateFiles: 64,
   signal: stopping.signal,
 })) {
-  if (item.type === 'event') process.stdout.write(`${String(++count)} ${item.event.event.id}\n`);
+  if (item.type === 'event') process.stdout.write(`${String(++count)} ${item.event.id}\n`);
   else process.stdout.write(`! ${item.type}\n`);
 }

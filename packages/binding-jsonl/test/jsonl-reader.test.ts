@@ -21,7 +21,7 @@ function read(
 }
 
 function describeItem(item: JsonlItem): string {
-  if (item.type === 'event') return item.event.event.id;
+  if (item.type === 'event') return item.event.id;
   if ('code' in item) return item.code;
   return 'version' in item ? item.version : '';
 }
@@ -179,14 +179,14 @@ describe('JsonlReader', () => {
     const raw = JSON.stringify(event);
     const items = read(bytes(`${raw}\n${E1}\n`));
     expect(ids(items)).toEqual([event.id, 'one']);
-    expect(items[0]).toMatchObject({ event: { json: raw, event: { data: { text } } } });
+    expect(items[0]).toMatchObject({ json: raw, event: { data: { text } } });
     expect(raw).toContain('\u2028');
   });
 
   it('reader returns the original text of an Event [B-004]', () => {
     const odd = String.raw`{ "aep":"0.1","\u0069d":"o","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"a:b","agent":"a","session":"s","seq":1,"data":{"n":12345678901234567890.10,"s":"\u00e9\/"} }`;
     const [item] = read(bytes(`${odd}\r\n`)).filter(({ type }) => type === 'event');
-    expect(item).toMatchObject({ event: { json: odd } });
+    expect(item).toMatchObject({ json: odd });
   });
 
   it('reader skips lines of another version and reports each version once [B-016, B-017]', () => {
@@ -264,10 +264,7 @@ describe('JsonlReader', () => {
     const items = reader.push(chunk);
     chunk.fill(0x20);
     items.push(...reader.push(bytes(`${E2.slice(40)}\n`)));
-    expect(items.map((item) => (item.type === 'event' ? item.event.json : item.type))).toEqual([
-      E1,
-      E2,
-    ]);
+    expect(items.map((item) => (item.type === 'event' ? item.json : item.type))).toEqual([E1, E2]);
   });
 
   it('reader accepts only bytes', () => {

@@ -23,7 +23,7 @@ describe('readLines', () => {
       `${at('o1', '01', foreign)}x\n${at('o2', '03.5', foreign)}${at('o3', '59', foreign).trimEnd()}`,
     );
     const found = await Array.fromAsync(readLogs([[operator], [agent]]), (line) =>
-      line.type === 'event' ? line.event.event.id : `${line.type} ${String(line.line)}`,
+      line.type === 'event' ? line.event.id : `${line.type} ${String(line.line)}`,
     );
     // A leap second counts as the one before it.
     expect(found).toEqual(['a1', 'o1', 'bad 2', 'a3', 'a2', 'o2', 'a4', 'o3']);
@@ -38,14 +38,14 @@ describe('readLines', () => {
     );
     writeFileSync(files[1] ?? '', `\uFEFF${at('three', '03')}`);
     expect(await Array.fromAsync(readLogs([files]))).toMatchObject([
-      { type: 'event', line: 1, event: { event: { id: 'one' } } },
+      { type: 'event', line: 1, event: { id: 'one' } },
       { type: 'bad', line: 2 },
       { type: 'blank', line: 5 },
       { type: 'bad', line: 6 },
       { type: 'bad', line: 7 },
       { type: 'skipped', line: 8, count: 2 },
       { type: 'note', line: 1 },
-      { type: 'event', line: 1, event: { event: { id: 'three' } } },
+      { type: 'event', line: 1, event: { id: 'three' } },
     ]);
     await expect(Array.fromAsync(readLogs([[dir.path]]))).rejects.toMatchObject({
       code: 'unreadable',

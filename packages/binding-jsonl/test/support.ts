@@ -14,7 +14,7 @@ import type { JsonlItem } from '../src/reader.js';
 
 /** Ids of the Events in a list of items. */
 export function ids(items: readonly (JsonlItem | FollowItem)[]): string[] {
-  return items.flatMap((item) => (item.type === 'event' ? [item.event.event.id] : []));
+  return items.flatMap((item) => (item.type === 'event' ? [item.event.id] : []));
 }
 
 /** Types of the items that are not Events. */

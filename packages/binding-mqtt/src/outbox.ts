@@ -26,7 +26,7 @@ export class Outbox {
   sink(topic: string): Sink {
     return {
       write: ({ deliveries }) => {
-        for (const { event } of deliveries) this.#publish(topic, event.json);
+        for (const { wire } of deliveries) this.#publish(topic, wire.json);
         return this.#charsInFlight < FULL_CHARS;
       },
       drained: () => this.#written,

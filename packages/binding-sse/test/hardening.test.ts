@@ -40,7 +40,7 @@ async function collect(
 }
 
 const eventsOf = (items: readonly SseItem[]): WireEvent[] =>
-  items.flatMap((item) => (item.type === 'event' ? item.event : []));
+  items.flatMap((item) => (item.type === 'event' ? item : []));
 const tick = (): Promise<void> => new Promise(setImmediate);
 
 describe('a session name', () => {

@@ -121,7 +121,7 @@ function batchOf(size = 100): DeliveryBatch & { text: string } {
   const event = buildWire({ seq: 1, data: { text: 'x'.repeat(size) } });
   const bytes = sseEncoder(event);
   return {
-    deliveries: [{ event }],
+    deliveries: [{ wire: event }],
     encoded: (encoder: Encoder) => (encoder === sseEncoder ? bytes : encoder(event)),
     text: decoder.decode(bytes),
   };

@@ -25,7 +25,7 @@ async function startRelay() {
   const connect = (peer: Partial<PeerConnection>, seen: WireEvent[] = []) => {
     const sink: Sink = {
       write: (batch) => {
-        for (const { event } of batch.deliveries) seen.push(event);
+        for (const { wire } of batch.deliveries) seen.push(wire);
         return true;
       },
       drained: () => Promise.resolve(),

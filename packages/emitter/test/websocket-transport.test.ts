@@ -105,8 +105,8 @@ function following(url: string): {
   void (async () => {
     for await (const item of client.subscribe({ from: 'all', redeliveries: true }).items()) {
       if (item.type !== 'event') continue;
-      events.push(item.event.event);
-      wires.push(item.event);
+      events.push(item.event);
+      wires.push(item);
       look();
     }
   })();

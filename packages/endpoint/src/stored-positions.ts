@@ -6,7 +6,7 @@ import type { StoredSession } from '@aepkit/plugin';
 export async function replayPositions(log: EventLog): Promise<StoredSession[]> {
   const last = new Map<string, StoredSession>();
   for await (const chunk of log.replay({ type: 'all' }, log.offset())) {
-    for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.event : []))) {
+    for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.wire : []))) {
       const position = positionOf(event);
       if (position === undefined) continue;
       const stored = { source: event.source, ...position };

@@ -12,7 +12,7 @@ const ROUNDS = sized(5, 1);
 const principal = { name: 'bench', scopes: new Set(['emit', 'observe']), authenticated: true };
 const from = { principal, via: 'post' };
 const utf8 = new TextEncoder();
-const encode = (event) => utf8.encode(`event: ${event.event.type}\ndata: ${event.json}\n\n`);
+const encode = ({ event, json }) => utf8.encode(`event: ${event.type}\ndata: ${json}\n\n`);
 let id = 0;
 const BATCHES = sized(200, 2);
 

@@ -5,7 +5,7 @@ import type { Sink } from './contracts.js';
 /** Returns a sink for a consumer in the same process. It is never full, and ignores gaps. */
 export function callbackSink(onEvent: (event: AepEvent) => void): Sink {
   const write: Sink['write'] = ({ deliveries }) => {
-    for (const { event } of deliveries) onEvent(event.event);
+    for (const { wire } of deliveries) onEvent(wire.event);
     return true;
   };
   return {

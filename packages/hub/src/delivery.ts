@@ -27,8 +27,8 @@ export interface SourcePosition extends Position {
  * this form.
  */
 export class SharedDelivery implements Delivery {
-  event: WireEvent;
-  /** The `full` Event, until its redacted copy has replaced `event`, which is at `metadata`. */
+  wire: WireEvent;
+  /** The `full` Event, until its redacted copy has replaced `wire`, which is at `metadata`. */
   original: WireEvent | undefined;
   /** Resolves when the redaction has ended. Undefined until a consumer is about to need it. */
   redacting: Promise<void> | undefined;
@@ -51,21 +51,21 @@ export class SharedDelivery implements Delivery {
   #frames: Map<Encoder, Uint8Array> | undefined;
 
   constructor(event: WireEvent, admission: Admission | undefined, number = 0) {
-    this.event = event;
+    this.wire = event;
     this.isInLog = admission === 'admitted';
     this.number = number;
   }
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    const { json } = this.original ?? this.event;
+    const { json } = this.original ?? this.wire;
     this.#bytes ??= Math.max(Buffer.byteLength(json), jsonWeight(json)) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
   }
 
   /** Ends the redaction. Without a copy, the Event stays at `metadata`. */
   finish(copy: WireEvent | undefined): void {
-    this.event = copy ?? this.event;
+    this.wire = copy ?? this.wire;
     this.original = undefined;
   }
 
@@ -74,7 +74,7 @@ export class SharedDelivery implements Delivery {
    * acks must arrive.
    */
   get isDroppable(): boolean {
-    const { event } = this.event;
+    const { event } = this.wire;
     const severity = severityOf(event);
     // `control.` covers acks. `isCommand` adds the commands of vendors, which begin with `x.`.
     return (
@@ -88,7 +88,7 @@ export class SharedDelivery implements Delivery {
   frame(encoder: Encoder): Uint8Array {
     const cached = this.#frames?.get(encoder);
     if (cached !== undefined) return cached;
-    const frame = encoder(this.event);
+    const frame = encoder(this.wire);
     if (this.shares > 1) {
       this.#frames ??= new Map();
       this.#frames.set(encoder, frame);
@@ -157,7 +157,7 @@ export class SharedBatch implements DeliveryBatch {
     // If no other batch needs these frames, it is cheaper to join them as strings and encode once.
     const { text } = encoder;
     if (text !== undefined && this.deliveries.every(({ shares }) => shares === 1)) {
-      return Buffer.from(this.deliveries.map(({ event }) => text(event)).join(''));
+      return Buffer.from(this.deliveries.map(({ wire }) => text(wire)).join(''));
     }
     return Buffer.concat(this.deliveries.map((each) => each.frame(encoder)));
   }
@@ -191,8 +191,8 @@ export function sourcePositionOf(wire: WireEvent): SourcePosition | undefined {
 
 function findLatestPositions(deliveries: readonly SharedDelivery[]): readonly SourcePosition[] {
   const latest = new Map<string, SourcePosition>();
-  for (const { event } of deliveries) {
-    const position = sourcePositionOf(event);
+  for (const { wire } of deliveries) {
+    const position = sourcePositionOf(wire);
     if (position === undefined) continue;
     const key = sessionKey(position);
     const known = latest.get(key);

@@ -78,7 +78,7 @@ export class PendingGapMarkers {
   *due(
     deliveries: readonly Delivery[],
   ): Generator<{ readonly marker: Exhausted; readonly subscription: LiveSubscription }> {
-    for (const { event } of deliveries.map((delivery) => delivery.event)) {
+    for (const { event } of deliveries.map((delivery) => delivery.wire)) {
       if (this.#bySession.size === 0) break;
       const position = positionOf(event);
       if (position === undefined) continue;

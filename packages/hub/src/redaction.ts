@@ -99,7 +99,7 @@ export class Redaction {
   }
 
   async #replace(deliveries: readonly SharedDelivery[], caller: Principal): Promise<void> {
-    const originals = deliveries.map(({ original, event }) => original ?? event);
+    const originals = deliveries.map(({ original, wire }) => original ?? wire);
     const copies = await this.redactAll(originals, caller).catch(() => undefined);
     for (const [index, delivery] of deliveries.entries()) delivery.finish(copies?.[index]);
   }

@@ -179,7 +179,7 @@ export async function* readReplay(
 ): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
   const sole = findSole(wanted);
-  // A log may put off parsing until `step.event.event` is read. The empty filter matches every
+  // A log may put off parsing until `step.wire.event` is read. The empty filter matches every
   // Event, so skip it and save the parsing.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
@@ -208,15 +208,15 @@ export async function* readReplay(
       }
       const matching = wantsAll
         ? wanted
-        : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.event.event));
+        : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.wire.event));
       if (matching.length > 0) {
-        deliveries.push(toDelivery(step.event, widest(matching), fanout.redacts));
+        deliveries.push(toDelivery(step.wire, widest(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);
       }
       // Events that no filter wants count as well, so a batch can be empty. Characters stand in for
       // bytes.
       offset = step.offset;
-      scannedChars += step.event.json.length;
+      scannedChars += step.wire.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
       scannedChars = 0;
       yield take();

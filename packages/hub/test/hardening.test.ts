@@ -205,7 +205,7 @@ describe('a sink', () => {
         principal: EVERYTHING,
         sink: {
           write: (batch) => {
-            stuck.push(...batch.deliveries.map(({ event }) => event));
+            stuck.push(...batch.deliveries.map(({ wire }) => wire));
             return false;
           },
           drained: () => new Promise(() => undefined),

@@ -85,7 +85,7 @@ describe('a log in memory', () => {
       'unbuffered',
     ]);
     const steps = await read(log, { type: 'all' });
-    expect(steps.flatMap((step) => (step.type === 'event' ? [step.event.json] : []))).toEqual([
+    expect(steps.flatMap((step) => (step.type === 'event' ? [step.wire.json] : []))).toEqual([
       events[1]!.json,
     ]);
   });
@@ -115,7 +115,7 @@ describe('a log in memory', () => {
     await log.append(events.slice(3));
     const seqs = async (from: ReplayFrom, upTo?: number) =>
       (await read(log, from, upTo)).flatMap((step) =>
-        step.type === 'event' ? [step.event.event.seq] : [],
+        step.type === 'event' ? [step.wire.event.seq] : [],
       );
     expect(await seqs({ type: 'all' })).toEqual([0, 1, 2, 3, 4]);
     expect(await seqs({ type: 'all' }, offset)).toEqual([0, 1, 2]);

@@ -19,7 +19,7 @@ function queued(events: readonly WireEvent[], admitted = true): QueuedBatch {
 }
 
 function idsOf(batches: readonly QueuedBatch[]): string[] {
-  return batches.flatMap(({ batch }) => batch.deliveries.map(({ event }) => event.event.id));
+  return batches.flatMap(({ batch }) => batch.deliveries.map(({ wire }) => wire.event.id));
 }
 
 function ids(events: readonly WireEvent[]): string[] {

@@ -89,7 +89,7 @@ export class TestSink implements Sink {
   }
 
   write(batch: Parameters<Sink['write']>[0]): boolean {
-    const wires = batch.deliveries.map(({ event }) => event);
+    const wires = batch.deliveries.map(({ wire }) => wire);
     this.writes.push(wires);
     for (const wire of wires) this.seen.push({ type: 'event', wire });
     this.onWrite?.();
@@ -257,7 +257,7 @@ export class TestLog implements EventLog {
     if (evicted !== undefined && !before(evicted.wire.event, wire.event)) {
       throw Object.assign(new Error('evicted'), { code: 'replay-evicted' });
     }
-    return { type: 'event', event: wire };
+    return { type: 'event', wire };
   }
 
   #admit(wire: WireEvent): Admission {

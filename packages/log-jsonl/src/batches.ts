@@ -48,10 +48,10 @@ export async function* readBatches(
   for await (const line of readJsonl(createReadStream(path), { maxLineBytes: Infinity })) {
     if (line.type !== 'event') {
       isDamaged ||= line.type !== 'tail' && line.type !== 'note';
-    } else if (line.event.event.session !== undefined) {
-      events.push(line.event);
+    } else if (line.event.session !== undefined) {
+      events.push(line);
     } else {
-      const { [SENDER]: sender, [AFTER]: after, [MISSED]: loss } = line.event.event.data ?? {};
+      const { [SENDER]: sender, [AFTER]: after, [MISSED]: loss } = line.event.data ?? {};
       if (typeof sender !== 'string' || !isCount(after)) {
         isDamaged = true;
         continue;

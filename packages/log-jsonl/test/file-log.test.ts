@@ -30,7 +30,7 @@ async function setup(name = 'events') {
 
 async function read(log: FileLog, offset = 0) {
   const chunks = await Array.fromAsync(log.replay({ type: 'offset', offset }, log.offset()));
-  return chunks.flat().flatMap((step) => (step.type === 'event' ? step.event.event.seq : []));
+  return chunks.flat().flatMap((step) => (step.type === 'event' ? step.wire.event.seq : []));
 }
 
 it.each([5, 300])(

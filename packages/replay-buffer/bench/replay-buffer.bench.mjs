@@ -73,7 +73,7 @@ const plain = (list) => {
 const drain = (buffer, from) => {
   let bytes = 0;
   for (const chunk of buffer.replay(from, buffer.offset)) {
-    for (const step of chunk) if (step.type === 'event') bytes += step.event.json.length;
+    for (const step of chunk) if (step.type === 'event') bytes += step.wire.json.length;
   }
   return bytes;
 };

@@ -94,7 +94,7 @@ export interface ReplayHint {
  *   `after`.
  */
 export type Replayed =
-  | { readonly type: 'event'; readonly event: WireEvent; readonly offset?: number }
+  | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }
   | {
       readonly type: 'exhausted';
       readonly session: string;

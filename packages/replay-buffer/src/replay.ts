@@ -168,11 +168,11 @@ export class Replay {
   }
 
   #add(stored: StoredEvent, offset?: number): void {
-    const event = stored.wire();
+    const wire = stored.wire();
     this.#steps.push(
-      offset === undefined ? { type: 'event', event } : { type: 'event', event, offset },
+      offset === undefined ? { type: 'event', wire } : { type: 'event', wire, offset },
     );
-    this.#textLength += event.json.length;
+    this.#textLength += wire.json.length;
   }
 
   #isFull(): boolean {

@@ -67,7 +67,7 @@ export function at(seq: number, session = 's', epoch = 0): ReplayFrom {
 export function word(step: Replayed): string {
   switch (step.type) {
     case 'event': {
-      const { event } = step.event;
+      const { event } = step.wire;
       return event.seq === undefined ? event.id : `${event.epoch ?? 0}:${event.seq}`;
     }
     case 'exhausted':
@@ -89,7 +89,7 @@ export function steps(
     .flat()
     .map((step) =>
       step.type === 'event'
-        ? { ...step, event: { event: step.event.event, json: step.event.json } }
+        ? { ...step, wire: { event: step.wire.event, json: step.wire.json } }
         : step,
     );
 }
@@ -106,6 +106,6 @@ export function words(
 /** Like `words`, but with ids. */
 export function ids(buffer: ReplayBuffer, from: ReplayFrom, upTo?: number): string[] {
   return steps(buffer, from, upTo).flatMap((step) =>
-    step.type === 'event' ? step.event.event.id : [],
+    step.type === 'event' ? step.wire.event.id : [],
   );
 }

@@ -54,7 +54,7 @@ describe('hostile names', () => {
       '{"aep":"0.1","id":"\\u0069d-\\u2026","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"\\u0073","seq":3}';
     expect(buffer.admit(parseEvent(text))).toBe('admitted');
     expect(buffer.admit(wire({ id: 'id-…', session: 's', source: 'aep://h/s' }))).toBe('duplicate');
-    expect(steps(buffer, ALL)[0]).toEqual({ type: 'event', event: parseEvent(text) });
+    expect(steps(buffer, ALL)[0]).toEqual({ type: 'event', wire: parseEvent(text) });
   });
 });
 
@@ -73,7 +73,7 @@ describe('content', () => {
       const buffer = new ReplayBuffer({ copy });
       buffer.admit(came);
       const [step] = steps(buffer, ALL);
-      expect(step).toEqual({ type: 'event', event: { event: came.event, json: came.json } });
+      expect(step).toEqual({ type: 'event', wire: { event: came.event, json: came.json } });
     }
   });
 
@@ -83,7 +83,7 @@ describe('content', () => {
     buffer.admit(came);
     (came.event.data as { n: number }).n = 2;
     const [step] = steps(buffer, ALL);
-    expect(step?.type === 'event' && step.event.event.data).toEqual({ n: 1 });
+    expect(step?.type === 'event' && step.wire.event.data).toEqual({ n: 1 });
     const [again] = steps(buffer, ALL);
     expect(again).not.toBe(step);
   });

@@ -132,7 +132,7 @@ function byOrder(after: number, upTo: number): Expectation {
     if (given >= upTo) return 'done';
     given += 1;
     const one = model.isHeld(given);
-    return one === undefined ? 'gone' : [word({ type: 'event', event: one.wire })];
+    return one === undefined ? 'gone' : [word({ type: 'event', wire: one.wire })];
   };
 }
 
@@ -262,7 +262,7 @@ describe('a replay buffer', () => {
                   return;
                 }
                 got.push(
-                  ...value.flatMap((step) => (step.type === 'event' ? step.event.event.id : [])),
+                  ...value.flatMap((step) => (step.type === 'event' ? step.wire.event.id : [])),
                 );
               } catch (error) {
                 expect(error).toBeInstanceOf(ReplayEvictedError);

@@ -272,7 +272,7 @@ export class Model {
       marker,
       gap,
       events: events.map(({ one, buffer }) => ({
-        word: word({ type: 'event', event: one.wire }),
+        word: word({ type: 'event', wire: one.wire }),
         held: () => this.held.includes(one) && one.places.has(buffer),
       })),
     };

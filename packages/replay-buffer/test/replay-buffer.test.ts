@@ -145,7 +145,7 @@ describe('returned Events', () => {
     expect(
       steps(buffer, ALL)
         .filter((step) => step.type === 'event')
-        .map((step) => step.event),
+        .map((step) => step.wire),
     ).toEqual(came);
   });
 

@@ -27,8 +27,8 @@ it('replayed Events have the head that their text says, parsed or not', () => {
           for (const chunk of buffer.replay(from, buffer.offset)) {
             for (const step of chunk) {
               if (step.type !== 'event') continue;
-              const { event, json } = step.event;
-              expect(headOf(step.event)).toEqual(
+              const { event, json } = step.wire;
+              expect(headOf(step.wire)).toEqual(
                 headOf({ event: JSON.parse(json) as typeof event, json }),
               );
               expect(event).toEqual(JSON.parse(json));
@@ -61,6 +61,6 @@ it('buffer returns Events of more types than it stores', () => {
   for (let seq = 0; seq < 1_100; seq += 1) buffer.admit(wire({ seq, type: `x.acme.a.b${seq}` }));
   const types = [...buffer.replay(ALL, buffer.offset)]
     .flat()
-    .flatMap((step) => (step.type === 'event' ? headOf(step.event).type : []));
+    .flatMap((step) => (step.type === 'event' ? headOf(step.wire).type : []));
   expect(types).toEqual(Array.from({ length: 1_100 }, (_, seq) => `x.acme.a.b${seq}`));
 });

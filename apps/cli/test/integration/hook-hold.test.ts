@@ -56,8 +56,8 @@ async function deskOf(data: string, url: string): Promise<Desk> {
   const over = (async () => {
     for await (const item of subscription.items()) {
       if (item.type !== 'event') continue;
-      dispatcher.observe(item.event.event);
-      events.push(item.event.event);
+      dispatcher.observe(item.event);
+      events.push(item.event);
       for (const look of [...waiting]) look();
     }
   })();

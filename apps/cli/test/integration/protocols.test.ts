@@ -46,7 +46,7 @@ describe('one history with several ways in and out', async () => {
     await using client = connect(collector.url);
     for await (const item of client.subscribe({ from: 'all' }).items()) {
       if (item.type === 'open') continue;
-      expect(item).toMatchObject({ event: { json: line } });
+      expect(item).toMatchObject({ json: line });
       break;
     }
 

@@ -25,7 +25,7 @@ async function readAll(url: string, token?: string): Promise<string[]> {
   const received: string[] = [];
   for await (const item of client.subscribe({ from: 'all' }).items()) {
     if (item.type !== 'event') continue;
-    received.push(item.event.json);
+    received.push(item.json);
     break;
   }
   await client.close();

@@ -133,7 +133,7 @@ async function follow(session: string, agent: Promise<unknown>) {
       const subscription = client.subscribe({ filter: { session } });
       void (async () => {
         for await (const item of subscription.items()) {
-          if (item.type === 'event') dispatcher.observe(item.event.event);
+          if (item.type === 'event') dispatcher.observe(item.event);
         }
       })();
       await subscription.opened;

@@ -79,7 +79,7 @@ describe('weida on a Unix socket', () => {
     await client.send([...events, buildWire({ session: 'other' })]);
     const replay = client.subscribe({ filter: { session: 'local' }, from: 'all', live: false });
     const items = await Array.fromAsync(replay.items());
-    expect(items.flatMap((item) => (item.type === 'event' ? item.event.json : []))).toEqual(
+    expect(items.flatMap((item) => (item.type === 'event' ? item.json : []))).toEqual(
       events.map(({ json }) => json),
     );
     expect(items.at(-1)).toEqual({ type: 'closed', reason: 'complete' });

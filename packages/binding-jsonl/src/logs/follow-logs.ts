@@ -229,7 +229,7 @@ class LogsFollower {
     const { matches = () => true, onNote } = this.#options;
     for await (const item of items) {
       if (item.type !== 'event') onNote?.(path, item);
-      else if (matches(item.event)) yield item.event;
+      else if (matches(item)) yield item;
     }
   }
 }

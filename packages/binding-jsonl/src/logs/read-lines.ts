@@ -103,6 +103,6 @@ export async function* mergeByTime(
  */
 function rank(line: Line): number {
   if (line.type !== 'event') return -Infinity;
-  const { time, seq } = line.event.event;
+  const { time, seq } = line.event;
   return timeMs(time) + (seq === undefined ? 0.5 : 0);
 }

@@ -19,7 +19,7 @@ const PAGE = `
     const ids = [];
     const others = [];
     for await (const item of client.subscribe({ filter: { agent: 'a1' }, from: 'all' }).items()) {
-      if (item.type === 'event') ids.push(item.event.event.id);
+      if (item.type === 'event') ids.push(item.event.id);
       else if (item.type !== 'closed') others.push(item.type === 'open' ? item.resume : item);
       if (item.type === 'event' && ids.length === half) await client.send([marker]);
       if (ids.length === all) break;

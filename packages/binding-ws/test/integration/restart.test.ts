@@ -70,7 +70,7 @@ function reader(client: SocketClient, options: Parameters<SocketClient['subscrib
   const subscription = client.subscribe(options);
   const done = (async () => {
     for await (const item of subscription.items()) {
-      if (item.type === 'event') ids.push(item.event.event.id);
+      if (item.type === 'event') ids.push(item.event.id);
       else others.push(item);
       look();
     }
@@ -172,7 +172,7 @@ describe('connection that is cut repeatedly', () => {
           positions: store,
         })
         .items()) {
-        if (item.type === 'event') ids.push(item.event.event.id);
+        if (item.type === 'event') ids.push(item.event.id);
         if (ids.length === before + 120 || ids.length === 500) break;
       }
       await consumer.close();
@@ -213,7 +213,7 @@ describe('connection that is cut repeatedly', () => {
     for (const subscription of asleep) {
       const ids: string[] = [];
       for await (const item of subscription.items()) {
-        if (item.type === 'event') ids.push(item.event.event.id);
+        if (item.type === 'event') ids.push(item.event.id);
         if (item.type === 'gap') expect(item).toBeUndefined();
         if (ids.length === 1_000) break;
       }

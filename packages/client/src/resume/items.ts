@@ -23,9 +23,8 @@ export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-curso
  * - `redelivered`: the Event was received before, and its emitter has sent it again. Occurs only
  *   with the option `redeliveries`.
  */
-export interface EventItem {
+export interface EventItem extends WireEvent {
   readonly type: 'event';
-  readonly event: WireEvent;
   readonly position?: Position;
   readonly replaces: boolean;
   readonly redelivered?: true;
@@ -87,13 +86,13 @@ export type ResumeItem<Reason extends string = string> =
 export type SubscriptionStatus = Exclude<ResumeItem, EventItem | Rejected>;
 
 /** Returns the item for an Event that is delivered to the user of the client. */
-export function eventItem(event: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): EventItem {
-  const position = positionOf(event.event);
+export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): EventItem {
+  const position = positionOf(wire.event);
   const replaces = verdict === 'replaces';
   const item: EventItem =
     position === undefined
-      ? { type: 'event', event, replaces }
-      : { type: 'event', event, replaces, position };
+      ? { type: 'event', ...wire, replaces }
+      : { type: 'event', ...wire, replaces, position };
   return verdict === 'redelivered' ? { ...item, redelivered: true } : item;
 }
 

@@ -134,7 +134,7 @@ export function scripted(
       return request;
     },
     /** Ids of the delivered Events so far. */
-    ids: () => items.flatMap((item) => (item.type === 'event' ? item.event.event.id : [])),
+    ids: () => items.flatMap((item) => (item.type === 'event' ? item.event.id : [])),
     of: <T extends SseItem['type']>(type: T) =>
       items.filter((item): item is Extract<SseItem, { type: T }> => item.type === type),
   };

@@ -10,19 +10,19 @@ describe('eventItem', () => {
   it('eventItem tells how an Event arrived', () => {
     expect(eventItem(wire, 'new')).toStrictEqual({
       type: 'event',
-      event: wire,
+      ...wire,
       replaces: false,
       position,
     });
     expect(eventItem(wire, 'replaces')).toStrictEqual({
       type: 'event',
-      event: wire,
+      ...wire,
       replaces: true,
       position,
     });
     expect(eventItem(wire, 'redelivered')).toStrictEqual({
       type: 'event',
-      event: wire,
+      ...wire,
       replaces: false,
       redelivered: true,
       position,
@@ -33,12 +33,12 @@ describe('eventItem', () => {
     const command = buildWire({ type: 'control.cancel', seq: undefined });
     expect(eventItem(command, 'new')).toStrictEqual({
       type: 'event',
-      event: command,
+      ...command,
       replaces: false,
     });
     expect(eventItem(command, 'redelivered')).toStrictEqual({
       type: 'event',
-      event: command,
+      ...command,
       replaces: false,
       redelivered: true,
     });

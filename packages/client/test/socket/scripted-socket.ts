@@ -167,7 +167,7 @@ export function collect(subscription: SocketSubscription): {
   return {
     items,
     done,
-    ids: () => items.flatMap((item) => (item.type === 'event' ? item.event.event.id : [])),
+    ids: () => items.flatMap((item) => (item.type === 'event' ? item.event.id : [])),
     types: () => items.map(({ type }) => type),
   };
 }

@@ -498,7 +498,7 @@ describe('a subscription', () => {
     await tick();
     expect(
       read.items.flatMap((item) =>
-        item.type === 'event' ? [[item.event.event.capture, item.replaces]] : [],
+        item.type === 'event' ? [[item.event.capture, item.replaces]] : [],
       ),
     ).toEqual([
       ['metadata', false],
@@ -522,7 +522,7 @@ describe('a subscription', () => {
     await tick();
     expect(
       read.items.flatMap((item) =>
-        item.type === 'event' ? [[item.event.event.id, item.redelivered ?? false]] : [],
+        item.type === 'event' ? [[item.event.id, item.redelivered ?? false]] : [],
       ),
     ).toEqual([
       ['s1-0', false],
@@ -640,7 +640,7 @@ describe('a slow reader', () => {
     expect(sockets).toHaveLength(1);
     const ids: string[] = [];
     for await (const item of subscription.items()) {
-      if (item.type === 'event') ids.push(item.event.event.id);
+      if (item.type === 'event') ids.push(item.event.id);
       if (item.type === 'closed') expect(item).toMatchObject({ reason: 'overrun' });
       if (sockets.length === 2 && !socket().isOpen) {
         socket().greet();

@@ -87,7 +87,7 @@ export async function openLink(
   }
 
   async function listen(): Promise<void> {
-    for await (const item of subscription.items()) if (item.type === 'event') observe(item.event);
+    for await (const item of subscription.items()) if (item.type === 'event') observe(item);
   }
 
   const overSocket: Deliver = async ({ wire }) => {
@@ -192,7 +192,7 @@ export async function* storedEvents(
     live: false,
   });
   for await (const item of subscription.items()) {
-    if (item.type === 'event') yield item.event;
+    if (item.type === 'event') yield item;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
     // `retryInMs` is set only if the stream broke off before its end.
     if (item.type === 'closed' && item.retryInMs !== undefined) {

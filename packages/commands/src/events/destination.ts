@@ -44,13 +44,13 @@ export class Destination {
    *
    * @param onRejected gets each Event that the endpoint rejects for its own sake. It may throw
    */
-  async send<Item extends { readonly event: WireEvent }>(
+  async send<Item extends WireEvent>(
     items: readonly Item[],
     onRejected: (item: Item, reason: string) => void,
   ): Promise<void> {
     const before = this.accepted;
     try {
-      await this.#sendAll(items.map(({ event }) => event));
+      await this.#sendAll(items);
     } catch (error) {
       if (!(error instanceof ClientError) || error.index === undefined) throw error;
       const [first] = items;

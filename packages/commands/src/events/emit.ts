@@ -75,7 +75,7 @@ async function emit(context: Context, file: string | undefined, flags: EmitFlags
 function emitOne(context: Context, event: WireEvent, flags: EmitFlags): Promise<void> {
   if (flags.dryRun === true) return context.print(event.json);
   return sendWith(context, flags, (destination) =>
-    destination.send([{ event }], (_, reason) => {
+    destination.send([event], (_, reason) => {
       throw new CliError(reason);
     }),
   );
@@ -98,7 +98,7 @@ async function emitFile(context: Context, file: string, flags: EmitFlags): Promi
 
 async function printLines(context: Context, input: EventLines): Promise<void> {
   for await (const lines of input.batches()) {
-    await context.print(lines.map(({ event }) => event.json));
+    await context.print(lines.map(({ json }) => json));
   }
 }
 

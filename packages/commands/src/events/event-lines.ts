@@ -36,7 +36,7 @@ export class EventLines {
 
   /** Yields the Events as soon as their lines are complete. Throws CliError. */
   batches(): AsyncGenerator<EventLine[]> {
-    const measure = ({ event }: EventLine): number => Math.max(MIN_LINE_CHARS, event.json.length);
+    const measure = ({ json }: EventLine): number => Math.max(MIN_LINE_CHARS, json.length);
     return inBatches(this.#read(), BATCH_CHARS, measure);
   }
 
@@ -61,7 +61,7 @@ export class EventLines {
       if (line.type === 'skipped') this.skipped += line.count;
       if (line.type !== 'event') continue;
 
-      const issues = eventIssues(line.event.event);
+      const issues = eventIssues(line.event);
       if (issues.length > 0) this.#report(line, issues.map(issueText).join('; '));
       yield line;
     }

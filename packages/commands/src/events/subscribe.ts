@@ -75,7 +75,7 @@ async function* subscribeByModel(
     }
     const event = decodeEventMessage(item.text);
     if (event === undefined) throw notServed(url);
-    if (matches(event)) yield { type: 'event', event, replaces: false };
+    if (matches(event)) yield { type: 'event', ...event, replaces: false };
     if (item.message.delivery?.mode !== 'best_effort') acknowledged += 1;
   }
   if (acknowledged > 0) {

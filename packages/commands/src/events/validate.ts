@@ -72,8 +72,7 @@ async function validate(
     // For an unknown protocol version, only the first line is printed as an error. The other lines
     // are only counted.
     if (item.type === 'skipped') counts.error += item.count;
-    const issues =
-      item.type === 'event' ? checkEvent(item.event.event, item.line) : checkLine(item);
+    const issues = item.type === 'event' ? checkEvent(item.event, item.line) : checkLine(item);
     for (const issue of issues) await report(issue, item.line);
   }
   for (const issue of stream?.end() ?? []) {

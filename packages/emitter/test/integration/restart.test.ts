@@ -12,7 +12,7 @@ const SESSIONS = ['one', 'two', 'three/with a slash'];
 async function read(path: string): Promise<AepEvent[]> {
   const events: AepEvent[] = [];
   for await (const item of readJsonl(createReadStream(path))) {
-    if (item.type === 'event') events.push(item.event.event);
+    if (item.type === 'event') events.push(item.event);
   }
   return events;
 }

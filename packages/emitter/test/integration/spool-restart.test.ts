@@ -42,8 +42,8 @@ it(
     const events = new Map<string, AepEvent>();
     for await (const item of readJsonl(createReadStream(dir.file('log.jsonl')))) {
       expect(item.type).toBe('event');
-      if (item.type === 'event' && !events.has(dedupeKey(item.event.event))) {
-        events.set(dedupeKey(item.event.event), item.event.event);
+      if (item.type === 'event' && !events.has(dedupeKey(item.event))) {
+        events.set(dedupeKey(item.event), item.event);
       }
     }
     expect(faults([...events.values()])).toEqual([]);

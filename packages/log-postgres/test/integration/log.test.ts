@@ -73,7 +73,7 @@ function peer(id: string) {
 async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Promise<string[]> {
   const chunks = await Array.fromAsync(log.replay(from, log.offset(), hint));
   return chunks.flat().flatMap((step) => {
-    if (step.type === 'event') return label(step.event);
+    if (step.type === 'event') return label(step.wire);
     if (step.type === 'exhausted') return `gap until ${step.seq}`;
     return step.gap === true ? 'gap' : [];
   });

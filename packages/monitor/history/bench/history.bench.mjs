@@ -149,7 +149,7 @@ const replay = (async () => {
   let events = 0;
   for await (const chunk of history.replay({ type: 'all' }, history.offset())) {
     for (const step of chunk) {
-      if (step.type === 'event') events += step.event.event.seq >= 0 ? 1 : 0;
+      if (step.type === 'event') events += step.wire.event.seq >= 0 ? 1 : 0;
     }
   }
   replaying = false;

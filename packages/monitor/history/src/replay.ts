@@ -73,7 +73,7 @@ function* replayLog(
   });
   for (const { json, offset, type } of rows) {
     const isSkipped = json === null || !hasPrefix(type, typePrefixes);
-    yield isSkipped ? undefined : { type: 'event', event: new LogEvent(json, offset), offset };
+    yield isSkipped ? undefined : { type: 'event', wire: new LogEvent(json, offset), offset };
   }
 }
 
@@ -107,7 +107,7 @@ function* takeEvents(
     // position in their row is not their own.
     const head = source === undefined ? undefined : { type, source, session, epoch, seq };
     const isSkipped = json === null || !hasPrefix(type, typePrefixes);
-    yield isSkipped ? undefined : { type: 'event', event: new LogEvent(json, offset, head) };
+    yield isSkipped ? undefined : { type: 'event', wire: new LogEvent(json, offset, head) };
   }
 }
 

@@ -18,7 +18,7 @@ class CountingSink implements Sink {
   closed: string | undefined;
 
   write({ deliveries }: DeliveryBatch): boolean {
-    for (const { event } of deliveries) this.seqs.push(event.event.seq ?? -1);
+    for (const { wire } of deliveries) this.seqs.push(wire.event.seq ?? -1);
     return true;
   }
 

@@ -118,7 +118,7 @@ export async function told(
 function tell(step: Replayed): string {
   switch (step.type) {
     case 'event': {
-      const { session = '-', epoch = 0, seq, type } = step.event.event;
+      const { session = '-', epoch = 0, seq, type } = step.wire.event;
       return `${session} ${seq === undefined ? type : `${epoch}:${seq}`}`;
     }
     case 'exhausted':

@@ -214,5 +214,5 @@ function* sliceCommit(
 function toLogged(step: Replayed): Logged[] {
   if (step.type !== 'event') return [];
   if (step.offset === undefined) throw new TypeError('the log replayed no offset for an Event');
-  return [{ wire: step.event, offset: step.offset, stored: true }];
+  return [{ wire: step.wire, offset: step.offset, stored: true }];
 }

@@ -190,7 +190,7 @@ export class Link {
     for await (const item of items) {
       if (item.type === 'event') {
         if (item.redelivered === true) this.#counts.redelivered += 1;
-        await this.#ingest.add(item.event);
+        await this.#ingest.add(item);
       } else if (item.type === 'open') {
         // Check again before the first Event. Since the last check, another endpoint may have
         // started at this address.

@@ -53,7 +53,7 @@ async function openLink() {
 const redelivered = (count: number) =>
   buildSession(count).map((event): ResumeItem => ({
     type: 'event',
-    event,
+    ...event,
     replaces: false,
     redelivered: true,
   }));

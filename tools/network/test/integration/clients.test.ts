@@ -111,7 +111,7 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
       .subscribe({ filter: { agent }, from: 'all', positions: { ...positions, loadCursor } })
       .items()) {
       if (item.type === 'gap') seen.push(item.reason);
-      if (item.type === 'event') seen.push(item.event.event.subject);
+      if (item.type === 'event') seen.push(item.event.subject);
       if (seen.length === expected.length) break;
     }
     expect(seen.sort()).toEqual(expected.toSorted());

@@ -25,7 +25,7 @@ async function consume(subscription: Subscription) {
   const consumer = { events: [] as AepEvent[], gaps: 0 };
   void (async () => {
     for await (const item of subscription.items()) {
-      if (item.type === 'event') consumer.events.push(item.event.event);
+      if (item.type === 'event') consumer.events.push(item.event);
       if (item.type === 'gap') consumer.gaps += 1;
     }
   })();

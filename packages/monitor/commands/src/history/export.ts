@@ -212,7 +212,7 @@ async function* collectorEvents(
         throw invalid(`the response has an invalid Event (${problem})`);
       }
       count += 1;
-      yield item.event;
+      yield item;
     }
     if (parseInteger(headers['aep-count']) !== count) throw invalid('the response is incomplete');
 

@@ -87,7 +87,7 @@ function* toLines(
     try {
       const event = fromCloudEvent(text, { maxBytes, onDropped });
       if (event === undefined) onForeign();
-      else yield { ...place, type: 'event', event };
+      else yield { ...place, type: 'event', ...event };
     } catch (error) {
       yield toBadLine(error, place);
     }

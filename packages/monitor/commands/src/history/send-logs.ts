@@ -84,8 +84,7 @@ export async function sendLogs(
   /** If the collector rejects an Event, its line is reported like an invalid one. */
   async function sendEvents(events: readonly EventLine[]): Promise<void> {
     try {
-      const wires = events.map(({ event }) => event);
-      await emitter.send(wires, { signal });
+      await emitter.send(events, { signal });
       counts.accepted += events.length;
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
@@ -140,7 +139,7 @@ export async function sendLogs(
 }
 
 function measureLine(line: Line): number {
-  return Math.max(MIN_LINE_CHARS, line.type === 'event' ? line.event.json.length : 0);
+  return Math.max(MIN_LINE_CHARS, line.type === 'event' ? line.json.length : 0);
 }
 
 /** Returns whether a line is JSON without the member `aep`, as the lines of transcripts are. */

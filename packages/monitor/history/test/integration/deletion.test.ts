@@ -188,9 +188,7 @@ it('prune during appends and a replay loses nothing of the sessions that stay', 
   const replayed: unknown[] = [];
   let next = 600;
   for await (const chunk of history.replay(from(position(0)), history.offset())) {
-    replayed.push(
-      ...chunk.flatMap((step) => (step.type === 'event' ? [step.event.event.seq] : [])),
-    );
+    replayed.push(...chunk.flatMap((step) => (step.type === 'event' ? [step.wire.event.seq] : [])));
     const pruning = history.prune({ before: Date.parse('2026-02-01') });
     for (const end = next + 20; next < end; next += 1) await history.append([recent(next)]);
     await pruning;

@@ -285,7 +285,7 @@ it('the history stores thousands of Events at one position in order of arrival, 
     await store.history.append(events.slice(first, first + 1000));
   }
   const served = (await replay(store.history, ALL)).flatMap((step) =>
-    step.type === 'event' ? [step.event.event.id] : [],
+    step.type === 'event' ? [step.wire.event.id] : [],
   );
   expect(served).toEqual(events.slice(-1000).map(({ event }) => event.id));
 });

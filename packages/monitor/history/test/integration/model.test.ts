@@ -53,7 +53,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 function describeStep(step: Replayed): string {
-  if (step.type === 'event') return step.event.event.id;
+  if (step.type === 'event') return step.wire.event.id;
   if (step.type === 'exhausted') return `! ${step.epoch}:${step.seq}`;
   return JSON.stringify([step.gap, step.after]);
 }
@@ -65,7 +65,7 @@ function describeStep(step: Replayed): string {
 async function shown(log: EventLog, start: ReplayFrom, upTo?: number): Promise<string[]> {
   const bySession = new Map<string, string[]>();
   for (const each of await replay(log, start, upTo)) {
-    const session = each.type === 'event' ? (each.event.event.session ?? '') : each.session;
+    const session = each.type === 'event' ? (each.wire.event.session ?? '') : each.session;
 
     bySession.set(session, [...(bySession.get(session) ?? []), `${session} ${describeStep(each)}`]);
   }

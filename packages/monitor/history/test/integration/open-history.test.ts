@@ -32,7 +32,7 @@ describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])(
       for (const open of [() => store.history, () => store.reopen()]) {
         const history = await open();
         const replayed = (await replay(history, ALL)).flatMap((step) =>
-          step.type === 'event' ? [step.event] : [],
+          step.type === 'event' ? [step.wire] : [],
         );
         expect(replayed.map(({ json }) => json)).toEqual(ODD_TEXTS);
         expect(replayed.map(({ event }) => event)).toEqual(wires.map(({ event }) => event));

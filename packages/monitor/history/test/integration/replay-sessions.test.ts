@@ -220,7 +220,7 @@ describe('the marker', () => {
       'admitted',
     ]);
     const ids = (await replay(store.history, from(position(0)))).flatMap((step) =>
-      step.type === 'event' ? [step.event.event.id] : [],
+      step.type === 'event' ? [step.wire.event.id] : [],
     );
     expect(ids).toEqual(['first', 'second']);
     // The buffer has room for one of the two, so the older one is evicted.
@@ -375,7 +375,7 @@ describe('Events without a position', () => {
     const steps = await replay(store.history, ALL);
     expect(
       steps.map((step) =>
-        step.type === 'event' ? (step.event.event.seq ?? step.event.event.id) : step.type,
+        step.type === 'event' ? (step.wire.event.seq ?? step.wire.event.id) : step.type,
       ),
     ).toEqual([0, 1, about[2]?.event.id, about[3]?.event.id, 'session-end']);
   });
@@ -446,7 +446,7 @@ describe('a replay up to an offset', () => {
       const upTo = store.history.offset();
       const seen: string[] = [];
       for await (const chunk of store.history.replay(ALL, upTo)) {
-        for (const step of chunk) if (step.type === 'event') seen.push(step.event.event.id);
+        for (const step of chunk) if (step.type === 'event') seen.push(step.wire.event.id);
         // Every two chunks that are read, a whole depth is written: the windows leave the replay
         // far behind, and that of the second session is looked for when its start has been
         // overtaken.
@@ -486,7 +486,7 @@ if (tested.isFile) {
       at(0, { session: 'größe', source: 'aep://test/agent/a3' }),
     ]);
     const events = (await replay(store.history, ALL)).flatMap((step) =>
-      step.type === 'event' ? step.event : [],
+      step.type === 'event' ? step.wire : [],
     );
     expect(events).toHaveLength(5);
     for (const { event, json, head } of events) {

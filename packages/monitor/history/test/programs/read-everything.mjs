@@ -7,7 +7,7 @@ import { openHistory } from '../../dist/index.js';
 try {
   const history = await openHistory({ path: process.argv[2] });
   for await (const chunk of history.replay({ type: 'all' }, history.offset())) {
-    for (const step of chunk) if (step.type === 'event') void step.event.event;
+    for (const step of chunk) if (step.type === 'event') void step.wire.event;
   }
   for await (const { event } of history.events()) void event;
   for (let seq = 0; seq < 100; seq += 1) {

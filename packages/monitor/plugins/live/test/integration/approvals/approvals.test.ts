@@ -132,11 +132,11 @@ async function bench(
   const texts: string[] = [];
   const sink: Sink = {
     write: ({ deliveries }) => {
-      for (const { event } of deliveries) {
-        events.push(event.event);
-        texts.push(event.json);
-        dispatcher.observe(event.event);
-        fixture.onEvent(event.event);
+      for (const { wire } of deliveries) {
+        events.push(wire.event);
+        texts.push(wire.json);
+        dispatcher.observe(wire.event);
+        fixture.onEvent(wire.event);
       }
       return true;
     },
