@@ -1,11 +1,11 @@
-// Entry for Node. The collector serves the built page with it, and `aep` exports sessions.
+// The Node entry point, used by the collector to serve the page and by `aep` to export sessions.
 import { fileURLToPath } from 'node:url';
 
 import type { Client } from '@aepkit/api/client';
 
 /**
- * Returns the folder with the files of the page: `index.html`, `nested.html` for the address of a
- * session, and the `assets` that they load.
+ * Returns the folder that contains the built page: `index.html`, `nested.html` for session URLs,
+ * and their `assets`.
  */
 export function consoleFolder(): string {
   // This file runs from dist, and Vite builds the page into dist/page.
@@ -13,16 +13,17 @@ export function consoleFolder(): string {
 }
 
 /**
- * Returns a session as one HTML document: its conversation, changes and calls. The document has no
- * script and loads nothing, so it opens without a collector. Rejects with ApiError.
+ * Renders a session's conversation, changes and calls as a standalone HTML document. It has no
+ * scripts or external resources, so it opens without a collector.
  *
- * @param selection `turn` is the number of the only turn. Default: all turns
+ * @param selection set `turn` to export a single turn instead of the whole session
+ * @throws ApiError if the session can't be loaded
  */
 export async function renderSessionHtml(
   client: Pick<Client, 'call'>,
   selection: { readonly sessionId: number; readonly turn?: number | undefined },
 ): Promise<string> {
-  // Vite builds this module from export/document.tsx, with the libraries of the page.
+  // Vite bundles this module from export/document.tsx, along with its dependencies.
   const url = new URL('../dist/export/document.mjs', import.meta.url).href;
   const { renderDocument } = (await import(url)) as { renderDocument: typeof renderSessionHtml };
   return renderDocument(client, selection);

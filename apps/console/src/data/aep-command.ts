@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
 
 /**
- * The command that runs `aep` for this user, such as `npx @aepkit/cli`. The collector writes it
- * into the page, because a browser without a key needs it, too.
+ * How this user runs `aep`, such as `npx @aepkit/cli`. The collector embeds it in the HTML, because
+ * unpaired browsers need it too.
  */
 export const aep = signal(
   (globalThis.document as Document | undefined)?.documentElement.dataset.aep ?? 'aep',

@@ -1,5 +1,5 @@
-// Signs this browser in. It trades the one-time code from `aep access pair` for a browser key, and
-// proves with that key that it may have a token.
+// Browser sign-in. The one-time code from `aep access pair` is exchanged for a browser key, which
+// then signs a challenge to obtain each access token.
 import { ApiError, createClient } from '@aepkit/api/client';
 import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
@@ -8,7 +8,7 @@ import { ROOT } from '../shell/route.js';
 import { sentence, withQuery } from '../ui/format.js';
 import { aep } from './aep-command.js';
 
-/** Scripts can use the private part of a browser key, but not read it. */
+/** The private key is non-extractable: scripts can sign with it, but can't read it. */
 interface BrowserKey {
   readonly id: string;
   readonly privateKey: CryptoKey;
@@ -16,30 +16,27 @@ interface BrowserKey {
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
-/** The routes for the sign-in need no token. */
+/** The sign-in routes don't require a token. */
 const openApi = createClient({ url: ROOT });
 /**
- * IndexedDB is the only storage that takes a key which scripts cannot read. Do not rename the
- * database or the store: browsers would lose their keys.
+ * Only IndexedDB can store a non-extractable key. Don't rename the database or the store, or every
+ * browser will have to pair again.
  */
 const keyStore = idb.createStore('aepkit', 'keys');
-/** Collectors below different paths of one host share the store. At the root, the name is `key`. */
+/** Includes the base path, since collectors on the same origin share the store. */
 const KEY_NAME = `key${new URL(ROOT).pathname.slice(0, -1)}`;
 const browserKey = signal<BrowserKey | undefined>(undefined);
-/** Why the code in the address gave this browser no key, as a sentence. */
+/** The error to show if pairing with the code in the URL failed. */
 export const codeError = signal<string | undefined>(undefined);
-/** Access token. It is short-lived, so it is stored in memory only. */
+/** The access token is short-lived, so it's only kept in memory. */
 let token: string | undefined;
 let signingIn: Promise<string | undefined> | undefined;
-/**
- * The random string that the first sign-in signs. To save time, it is requested while the browser
- * loads its key.
- */
+/** The nonce for the first sign-in, prefetched while the browser key loads. */
 let firstNonce: Promise<string> | undefined;
 const fragment = new URLSearchParams(location.hash.slice(1));
 /**
- * Whether the code in the address stays unused for now. An iPhone gets Web Push only in an app on
- * its Home Screen. That app shares no storage with Safari, so it needs the code itself.
+ * Whether to leave the URL's pairing code unused for now. On an iPhone, Web Push only works in a
+ * Home Screen app, which shares no storage with Safari and so has to redeem the code itself.
  */
 export const isCodeWaiting =
   fragment.has('code') &&
@@ -47,22 +44,20 @@ export const isCodeWaiting =
   'standalone' in navigator &&
   !('PushManager' in window);
 
-/** Returns whether this browser may read text and answer agents. */
 export function hasBrowserKey(): boolean {
   return browserKey.value !== undefined;
 }
 
-/** Loads the browser key. If the address of the page has a code, trades it for a new key first. */
+/** Loads the browser key. If the URL has a pairing code, it's exchanged for a new key first. */
 export async function loadBrowserKey(): Promise<void> {
-  // If an address with a code differs from the open one only after #, the browser does not load the
-  // page again.
+  // Opening a pairing link doesn't reload the page if only the fragment differs.
   addEventListener('hashchange', () => {
     if (location.hash.startsWith('#code=')) location.reload();
   });
 
   firstNonce = createNonce();
-  // Avoid an unhandled rejection: a browser without a key never awaits the nonce. `signIn` still
-  // gets the error.
+  // An unpaired browser never awaits the nonce, so prevent an unhandled rejection. `signIn` still
+  // sees the error.
   firstNonce.catch(() => undefined);
 
   const code = fragment.get('code');
@@ -77,13 +72,12 @@ export async function loadBrowserKey(): Promise<void> {
   try {
     browserKey.value = await idb.get<BrowserKey>(KEY_NAME, keyStore);
   } catch {
-    // A browser that stores nothing has no key.
+    // Storage is blocked, so the browser stays unpaired.
   }
 }
 
 async function tradeCode(code: string): Promise<void> {
-  // The code must not stay in the history of the browser. The collector added the parameter `new`
-  // only to bypass the browser's cache.
+  // Keep the code out of the browser history. The `new` parameter is only a cache buster.
   history.replaceState(null, '', withQuery(location.pathname + location.search, { new: null }));
   if (!isSecureContext) {
     throw new Error(
@@ -99,8 +93,8 @@ async function tradeCode(code: string): Promise<void> {
 }
 
 /**
- * Returns the token for requests. Undefined if this browser has no key. Rejects if the collector
- * cannot be reached.
+ * Returns the access token, signing in if necessary, or undefined if this browser isn't paired.
+ * Rejects if the collector is unreachable.
  */
 export async function accessToken(): Promise<string | undefined> {
   if (token !== undefined || browserKey.value === undefined) return token;
@@ -113,17 +107,14 @@ export async function accessToken(): Promise<string | undefined> {
 }
 
 /**
- * Forgets a token that the collector has rejected, so that the next request signs in again. A newer
- * token stays.
+ * Discards a rejected token so that the next request signs in again, unless it has already been
+ * replaced.
  */
 export function forgetToken(old: string): void {
   if (token === old) token = undefined;
 }
 
-/**
- * Proves that this browser has the key, without sending anything that another program could use
- * later.
- */
+/** Proves possession of the browser key by signing a nonce, so the request can't be replayed. */
 async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefined> {
   const requested = firstNonce ?? createNonce();
   firstNonce = undefined;
@@ -140,7 +131,7 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
     const granted = await openApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
     return granted.token;
   } catch (error) {
-    // After any other error, the browser key stays.
+    // Only delete the browser key if the collector no longer recognizes it.
     if (!hasCode(error, 'unknown-key')) throw error;
     await idb.del(KEY_NAME, keyStore);
     browserKey.value = undefined;
@@ -161,11 +152,11 @@ function base64(bytes: ArrayBuffer): string {
   return btoa(String.fromCharCode(...new Uint8Array(bytes)));
 }
 
-// The order matters: Edge also calls itself Chrome, and Chrome also Safari.
+// Order matters: Edge's user agent also mentions Chrome, and Chrome's mentions Safari.
 const BROWSERS = ['Edg', 'Firefox', 'Chrome', 'Safari'];
 const SYSTEMS = ['Android', 'iPhone', 'iPad', 'Windows', 'Mac', 'Linux'];
 
-/** Returns browser and system, such as `Firefox on Linux`, to tell browser keys apart. */
+/** Returns a label for the browser key, such as `Firefox on Linux`. */
 function browserName(): string {
   const { userAgent } = navigator;
   const product = BROWSERS.find((name) => userAgent.includes(`${name}/`)) ?? 'Browser';

@@ -1,4 +1,3 @@
-// The source for a real collector: the one that served the page.
 import { createClient, type FetchInit } from '@aepkit/api/client';
 
 import { ROOT } from '../shell/route.js';
@@ -6,7 +5,10 @@ import { accessToken, forgetToken, hasBrowserKey, loadBrowserKey } from './brows
 import { preferences } from './preferences.js';
 import type { Source } from './source.js';
 
-/** Returns the source, and a promise that resolves once it knows whether this browser is paired. */
+/**
+ * Creates a source for the collector that served the page. `ready` resolves once we know whether
+ * this browser is paired.
+ */
 export function connectToCollector(): { source: Source; ready: Promise<void> } {
   const ready = loadBrowserKey();
   let version: string | null | undefined;
@@ -26,7 +28,7 @@ export function connectToCollector(): { source: Source; ready: Promise<void> } {
   return { source, ready };
 }
 
-/** Limits a request to the chosen person. Routes without that parameter ignore it. */
+/** Adds the global person filter to a request. Routes that don't support it ignore it. */
 function withPerson(url: string): string {
   const { person } = preferences.peek();
   const address = new URL(url);
@@ -44,8 +46,8 @@ async function fetchWithToken(url: string, init: FetchInit, isRetry = false): Pr
   const response = await fetch(url, { ...init, headers, credentials: 'omit' });
   if (response.status !== 401 || token === undefined || isRetry) return response;
 
-  // The collector has restarted, or no longer knows this browser key. The retry signs in again, or
-  // goes without a token.
+  // The collector has restarted, or this browser key was revoked. The retry signs in again, or
+  // falls back to an anonymous request.
   forgetToken(token);
   return fetchWithToken(url, init, true);
 }

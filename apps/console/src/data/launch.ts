@@ -1,4 +1,5 @@
-// What can be started from here. Everything that starts it loads on demand: see ../launch.
+// Tracks which agents this browser can start. The dialogs themselves are lazy-loaded from
+// ../launch.
 import type { LaunchObstacle, LaunchOptions, Session } from '@aepkit/api';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 import { computed, signal } from '@preact/signals';
@@ -7,7 +8,9 @@ import { onChange } from './live.js';
 import { api, asErrorResponse, isPaired } from './source.js';
 
 const RELOAD_MS = 10_000;
-/** A dialog explains how to remove these. With any other obstacle, there's no button at all. */
+/**
+ * Obstacles that the user can fix, so a dialog explains how. Any other obstacle hides the button.
+ */
 const REMOVABLE: readonly LaunchObstacle['code'][] = ['starting-off', 'no-tmux', 'too-many'];
 
 export type LaunchDialog =
@@ -15,12 +18,11 @@ export type LaunchDialog =
   | { readonly kind: 'resume' | 'end'; readonly session: Session }
   | { readonly kind: 'continue'; readonly session: Session; readonly agent?: string };
 
-/** Undefined for a view-only browser, and if the source starts no agents. */
+/** Undefined in a view-only browser, or if the source can't start agents. */
 export const launchOptions = signal<LaunchOptions>();
-/** The open dialog. Undefined until the first one opens, and null after it. */
+/** The open dialog. It's undefined until one is first opened, and null once that closes. */
 export const launchDialog = signal<LaunchDialog | null>();
 
-/** The agents that this browser may offer to start. */
 export const startableAgents = computed(() => {
   const options = launchOptions.value;
   if (options === undefined || !isOffered(options.obstacle)) return [];
@@ -39,7 +41,7 @@ export function newSession(): void {
   if (startableAgents.peek().length > 0) showLaunchDialog({ kind: 'new' });
 }
 
-/** Never rejects. While the collector is unreachable, the previous options stay. */
+/** Never rejects, and keeps the previous options while the collector is unreachable. */
 export async function loadLaunchOptions(): Promise<void> {
   if (!isPaired()) return;
   launchOptions.value = await api

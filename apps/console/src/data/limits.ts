@@ -1,4 +1,4 @@
-// The figures that agents report: usage limits, context and cache.
+// Usage limits, context size and prompt cache status, as reported by the agents.
 import type { Limits, Session, SessionGauges } from '@aepkit/api';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';
@@ -6,10 +6,9 @@ import { signal } from '@preact/signals';
 import { onChange } from './live.js';
 import { api } from './source.js';
 
-/** An agent reports its figures within this many milliseconds after a session changes. */
+/** An agent's report can lag this far behind the session change that caused it. */
 const LATE_MS = 2000;
 
-/** Undefined until they're loaded. */
 export const limits = signal<Limits>();
 
 export function followLimits(): void {

@@ -1,4 +1,4 @@
-// The sessions and requests of Now, as signals. stream.ts keeps them up to date.
+// Signals for the current sessions and requests, which stream.ts keeps up to date.
 import { isPlainSession } from '@aepkit/activity';
 import type {
   Changes,
@@ -14,57 +14,53 @@ import { MINUTE_MS, visible } from '../ui/format.js';
 import { noticeSenders } from './senders.js';
 import { api, asErrorResponse, getSource, isPaired } from './source.js';
 
-/** Whether the page is up to date. */
+/** The state of the change stream. */
 export interface Connection {
   readonly live: boolean;
-  /** Start of this state, in milliseconds since 1970. */
+  /** When this state was entered, in epoch milliseconds. */
   readonly since: number;
-  /** Whether an attempt to connect has failed. False while the first one is in flight. */
+  /** Distinguishes a failed connection from a first attempt that's still in flight. */
   readonly hasFailed?: boolean;
 }
 
-/** A request of an agent, with the session that asks. */
+/** An agent's request, along with its session's agent and name. */
 export type SessionRequest = ApiRequest & { readonly agent: string; readonly name: string };
 
-/** Current sessions, and those that have just changed. A change makes a new object. */
+/** Current and recently changed sessions by id. Every change replaces the session object. */
 export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
-/** Requests that wait for an answer, oldest first. */
+/** Requests that are waiting for a decision, oldest first. */
 export const openRequests = signal<readonly SessionRequest[]>([]);
-/** Requests whose agent has yet to confirm the answer. */
+/** Requests whose decision the agent hasn't confirmed yet. */
 export const sent = signal<readonly SessionRequest[]>([]);
-/** Requests that were settled, latest first. */
+/** Recently settled requests, newest first. */
 export const settled = signal<readonly SessionRequest[]>([]);
-/** State of the stream of changes. */
 export const connection = signal<Connection>({ live: false, since: Date.now() });
-/** Agents that aepkit knows, by their ids. */
+/** The supported agents, by id. */
 export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
-/** Hook calls that were lost lately. `time` is that of the last loss. */
+/** How many hook calls were lost recently, and when that last happened. */
 export const lostCalls = signal<{ count: number; time: number } | undefined>(undefined);
-/** Whether the sessions were loaded once. */
+/** Whether the initial load has finished. */
 export const hasLoaded = signal(false);
-/** The collector's time, in milliseconds since 1970. It stands still while the page is offline. */
+/** The collector's clock, in epoch milliseconds. It stops while the page is offline. */
 export const now = signal(Date.now());
 /**
- * {@link now} in whole minutes. Parts that show no seconds read this, so that an idle page draws
- * little.
+ * {@link now}, rounded down to the minute. Prefer it wherever seconds aren't shown, so that an idle
+ * page rarely re-renders.
  */
 export const minute = computed(() => now.value - (now.value % MINUTE_MS));
-/** Number of sessions that were deleted while the page was open. */
+/** Counts the sessions deleted since the page was opened. */
 export const deletions = signal(0);
-/**
- * Error response to the last request for sessions, for example while the collector upgrades its
- * history.
- */
+/** The error response from the last attempt to list sessions, such as during a history upgrade. */
 export const listError = signal<ApiError | undefined>(undefined);
-/** The collector shows nothing to a browser without a key. */
+/** Whether the collector refuses to show anything until this browser is paired. */
 export const needsPairing = computed(() => {
   const status = listError.value?.status;
   return status === 401 || (status === 403 && !isPaired());
 });
-/** The collector serves another version of this page. */
+/** Whether the collector now serves a different version of the page. */
 export const isOutdated = signal(false);
 
-/** Calls a function whenever a session changes, and at least once a minute. */
+/** Calls the listener whenever a session changes, and at least once a minute. */
 export function onChange(listener: () => Promise<void>): void {
   const revision = computed(() => hasLoaded.value && [sessions.value, minute.value]);
   effect(() => {
@@ -72,58 +68,58 @@ export function onChange(listener: () => Promise<void>): void {
   });
 }
 
-/** Returns why nothing can be sent to an agent from here. Undefined if it can. */
+/** Returns the `disabledReason` for actions that need a connection, or undefined while online. */
 export function findOfflineReason(): string | undefined {
   return connection.value.live ? undefined : 'You’re offline. Reconnect to do this.';
 }
 
-/** Returns whether a session comes from a program that isn't one of the known coding agents. */
+/** Whether a session comes from a program other than a supported coding agent. */
 export function isOtherProgram({ agent }: Session): boolean {
   return hasLoaded.value && !agents.value.has(agent);
 }
 
-/** Returns whether a session is just a program's Events, with no prompts to wait for. */
+/** Whether a session is just a program's Events, with no prompts to wait for. */
 export function isPlain(session: Session): boolean {
   return hasLoaded.value && isPlainSession(session, agents.value);
 }
 
-/** Returns the name of an agent for people. */
+/** Returns an agent's display name. */
 export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);
 }
 
-/** Returns a prompt that begins with the id of its agent with the name: `Claude Code asks …`. */
+/** Replaces a leading agent id with its display name, as in `Claude Code asks …`. */
 export function withAgentName(prompt: string, agent: string): string {
   if (!prompt.startsWith(`${agent} `)) return prompt;
   return agentName(agent) + prompt.slice(agent.length);
 }
 
 /**
- * Sessions also change without an Event: they become quiet. So the page loads them this often, and
- * right after the machine slept.
+ * A session can go quiet without emitting an Event, so everything is reloaded at this interval, and
+ * right after the machine wakes up.
  */
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
 const REQUESTS_PER_PAGE = 200;
-/** The page loads at most this many pages of sessions and of open requests, the latest first. */
+/** The page limit for both sessions and open requests, which are loaded newest first. */
 const MAX_PAGES = 25;
 
-/** Number of the latest change that the page has applied. */
+/** The revision of the last applied change, which is where the stream resumes. */
 export let appliedRevision = 0;
-/** Time of the collector minus the time of this machine. */
+/** How far the collector's clock is ahead of the browser's. */
 let clockOffsetMs = 0;
 let loadedAt = 0;
-/** The updates that arrived during each load in flight. They can be newer than its response. */
+/** Buffers the updates that arrive during each load, since they may be newer than its response. */
 const updatesDuringLoads = new Set<Changes[]>();
 
-/** Advances {@link now}, and loads everything again if that is due. Call it each second. */
+/** Advances {@link now}, and reloads everything when a refresh is due. Called once a second. */
 export function tick(): void {
   if (document.hidden || !connection.value.live) return;
   now.value = Date.now() + clockOffsetMs;
   if (Date.now() - loadedAt > REFRESH_MS) loadAll().catch(() => undefined);
 }
 
-/** Loads agents, sessions and requests. Rejects with ApiError. */
+/** Loads the agents, sessions and requests. */
 export async function loadAll(): Promise<void> {
   loadedAt = Date.now();
   const updates: Changes[] = [];
@@ -144,8 +140,8 @@ export async function loadAll(): Promise<void> {
 }
 
 /**
- * Returns the sessions, and loads the requests. The order matters: the stream reports what changes
- * after the revision of the sessions, so older requests could lack one that it never reports.
+ * Sessions have to load before requests. The stream resumes from the session list's revision, so in
+ * the opposite order, a request made between the two loads would be missed.
  */
 async function fetchSessionsAndRequests(): Promise<SessionList> {
   const list = await fetchSessions(MAX_PAGES);
@@ -153,7 +149,6 @@ async function fetchSessionsAndRequests(): Promise<SessionList> {
   return list;
 }
 
-/** Returns several pages of sessions as one list. */
 async function fetchSessions(pages: number, before?: string): Promise<SessionList> {
   const loading = api.call('GET /api/sessions', { current: true, limit: PAGE_SESSIONS, before });
   const page = await loading.catch((error: unknown) => {
@@ -162,22 +157,21 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
   });
   if (pages === 1 || page.next === undefined) return page;
   const older = await fetchSessions(pages - 1, page.next);
-  // The list has the revision of its first page, so that no change during the later requests is
-  // missed.
+  // Keep the first page's revision, so the stream replays any changes made while paging.
   return { ...page, sessions: [...page.sessions, ...older.sessions], next: older.next };
 }
 
-/** Applies an update, and loads the requests if it can concern them. Never rejects. */
+/** Applies an update, and reloads the requests if they may be affected. Never rejects. */
 export async function applyUpdate(update: Changes): Promise<void> {
   for (const updates of updatesDuringLoads) updates.push(update);
-  // A session asks now, or it did before this update.
+  // Check for open requests both before and after the update.
   const concernsRequests = update.sessions.some(
     ({ sessionId, openRequests }) =>
       openRequests > 0 || sessions.value.get(sessionId)?.openRequests,
   );
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;
-  // Nobody may miss a request. If the requests cannot be loaded, the next tick loads everything.
+  // A request must never be missed, so a failure forces a full reload on the next tick.
   if (concernsRequests || update.deleted.length > 0) {
     await loadRequests().catch(() => {
       loadedAt = 0;
@@ -198,7 +192,7 @@ function setSessions(
   sessions.value = new Map(all.map((session) => [session.sessionId, session]));
 }
 
-/** Loads of requests are numbered, because an older response can arrive after a newer one. */
+/** Loads are numbered because their responses can arrive out of order. */
 const requestLoads = { started: 0, shown: 0 };
 
 async function loadRequests(): Promise<void> {
@@ -225,7 +219,7 @@ async function fetchRequests(
   const { requests, next } = await api.call('GET /api/requests', input);
   const isLast = pages === 1 || next === undefined;
   const older = isLast ? [] : await fetchRequests({ ...input, before: next }, pages - 1);
-  // While the history derives a session again, its requests have neither agent nor name.
+  // The agent and name are missing while the history is rebuilding the session.
   const page = requests.map((each) => ({
     ...each,
     agent: each.agent ?? '',

@@ -8,7 +8,7 @@ import { useLatest } from '../ui/hooks.js';
 import { connection } from './live.js';
 import { api, asErrorResponse } from './source.js';
 
-/** The data of a route. After an error, and while a new input loads, the previous data stays. */
+/** The state of a load. The previous data is kept after an error and while a new input loads. */
 export interface Loaded<T> {
   readonly data?: T | undefined;
   readonly error?: unknown;
@@ -18,15 +18,14 @@ export interface Loaded<T> {
   readonly reload: () => Promise<void>;
 }
 
-/** When to load again. */
 interface Refresh {
-  /** Any value. A change triggers a reload, and all changes during a load trigger one more. */
+  /** Changing this value triggers a reload. Changes during a load are coalesced into one. */
   readonly revision?: unknown;
-  /** Minimum time between two loads. Default: none. */
+  /** The minimum interval between loads. */
   readonly pauseMs?: number;
 }
 
-/** Loads a route while the tab is visible. With an undefined input, it loads nothing. */
+/** Loads a route while the tab is visible. Pass an undefined input to skip loading. */
 export function useLoad<Name extends keyof Routes>(
   name: Name,
   input: Input<Name> | undefined,
@@ -37,9 +36,9 @@ export function useLoad<Name extends keyof Routes>(
 }
 
 /**
- * Like {@link useLoad}, for data that takes several requests.
+ * Like {@link useLoad}, but with a custom loader.
  *
- * @param key identifies what `load` returns. Undefined loads nothing
+ * @param key identifies the data that `load` returns. Pass undefined to skip loading
  */
 export function useResource<T>(
   key: string | undefined,

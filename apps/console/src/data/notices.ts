@@ -1,4 +1,4 @@
-// What the collector has lost or held back, such as a history that it found empty.
+// Warnings about data that the collector has lost or held back, such as an emptied history.
 import type { Output } from '@aepkit/api/client';
 import { computed, effect, signal, untracked } from '@preact/signals';
 

@@ -6,10 +6,10 @@ import { type Loaded, useResource } from './load.js';
 
 /** A list reloads at most this often, however busy the agents are. */
 const RELOAD_MS = 2000;
-/** Someone who has loaded more pages than this is reading history, so the list stands still. */
+/** Beyond this many pages, the user is browsing old sessions, so live updates stop. */
 const MAX_LIVE_PAGES = 2;
 
-/** The list that was extended last. On the way back from a session, it's as long as before. */
+/** The page count of the last extended list, which is restored on returning from a session. */
 let longest = { key: '', wanted: 1 };
 
 export interface Pages<Page> extends Loaded<readonly Page[]> {
@@ -18,10 +18,10 @@ export interface Pages<Page> extends Loaded<readonly Page[]> {
 }
 
 /**
- * Loads a list of sessions page by page, and again when sessions change.
+ * Loads a paginated list of sessions, and reloads it when sessions change.
  *
  * @param key identifies the list
- * @param isHeld while true, only a deletion reloads it
+ * @param isHeld suspends reloading, except after a deletion
  */
 export function usePages<Page extends { readonly next?: string | undefined }>(
   key: string,
@@ -54,7 +54,7 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
   return { ...loaded, loadMore: hasMore ? loadMore : undefined };
 }
 
-/** Returns a number that goes up, at a limited rate, after sessions have changed. */
+/** Returns a throttled counter that increments when sessions change. */
 export function useChangeCount(isHeld = false): number {
   const [seen, setSeen] = useState({ count: 0, sessions: sessions.peek() });
   const latest = useLatest(sessions.value);
@@ -70,7 +70,7 @@ export function useChangeCount(isHeld = false): number {
   return seen.count;
 }
 
-/** Returns a number that goes up whenever the page is back after having been offline. */
+/** Returns a counter that increments whenever the page reconnects. */
 export function useReconnections(): number {
   const { live, hasFailed } = connection.value;
   const seen = useRef({ count: 0, wasOffline: false });

@@ -1,4 +1,4 @@
-// What this browser remembers. The collector's own settings are in views/settings.
+// Per-browser preferences, kept in localStorage. For the collector's settings, see views/settings.
 import { ignoreErrors } from '@aepkit/utils';
 import { effect, signal } from '@preact/signals';
 
@@ -8,11 +8,11 @@ interface Preferences {
   readonly keys: boolean;
   /** Whether an open tab shows a notification for each request. */
   readonly notify: boolean;
-  /** Whether the collector sends Web Push to this browser. `ask`: nobody has chosen yet. */
+  /** Whether this browser receives Web Push. It's `ask` until the user has chosen. */
   readonly push: 'ask' | 'on' | 'off';
-  /** The only person or sender whose sessions are shown. Empty: everyone. */
+  /** Shows only this person's or sender's sessions. An empty string shows everyone's. */
   readonly person: string;
-  /** Whether the first run was finished or skipped. */
+  /** Whether the welcome screen was completed or skipped. */
   readonly isWelcomed: boolean;
 }
 
@@ -29,7 +29,7 @@ const DEFAULTS: Preferences = {
 export const preferences = signal<Preferences>(readPreferences());
 
 function readPreferences(): Preferences {
-  // If the storage is blocked or damaged, the defaults apply.
+  // Fall back to the defaults if the storage is blocked or corrupt.
   const stored = ignoreErrors(
     () => JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Preferences>,
   );
@@ -43,7 +43,7 @@ export function applyPreferences(): void {
   });
   const { person } = preferences.value;
   effect(() => {
-    // Everything that the page has loaded is about the previous person.
+    // Everything loaded so far was filtered by the previous person.
     if (preferences.value.person !== person) setTimeout(() => location.reload());
     document.documentElement.dataset.theme = preferences.value.theme;
     document.documentElement.dataset.singleKeys = String(preferences.value.keys);

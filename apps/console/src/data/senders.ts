@@ -1,14 +1,14 @@
-// Who has sent a session, and who has answered. On the page of one person it is always the owner,
-// so the rest is in `team.tsx` and loads on demand.
+// Lazy-loads the team features. A single-user collector never needs them, since every session and
+// decision is the owner's.
 import { OWNER, UNKNOWN } from '@aepkit/access/principal';
 import { signal } from '@preact/signals';
 
 import type * as Team from './team.js';
 
-/** The parts of the page for several senders. Undefined until there is a second one. */
+/** The team module, once it has loaded. */
 export const team = signal<typeof Team | undefined>(undefined);
 
-/** Loads {@link team} if one of some senders is not the owner, and the names of their people. */
+/** Loads {@link team} and the senders' names, if any sender is someone other than the owner. */
 export function noticeSenders(senders: readonly (string | null)[]): void {
   const others = senders.filter(
     (sender) => sender !== null && sender !== OWNER && sender !== UNKNOWN,
@@ -16,7 +16,7 @@ export function noticeSenders(senders: readonly (string | null)[]): void {
   if (others.length > 0) loadTeam(others);
 }
 
-/** Loads {@link team}. After an error, the next change of a session tries again. */
+/** Errors are ignored, because the next session change retries the load. */
 export function loadTeam(senders: readonly (string | null)[] = []): void {
   import('./team.js')
     .then((loaded) => {

@@ -12,7 +12,7 @@ type Api = Client<Routes, Response>;
 
 /** Where the page gets its data. */
 export interface Source extends Api {
-  /** Whether this browser may read text and answer agents. May read signals. */
+  /** Whether this browser may read text and answer agents. Can be backed by a signal. */
   readonly isPaired: () => boolean;
   /** Tabs whose sources have the same name see the same data, so they share one stream. */
   readonly name: () => string;
@@ -20,7 +20,7 @@ export interface Source extends Api {
   readonly isOutdated: () => Promise<boolean>;
 }
 
-/** The payload of an Event. Any member may be missing or have an unexpected type. */
+/** An Event's payload. Any field may be missing or have an unexpected type. */
 export type Payload = Readonly<Record<string, unknown>>;
 
 const current = signal<Source>();
@@ -46,14 +46,14 @@ export function isPaired(): boolean {
   return getSource().isPaired();
 }
 
-/** Returns the error if it comes from an error response. */
+/** Returns the error if it's an HTTP error response, as opposed to a network failure. */
 export function asErrorResponse(error: unknown): ApiError | undefined {
   return error instanceof ApiError && error.status !== undefined ? error : undefined;
 }
 
-/** Returns what went wrong, as a sentence. */
+/** Returns a user-facing message for an error. */
 export function errorText(error: unknown): string {
-  // The page threw it, with a message for people.
+  // The page's own errors already have user-facing messages.
   if (error instanceof CodedError && !(error instanceof ApiError)) return sentence(error.message);
   const response = asErrorResponse(error);
   if (response === undefined) return 'aepkit isn’t responding. Check that it’s running.';

@@ -1,5 +1,5 @@
-// Reads the collector's stream of changes. Browsers allow six connections to one address, so one
-// tab reads it and tells the other tabs.
+// Reads the collector's change stream. Browsers only allow six connections per origin, so one
+// leader tab reads it and broadcasts to the others.
 import type { Changes } from '@aepkit/api';
 import { delay, systemTimers } from '@aepkit/utils';
 
@@ -16,15 +16,12 @@ import { api, getSource } from './source.js';
 
 const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 10_000;
-/** A hidden page closes the stream after this time, unless notifications are on. */
+/** A hidden tab disconnects after this long, unless notifications are on. */
 const HIDDEN_MS = 60_000;
-/**
- * After this silence the stream counts as broken. The collector sends a sign of life every 15
- * seconds.
- */
+/** The stream's idle timeout. The collector sends a heartbeat every 15 seconds. */
 const SILENCE_MS = 40_000;
 
-/** Sent by the tab that reads the stream to the others. Only `retry` goes the other way. */
+/** Messages go from the leader to the other tabs, except for `retry`, which goes to the leader. */
 type Message =
   | { readonly update: Changes }
   | { readonly connection: Connection }
@@ -32,16 +29,16 @@ type Message =
   | { readonly retry: true };
 
 let channel: BroadcastChannel | undefined;
-/** Aborting it ends the wait before the next attempt to connect. */
+/** Aborted to skip the rest of the reconnect delay. */
 let backoff = new AbortController();
 
-/** Tries to reconnect without waiting, in whichever tab reads the stream. */
+/** Tells the leader tab to reconnect immediately. */
 export function retryNow(): void {
   channel?.postMessage({ retry: true });
   backoff.abort();
 }
 
-/** Keeps the signals of live.ts up to date while the page is open. */
+/** Keeps the signals in live.ts up to date while the page is open. */
 export function followChanges(): void {
   setInterval(tick, 1000);
   const tabs = new BroadcastChannel(getSource().name());
@@ -59,10 +56,7 @@ export function followChanges(): void {
   onVisibilityChange();
 }
 
-/**
- * Listens to the tab that reads the stream, and takes over if there is none. Abort the result to
- * disconnect.
- */
+/** Follows the leader tab, and takes over when there isn't one. Abort the result to disconnect. */
 function connect(tabs: BroadcastChannel): AbortController {
   const stop = new AbortController();
   tabs.addEventListener('message', ({ data }) => void receive(data as Message), {
@@ -76,7 +70,7 @@ function connect(tabs: BroadcastChannel): AbortController {
     () => undefined,
   );
   const read = (): Promise<void> => readForAllTabs(tabs, firstLoad, stop.signal);
-  // Only pages that are local or encrypted have locks.
+  // Web Locks are only available in secure contexts.
   if ('locks' in navigator) {
     navigator.locks.request(tabs.name, { signal: stop.signal }, read).catch(() => undefined);
   } else {
@@ -89,13 +83,13 @@ async function receive(message: Message): Promise<void> {
   if ('retry' in message) backoff.abort();
   else if ('reload' in message) await loadAll().catch(() => undefined);
   else if ('update' in message) await applyUpdate(message.update);
-  // The message that the stream is live repeats, and must not draw the page each time.
+  // The leader keeps repeating that it's live, which shouldn't cause a re-render each time.
   else if (!message.connection.live || !connection.value.live) {
     connection.value = message.connection;
   }
 }
 
-/** Reads the stream until `stop`. After a break, all tabs load everything again. */
+/** Reads the stream until `stop` aborts. After a reconnect, every tab reloads its data. */
 async function readForAllTabs(
   tabs: BroadcastChannel,
   firstLoad: Promise<void>,
@@ -108,13 +102,12 @@ async function readForAllTabs(
   const isStopped = (): boolean => stop.aborted;
   for (let failures = 0; !isStopped(); failures += 1) {
     try {
-      // Only the first attempt has 0 here: the loop adds one after each break, also if the stream
-      // had worked.
+      // `failures` is only 0 on the first attempt, since every disconnect increments it.
       await (failures === 0 ? firstLoad : loadAll());
       if (failures > 0) tabs.postMessage({ reload: true });
       for await (const block of streamBlocks(stop)) {
-        // Sent for each block, to reach tabs that were opened later. If the first load of such a
-        // tab has failed, `tick` loads again only after this message.
+        // Repeat the status for tabs that were opened later. If such a tab's first load failed,
+        // `tick` won't retry until it gets this message.
         await broadcast({ connection: { live: true, since: Date.now() } });
         failures = 0;
         // A dot in the pattern would stop at U+2028, which JSON does not escape.
@@ -122,7 +115,7 @@ async function readForAllTabs(
         if (data !== undefined) await broadcast({ update: JSON.parse(data) as Changes });
       }
     } catch {
-      // Whatever went wrong, the next attempt shows the latest state.
+      // Every failure is handled the same way: report it below, back off and reconnect.
     }
     if (isStopped()) return;
 
@@ -135,8 +128,8 @@ async function readForAllTabs(
 }
 
 /**
- * Yields the blocks of the Server-Sent Events. A block is an update or a sign of life. The first
- * sign comes immediately.
+ * Yields each Server-Sent Events block, which is either an update or a heartbeat. The first
+ * heartbeat arrives immediately.
  */
 async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
   const silence = new AbortController();
@@ -159,7 +152,7 @@ async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
       yield* blocks;
     }
   } finally {
-    // Closes the connection, also if the caller has left its loop with an error.
+    // Close the connection even if the consumer throws.
     silence.abort();
   }
 }

@@ -1,4 +1,4 @@
-// The parts of the page for several senders: their names, and the choice of a person.
+// Sender names and the person filter, for collectors with more than one sender.
 import { ANONYMOUS, findDeliverer, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
 import type { SenderInfo } from '@aepkit/api';
 import { signal } from '@preact/signals';
@@ -16,12 +16,10 @@ const NAMES = new Map([
 ]);
 
 const senders = signal<readonly SenderInfo[]>([]);
-/** Senders that {@link loadPeople} has asked for. A revoked token is in no response. */
+/** Senders that were already looked up, including revoked tokens, which are never listed. */
 const asked = new Set<string | null>();
 
-/**
- * Loads the people of all senders, unless each of these was known before. Rejects with ApiError.
- */
+/** Reloads the list of senders, unless all of these have already been looked up. */
 export async function loadPeople(wanted: readonly (string | null)[]): Promise<void> {
   if (senders.value.length > 0 && wanted.every((sender) => asked.has(sender))) return;
   senders.value = (await api.call('GET /api/senders')).senders;
@@ -29,8 +27,8 @@ export async function loadPeople(wanted: readonly (string | null)[]): Promise<vo
 }
 
 /**
- * Returns the name to show beside a session or an answer. Undefined if it would say nothing, as for
- * the owner of a collector without tokens.
+ * Returns the name to show beside a session or decision, or undefined if it would add nothing, as
+ * with the owner of a collector that has no tokens.
  */
 export function labelSender(sender: string): string | undefined {
   const hasTokens = senders.value.some(
@@ -43,7 +41,7 @@ function isKeyless(sender: string): boolean {
   return sender.split('@', 1)[0] === ANONYMOUS;
 }
 
-/** Returns the person of a sender, or else the sender in words. */
+/** Returns the name of the person behind a sender, falling back to a description. */
 export function nameSender(sender: string): string {
   if (isKeyless(sender)) {
     const deliverer = findDeliverer(sender);
@@ -54,9 +52,7 @@ export function nameSender(sender: string): string {
   );
 }
 
-/**
- * Returns who has sent a session: `sent by kim (kim-laptop)`. Undefined as for {@link labelSender}.
- */
+/** Returns a phrase like `sent by kim (kim-laptop)`, or undefined if the sender has no label. */
 export function describeSender(sender: string): string | undefined {
   const name = labelSender(sender);
   if (name === undefined) return undefined;
@@ -64,9 +60,7 @@ export function describeSender(sender: string): string | undefined {
   return name === sender || NAMES.has(sender) ? `sent by ${name}` : `sent by ${name} (${sender})`;
 }
 
-/**
- * Chooses the person whose sessions all views show. With one person, there is nothing to choose.
- */
+/** Filters every view by person. It's hidden if there's only one. */
 export function PersonFilter() {
   const chosen = preferences.value.person;
   const withSessions = senders.value.filter(({ sessions }) => sessions > 0);

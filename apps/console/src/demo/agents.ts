@@ -28,7 +28,7 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
   await play();
   setInterval(() => void play(), TICK_MS);
 
-  // A deleted session must not come back with its next Event.
+  // Stop playing deleted sessions, or their next Event would bring them back.
   history.onChange(() => {
     void history.sessions().then((stored) => {
       const names = new Set(stored.map(({ session }) => session));

@@ -1,4 +1,4 @@
-// The entry of the demo: the real page, on a source that lives in this tab.
+// The demo's entry point, which runs the real page against an in-memory source.
 import { options } from 'preact';
 
 import type { Source } from '../data/source.js';
@@ -9,7 +9,7 @@ import { LinkButton } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
 
-// A link must also work when the browser follows it, as into a new tab.
+// Rewrite links to hash URLs, so that they also work when opened in a new tab.
 const next = options.vnode?.bind(options);
 options.vnode = (vnode) => {
   const props = vnode.props as { href?: string; target?: string };
@@ -33,7 +33,7 @@ extraBanner.value = (
   </Banner>
 );
 
-// The frame appears while the database loads.
+// Not awaited, so that the shell renders while the database loads.
 const loading = import('./server.js').then(({ startServer }) => startServer());
 // Each tab has its own sessions, so tabs must not share a stream.
 const name = `aepkit demo ${Math.random()}`;

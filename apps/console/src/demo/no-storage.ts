@@ -1,5 +1,5 @@
-// The demo stores nothing, and doesn't read what the real page has stored at the same origin. Its
-// build replaces the globals of these names.
+// The demo build substitutes these for the globals, so that it neither persists anything nor reads
+// what the real page has stored on the same origin.
 export const localStorage = createStorage();
 export const sessionStorage = createStorage();
 

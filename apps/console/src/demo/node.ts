@@ -1,10 +1,10 @@
-// What the history and its routes need from Node. The demo's build resolves every `node:` import
-// to this file.
+// Browser shims for the Node APIs that the history and its routes use. The demo build resolves
+// every `node:` import to this file.
 import loadSqlite, { type BindingSpec, type SqlValue } from '@sqlite.org/sqlite-wasm';
 
 const { oo1, capi } = await loadSqlite();
 
-/** The part of `node:sqlite` that `Database` of `@aepkit/history` uses. Rows are arrays. */
+/** The subset of `node:sqlite` that `@aepkit/history` uses. Rows are always returned as arrays. */
 export class DatabaseSync {
   readonly isOpen = true;
   readonly #db = new oo1.DB(':memory:');
@@ -45,7 +45,7 @@ export class DatabaseSync {
   }
 }
 
-/** Node takes named values without their colon. */
+/** Unlike Node, sqlite-wasm expects named parameters to include their colon. */
 function toBindings(values: readonly unknown[]): BindingSpec {
   const [first] = values;
   if (first?.constructor !== Object) return values as BindingSpec;
@@ -53,7 +53,7 @@ function toBindings(values: readonly unknown[]): BindingSpec {
   return Object.fromEntries(named.map(([name, value]) => [`:${name}`, value]));
 }
 
-/** A message, unlike a timer, isn't slowed down when it's nested or the tab is hidden. */
+/** Uses a message channel, since timers are throttled when nested or in a hidden tab. */
 export function setImmediate(): Promise<unknown> {
   const { port1, port2 } = new MessageChannel();
   port2.postMessage(undefined);
@@ -62,7 +62,7 @@ export function setImmediate(): Promise<unknown> {
   return promise.finally(() => port1.close());
 }
 
-/** FNV-1a. The routes only derive ids from a hash, and Web Crypto is asynchronous. */
+/** Uses FNV-1a, since Web Crypto is asynchronous and the routes only hash to derive ids. */
 export function hash(_algorithm: string, data: string | Uint8Array, encoding = 'hex') {
   const encoder = new TextEncoder();
   let state = 0xcbf29ce484222325n;
@@ -81,5 +81,5 @@ export function homedir(): string {
   return '/home/demo';
 }
 
-/** The routes encode their cursors for URLs, but here a cursor never enters one. */
+/** The routes only use `Buffer` to make cursors URL-safe, which the demo doesn't need. */
 export const Buffer = { from: (text: string) => ({ toString: () => text }) };

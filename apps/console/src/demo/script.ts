@@ -14,11 +14,11 @@ export interface Setting {
   readonly branch?: string;
   readonly title: string;
   readonly minutesAgo: number;
-  /** The size of the context at the start. */
+  /** The initial context size. */
   readonly tokens?: number;
 }
 
-/** What the visitor answers. `text` is the note of a denial. */
+/** The visitor's decision. `text` is the note that comes with a denial. */
 export interface Decision {
   readonly option: 'allow' | 'deny';
   readonly text?: string;
@@ -31,7 +31,7 @@ export interface Call {
   readonly seconds: number;
   readonly result?: JsonObject;
   readonly error?: string;
-  /** What a request for this call shows. */
+  /** Shown when the agent asks permission for this call. */
   readonly preview?: Preview;
 }
 
@@ -79,7 +79,7 @@ export class Script {
     return this.#request?.call.preview;
   }
 
-  /** Returns the Events up to a time that it hasn't returned before. */
+  /** Dequeues the Events that are due by `now`. */
   takeDue(now: number): AepEvent[] {
     const { agent } = this.#setting;
     const { session } = this;
@@ -97,7 +97,7 @@ export class Script {
     return this;
   }
 
-  /** Continues from the present. */
+  /** Moves the script's clock to the present. */
   resume(): this {
     this.#time = Date.now();
     return this;
@@ -134,7 +134,7 @@ export class Script {
     return this;
   }
 
-  /** A request that someone allowed after some time. */
+  /** Adds a permission request that's allowed after a delay. */
   askAndWait(call: Call, seconds: number): this {
     const endings = { allow: () => this, deny: () => this };
     return this.ask(call, endings).wait(seconds).#settle({ option: 'allow' });
@@ -175,7 +175,7 @@ export class Script {
     this.#add('run.cancelled', { by: 'control' }, { cause: this.#turnStart });
   }
 
-  /** Forgets everything that was still to come. */
+  /** Discards the rest of the script. */
   drop(): void {
     this.#unsent = [];
     this.#request = undefined;
@@ -208,7 +208,7 @@ export class Script {
     } else this.#add('tool.failed', { ...data, error: { message: error } }, about);
   }
 
-  /** One request to the model, which takes time and tokens. */
+  /** Simulates one model request, which takes time and uses tokens. */
   #think(): void {
     const { tokens, time } = this.#context;
     const cached = this.#time - time < CACHE_MS ? tokens : 0;

@@ -18,10 +18,10 @@ const VISITOR: Principal = {
   scopes: new Set(['observe', 'control']),
   authenticated: true,
 };
-/** The handlers read nothing else of a request. */
+/** A stub request context. The handlers only ever read headers from it. */
 const REQUEST = { req: { header: () => undefined } } as unknown as Parameters<Handler<Contract>>[2];
 
-/** Starts the sample sessions. As in a collector without their plugin, other routes are a 404. */
+/** Starts the sample sessions. Unsupported routes return 404, as if their plugin were disabled. */
 export async function startServer(): Promise<Send> {
   const routes = new Map<string, { contract: Contract; handler: Handler<Contract> }>();
   const api: AddRoute = (contract, handler) =>

@@ -1,4 +1,4 @@
-// Settings belong to a collector, so the demo has only those of the browser.
+// The demo has no collector to configure, so it only offers the browser preferences.
 import '../views/settings/settings.css';
 
 import { PageHeader } from '../shell/page.js';

@@ -1,4 +1,4 @@
-// A session as one HTML file without scripts. The page and `aep show` both run this file.
+// Renders a session as a standalone HTML file, for both the page and `aep show`.
 import type { ChangedFiles, ConversationItem } from '@aepkit/api';
 import { type Client, countMissingLines, SHELL_EDITS_NOTE } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -19,10 +19,10 @@ import {
 import { type Content, loadContent, type Selection } from './load.js';
 import styles from './styles.css?inline';
 
-/** Even if an agent's text became HTML, it could neither run nor load anything. */
+/** Defense in depth: even if an agent injected HTML, it couldn't run or load anything. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
-/** Returns the HTML of a session or turn. Rejects with ApiError. */
+/** Loads a session, or one of its turns, and renders it as an HTML document. */
 export async function renderDocument(
   client: Pick<Client, 'call'>,
   selection: Selection,
@@ -67,7 +67,7 @@ function Document({ session, agent, items, changes }: Content) {
   );
 }
 
-/** Draws one item, or all the items of a fold. */
+/** Renders a single item, or a collapsed group of steps. */
 function drawGroup(items: readonly ConversationItem[]) {
   const fold = items[0]?.fold;
   if (fold === undefined) return items.map(drawItem);

@@ -1,4 +1,4 @@
-// Reads everything that an exported file shows.
+// Loads the data for an HTML export.
 import type { ChangedFiles, ConversationItem, Session } from '@aepkit/api';
 import { type Client, readChanges, readConversation } from '@aepkit/api/client';
 
@@ -10,7 +10,7 @@ export interface Selection {
 
 export interface Content {
   readonly session: Session;
-  /** The agent's name for people. */
+  /** The agent's display name. */
   readonly agent: string;
   readonly items: readonly ConversationItem[];
   readonly changes: ChangedFiles;
@@ -18,7 +18,6 @@ export interface Content {
 
 type Reader = Pick<Client, 'call'>;
 
-/** Rejects with ApiError. */
 export async function loadContent(client: Reader, selection: Selection): Promise<Content> {
   const { sessionId } = selection;
   const { session } = await client.call('GET /api/sessions/{sessionId}', { sessionId });

@@ -19,7 +19,9 @@ import {
   useDraft,
 } from './parts.js';
 
-/** @param agent the one to choose at first, if it can be started */
+/**
+ * The dialog for handing a session off to another agent. `agent` is preselected if it's available.
+ */
 export function Continue({ session, agent: wanted }: { session: Session; agent?: string }) {
   const { sessionId } = session;
   const id = useId();
@@ -89,7 +91,7 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
   );
 }
 
-/** Says what becomes of the agent that hands off. */
+/** Explains what happens to the original session after the handoff. */
 function Fate(props: { session: Session; successor: string; canEnd: boolean | undefined }) {
   const { session, successor, canEnd } = props;
   if (session.state === 'ended' || canEnd === undefined) return null;

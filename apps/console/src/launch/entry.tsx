@@ -1,4 +1,4 @@
-// The only part of this folder that's in the first load.
+// The only module in this folder that's part of the initial bundle.
 import type { Session } from '@aepkit/api';
 
 import { launchDialog, launchOptions, newSession, startableAgents } from '../data/launch.js';
@@ -11,13 +11,13 @@ import { lazy } from '../ui/lazy.js';
 const Host = lazy(async () => (await import('./host.js')).Host);
 const RowButton = lazy(async () => (await import('./session-actions.js')).RowButton);
 
-/** The dialogs, and the banners about agents that are starting or were interrupted. */
+/** Loads the launch dialogs and banners once they're needed. */
 export function Launcher() {
   const hasInterrupted = startableAgents.value.length > 0 && launchOptions.value?.interrupted[0];
   return launchDialog.value !== undefined || hasInterrupted ? <Host /> : null;
 }
 
-/** In a phone's header, it's only a plus. */
+/** Collapses to an icon in a phone's header. */
 export function NewSessionButton({ isInHeader = false }: { isInHeader?: boolean }) {
   if (startableAgents.value.length === 0) return null;
   const props = { icon: icons.plus, disabledReason: findOfflineReason(), onClick: newSession };
@@ -25,7 +25,7 @@ export function NewSessionButton({ isInHeader = false }: { isInHeader?: boolean 
   return <Button {...props}>New session</Button>;
 }
 
-/** "Continue in…" or Resume, for a row whose work was cut short. */
+/** Offers "Continue in…" or Resume on the row of a session that was cut short. */
 export function CarryOn({ session }: { session: Session }) {
   const { state, outcome } = session;
   if (startableAgents.value.length === 0) return null;

@@ -1,4 +1,4 @@
-// The open dialog, or else the banners about agents that are starting or were interrupted.
+// Renders the open launch dialog, and banners for agents that are starting or were interrupted.
 import type { Launch } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import { useEffect } from 'preact/hooks';
@@ -27,7 +27,7 @@ import { Reopen, Resume } from './resume.js';
 
 export function Host() {
   const dialog = launchDialog.value;
-  // The switch may have been turned on, or tmux installed, since the options were loaded.
+  // The user may have enabled launching or installed tmux since the options were loaded.
   useEffect(() => void loadLaunchOptions(), [dialog]);
   const unsettled = [...launches.value.values()].filter(({ state }) => state !== 'started');
   return (

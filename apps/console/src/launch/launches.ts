@@ -1,4 +1,4 @@
-// The agents that this page has asked for. Each is followed until it runs, even without a dialog.
+// Tracks the launches from this page. Each is polled until it settles, even if its dialog closes.
 import type { Launch } from '@aepkit/api';
 import { delay, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';
@@ -10,11 +10,10 @@ import { useAction } from '../ui/action.js';
 import { useLatest } from '../ui/hooks.js';
 
 const POLL_INTERVAL_MS = 500;
-/** The collector gives up after ten minutes. */
+/** Outlasts the collector's own ten-minute timeout. */
 const MAX_POLLS = 1500;
 const LOST = 'aepkit lost track of this agent. Check Now before you start it again.';
 
-/** By id. */
 export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
 
 function isUnderway(launch: Launch | undefined): boolean {
@@ -33,7 +32,7 @@ function keep(launch: Launch): void {
   launches.value = new Map(launches.value).set(launch.id, launch);
 }
 
-/** Keeps a launch up to date until it has ended, or is forgotten. Never rejects. */
+/** Polls a launch until it settles or is forgotten. Never rejects. */
 export async function follow(first: Launch): Promise<void> {
   const { id } = first;
   const lost: Launch = { ...first, state: 'failed', message: LOST, attachCommand: null };
@@ -53,7 +52,7 @@ export async function follow(first: Launch): Promise<void> {
 
 export type Starter = ReturnType<typeof useStarter>;
 
-/** One start from a dialog. `onStarted` is only called while that's still open. */
+/** Manages a dialog's launch. `onStarted` is only called if the dialog is still open. */
 export function useStarter(onStarted: (sessionId: number) => void) {
   const { run, isBusy, alert } = useAction();
   const [id, setId] = useState('');
@@ -65,7 +64,7 @@ export function useStarter(onStarted: (sessionId: number) => void) {
   useEffect(() => {
     if (sessionId !== null) latest.current.onStarted(sessionId);
   }, [sessionId, latest]);
-  // A banner takes over only what the dialog couldn't see to its end.
+  // When the dialog closes, only hand the launch over to a banner if it's still in progress.
   useEffect(
     () => () => {
       if (!isUnderway(latest.current.launch)) forgetLaunch(attempt.current.id);
@@ -73,7 +72,9 @@ export function useStarter(onStarted: (sessionId: number) => void) {
     [latest],
   );
 
-  /** After a lost response, the same input gets the same id, so it can't start a second agent. */
+  /**
+   * Reuses the id for the same input, so retrying after a lost response can't start a second agent.
+   */
   const start = (given: object, post: (id: string) => Promise<Launch>): void =>
     run(async () => {
       const input = JSON.stringify(given);

@@ -22,7 +22,7 @@ export function NewSession() {
   const [prompt = '', setPrompt] = useDraft('new');
   const [quotas] = useState(() => rank(startableAgents.value));
   const [agent, setAgent] = useState(quotas[0]?.agent ?? '');
-  // The list can arrive late, and reorders as agents work. That must not change a choice.
+  // Pin the initial choice, since the list can load late and is reordered as agents work.
   const first = worktrees.find(({ project }) => project === readQuery('project')) ?? worktrees[0];
   const [chosen, setChosen] = useState(first?.id);
   if (chosen === undefined && first !== undefined) setChosen(first.id);

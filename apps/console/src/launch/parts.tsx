@@ -1,4 +1,4 @@
-// What the dialogs that start an agent have in common.
+// Shared components for the dialogs that start an agent.
 import './launch.css';
 
 import { formatReset, type Quota, rankByQuota } from '@aepkit/activity';
@@ -21,7 +21,7 @@ import { Agent, ProjectLabel } from '../ui/labels.js';
 import { settingHref } from '../views/settings/tabs.js';
 import type { Starter } from './launches.js';
 
-/** What was typed into each dialog, so that a stray click beside it loses nothing. */
+/** Each dialog's text, kept so that closing it by accident doesn't lose anything. */
 const drafts = signal<Readonly<Record<string, string | undefined>>>({});
 
 export function useDraft(name: string): [text: string | undefined, write: (text?: string) => void] {
@@ -56,11 +56,11 @@ interface StartDialogProps {
   readonly children: ComponentChildren;
 }
 
-/** A form that starts an agent, or else the reason why none can be started. */
+/** Shows a form for starting an agent, or explains why none can be started. */
 export function StartDialog({ title, note, action, starter, onStart, children }: StartDialogProps) {
   const { launch, isBusy, alert } = starter;
   const obstacle = launchOptions.value?.obstacle;
-  // The agent that's starting can be the one that reaches the limit.
+  // Ignore obstacles once a launch is underway, since it may have used up the last slot itself.
   if (obstacle && !isBusy && launch === undefined) return <Blocked {...{ title, obstacle }} />;
 
   const actions = (
@@ -101,7 +101,7 @@ function reveal(element: Element | null): void {
   element?.scrollIntoView({ block: 'nearest' });
 }
 
-/** Why an agent hasn't started, and how to get to its terminal. */
+/** Explains why an agent hasn't started, and how to attach to its terminal. */
 export function Report({ launch: { state, message, attachCommand } }: { launch: Launch }) {
   return (
     <>
@@ -146,7 +146,6 @@ function Blocked({ title, obstacle }: { title: string; obstacle: LaunchObstacle 
   );
 }
 
-/** The session that a dialog is about. */
 export function About({ session: { name, project, branch, agent } }: { session: Session }) {
   return (
     <span class="about">
@@ -158,7 +157,7 @@ export function About({ session: { name, project, branch, agent } }: { session: 
   );
 }
 
-/** Grows with its text, so that nothing in it is ever scrolled out of sight. */
+/** Grows to fit its text, so the user can see the whole prompt before sending it. */
 export function PromptField(
   props: Omit<TextareaHTMLAttributes, 'ref'> & { value: string; onText: (text: string) => void },
 ) {

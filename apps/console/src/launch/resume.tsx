@@ -1,4 +1,4 @@
-// Resuming one session, or all that a reboot interrupted.
+// Dialogs for resuming one session, or every session that a reboot interrupted.
 import type { Launch, Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
@@ -48,7 +48,9 @@ export function Resume({ session }: { session: Session }) {
   );
 }
 
-/** Banners then report on each session, since one may stop at a login while the rest come up. */
+/**
+ * Each session gets its own progress banner, since one may stall at a login while the rest start.
+ */
 export function Reopen() {
   const interrupted = launchOptions.value?.interrupted ?? [];
   const [listed] = useState(interrupted);
@@ -60,7 +62,7 @@ export function Reopen() {
   const shown = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];
   const chosen = [...ids].filter(([each]) => shown.includes(each) && !skipped.includes(each));
   const reopen = async (): Promise<void> => {
-    // One refusal doesn't hold up the others.
+    // Resume in parallel, so that one failure doesn't block the others.
     await Promise.all(
       chosen.map(async ([sessionId, id]) => void follow(await resume(sessionId, { id }))),
     );

@@ -1,4 +1,4 @@
-// Resume, End and "Continue in…", wherever a session is shown. Each appears only if it can work.
+// The Resume, End and "Continue in…" actions, each of which only appears when it's available.
 import './session-actions.css';
 
 import { rankByQuota, suggestAgent } from '@aepkit/activity';
@@ -18,12 +18,12 @@ import { Agent } from '../ui/labels.js';
 import { MenuItem } from '../ui/menu.js';
 import { Banner } from '../ui/states.js';
 
-/** How a session can be carried on. The functions open their dialogs. */
+/** The actions available for a session. Each function opens a dialog. */
 export interface CarryOnActions {
   readonly resume?: (() => void) | undefined;
   readonly handOff?: ((agent?: string) => void) | undefined;
   readonly end?: (() => void) | undefined;
-  /** The agent to offer, if the session is at its limit. */
+  /** The agent to suggest if the session has hit its usage limit. */
   readonly suggested?: string | undefined;
 }
 
@@ -82,7 +82,7 @@ function ContinueButton({ actions: { suggested = '', handOff } }: { actions: Car
   );
 }
 
-/** @param about names the session, where several have this button */
+/** Pass the session's name as `about` to tell several of these buttons apart. */
 export function ResumeButton({ actions, about }: { actions: CarryOnActions; about?: string }) {
   if (actions.resume === undefined) return null;
   return (
@@ -143,7 +143,9 @@ export function HandoffBanner({ session }: { session: Session }) {
   );
 }
 
-/** A notification links to `?continue=codex`. That only opens the dialog, and only once. */
+/**
+ * Handles a notification's `?continue=codex` link, which opens the dialog once but starts nothing.
+ */
 function useContinueLink({ handOff, suggested }: CarryOnActions): void {
   const wanted = suggested === undefined ? undefined : readQuery('continue');
   const open = useLatest(handOff);

@@ -10,10 +10,10 @@ import { useTokenizer } from './syntax.js';
 /** False in an exported file, where a button would do nothing. */
 export const HasScript = createContext(true);
 
-/** A block of code. `info` is the text after its opening fence, which starts with the language. */
+/** `info` is the fence's info string, which starts with the language. */
 export function CodeBlock({ code, info }: { code: string; info: string }) {
   const hasScript = useContext(HasScript);
-  // On a card, suspicious characters are marked instead.
+  // Request cards highlight suspicious characters instead of syntax.
   const isOnCard = useContext(OnCard);
   const tokenize = useTokenizer(isOnCard ? undefined : /^[\w+#-]+/.exec(info)?.[0]);
   const lines = useMemo(() => tokenize?.(code), [tokenize, code]);

@@ -1,4 +1,4 @@
-// Colours code. The library returns a tree of names and text, so nothing is parsed as HTML.
+// Syntax highlighting. lowlight returns a syntax tree, so nothing is ever parsed as HTML.
 import bash from 'highlight.js/lib/languages/bash';
 import cpp from 'highlight.js/lib/languages/cpp';
 import csharp from 'highlight.js/lib/languages/csharp';
@@ -21,13 +21,13 @@ import xml from 'highlight.js/lib/languages/xml';
 import yaml from 'highlight.js/lib/languages/yaml';
 import { createLowlight } from 'lowlight';
 
-/** A run of text, with the class that colours it. */
+/** A run of text. `kind` is its highlight.js class name. */
 export interface Token {
   readonly text: string;
   readonly kind?: string | undefined;
 }
 
-/** Some grammars take quadratic time, so longer code has no colours. */
+/** Some grammars take quadratic time, so longer code isn't highlighted. */
 const MAX_CHARS = 10_000;
 const LONG_LINE = /^.{1000}/m;
 
@@ -61,7 +61,7 @@ lowlight.registerAlias({
 
 type Node = ReturnType<typeof lowlight.highlight>['children'][number];
 
-/** Returns the tokens of each line. Undefined if the language is unknown, or the code too long. */
+/** Returns each line's tokens, or undefined if the language is unknown or the code is too long. */
 export function tokenize(language: string, code: string): Token[][] | undefined {
   if (code.length > MAX_CHARS || LONG_LINE.test(code)) return undefined;
   if (!lowlight.registered(language)) return undefined;
@@ -69,7 +69,7 @@ export function tokenize(language: string, code: string): Token[][] | undefined 
   const lines: Token[][] = [[]];
   const visit = (node: Node, kind?: string): void => {
     if (node.type === 'element') {
-      // Further names, such as `function_`, have no prefix and could match classes of the page.
+      // Drop unprefixed class names such as `function_`, which could collide with the page's own.
       const [name] = node.properties.className ?? [];
       for (const child of node.children) visit(child, name?.startsWith('hljs-') ? name : kind);
     } else if (node.type === 'text') {

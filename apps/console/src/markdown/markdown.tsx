@@ -1,5 +1,5 @@
-// Draws Markdown from its tokens. It never becomes HTML, images never load, and no word of the
-// source is left out: the agent reads all of it.
+// Renders Markdown straight from its tokens, without going through HTML or loading images. Nothing
+// in the source is hidden, so the user sees everything that the agent does.
 import './markdown.css';
 
 import {
@@ -15,7 +15,7 @@ import { useContext, useMemo } from 'preact/hooks';
 import { Address, MarkedText, OnCard } from '../ui/marked-text.js';
 import { CodeBlock } from './code-block.js';
 
-/** Text of an agent in Markdown, for a parent with the class `markdown`. */
+/** Renders an agent's Markdown. The parent element needs the `markdown` class. */
 export function Markdown({ text }: { text: string }) {
   return useMemo(() => {
     const tokens = parseMarkdown(text);
@@ -35,7 +35,7 @@ function drawBlock(token: MarkedToken): ComponentChildren {
   switch (token.type) {
     case 'space':
       return null;
-    // The headings of an agent are not part of the outline of the page.
+    // Keep an agent's headings out of the page's outline.
     case 'heading':
       return <b class="heading">{draw(token.tokens)}</b>;
     case 'paragraph':
@@ -71,15 +71,15 @@ function drawInline(token: MarkedToken): ComponentChildren {
       return <em>{draw(token.tokens)}</em>;
     case 'codespan':
       return <code>{plain(token.text)}</code>;
-    // A single tilde is more often a home folder.
+    // A single tilde usually means the home folder, not strikethrough.
     case 'del':
       return token.raw.startsWith('~~') ? <s>{draw(token.tokens)}</s> : plain(token.raw);
     case 'checkbox':
       return token.checked ? '☑ ' : '☐ ';
-    // A reference stays as it is. Otherwise a long address could repeat thousands of times.
+    // Don't expand reference links, or one long URL could be repeated thousands of times.
     case 'link':
       return token.raw.includes(token.href) ? <Link {...token} /> : plain(token.raw);
-    // Images and the rest stay as they were written.
+    // Show images and anything else as source text.
     default:
       return plain(token.raw);
   }
@@ -96,7 +96,7 @@ function drawList({ ordered, start, items }: Tokens.List): ComponentChildren {
 
 function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
   return (
-    // A wide table scrolls in its own box, which the keyboard must reach.
+    // Wide tables scroll, so the container has to be focusable.
     <div class="table" tabIndex={0} role="group" aria-label="Table">
       <table>
         <thead>
@@ -125,7 +125,7 @@ function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
 }
 
 function Link({ href, text, title, tokens }: Tokens.Link) {
-  // Whoever approves a plan has to see the path, too.
+  // File links hide their path in a tooltip, except in a plan that's awaiting approval.
   if (!useContext(OnCard) && !title && isFileLink({ href, text })) {
     return <span title={href}>{draw(tokens)}</span>;
   }

@@ -1,4 +1,4 @@
-// Syntax colours. The grammars are large, so they load when the first code is shown.
+// The highlighting grammars are large, so they aren't loaded until there's code to show.
 import './syntax.css';
 
 import { signal } from '@preact/signals';
@@ -6,7 +6,7 @@ import { useEffect, useMemo } from 'preact/hooks';
 
 import type { Token } from './highlight.js';
 
-/** Returns the tokens of each line. Undefined if the language is unknown or the code too long. */
+/** Returns each line's tokens, or undefined if the language is unknown or the code is too long. */
 export type Tokenize = (code: string) => Token[][] | undefined;
 
 const grammars = signal<(language: string, code: string) => ReturnType<Tokenize>>();

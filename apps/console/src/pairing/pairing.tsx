@@ -1,4 +1,3 @@
-// The view of a browser that has no key yet.
 import './pairing.css';
 
 import { useState } from 'preact/hooks';
@@ -10,7 +9,7 @@ import { TryDemo } from '../shell/try-demo.js';
 import { withValues } from '../ui/action.js';
 import { Button, CopyButton } from '../ui/button.js';
 
-/** Says how this browser gets a key. */
+/** The screen that tells an unpaired browser how to pair. */
 export function Pairing() {
   return (
     <main class="pairing">
@@ -20,7 +19,7 @@ export function Pairing() {
   );
 }
 
-/** The page loads again with this fragment, and trades the code for a key. */
+/** Setting this fragment reloads the page, which then exchanges the code for a browser key. */
 function tradeHere(code: string): void {
   location.hash = `code=${code}&here`;
 }

@@ -12,7 +12,7 @@ import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
 
-/** The part of Trusted Types that the page uses. */
+/** The subset of the Trusted Types API that we use. */
 interface TrustedTypes {
   createPolicy(name: string, rules: ScriptPolicy): ScriptPolicy;
 }
@@ -22,12 +22,14 @@ interface ScriptPolicy {
 
 const WORKER_URL = `${ROOT}service-worker.js`;
 
-/** Key of the collector, in base64url. Undefined while this browser cannot get Web Push. */
+/** The collector's public key in base64url, or undefined if Web Push is unavailable. */
 export const vapidKey = signal<string>();
-/** Why the collector sends no Web Push to this browser, as a sentence. */
+/** The error to show if setting up Web Push failed. */
 export const pushProblem = signal<string>();
 
-/** Offers notifications once. If they are on, it renews the subscription, since those expire. */
+/**
+ * Offers to turn on notifications, or renews the subscription if they're on, since it can expire.
+ */
 export async function offerPush(): Promise<void> {
   if (!('PushManager' in window)) return;
   const { push } = preferences.peek();
@@ -42,7 +44,7 @@ export async function offerPush(): Promise<void> {
   }
 }
 
-/** Asks for the permission, and subscribes. Call it in a click. */
+/** Requests permission and subscribes. Must be called from a user gesture. */
 export async function turnPushOn(): Promise<void> {
   if ((await Notification.requestPermission()) !== 'granted') {
     throw new CodedError(
@@ -56,7 +58,7 @@ export async function turnPushOn(): Promise<void> {
   changePreferences({ push: 'on' });
 }
 
-/** Ends the subscription, and removes the service worker. */
+/** Unsubscribes and unregisters the service worker. */
 export async function turnPushOff(): Promise<void> {
   await api.call('DELETE /api/push');
   await (await navigator.serviceWorker.getRegistration(ROOT))?.unregister();
@@ -80,13 +82,13 @@ async function findSubscription(): Promise<PushSubscription> {
   try {
     return await pushManager.subscribe(options);
   } catch {
-    // That fails if there is a subscription with another key, such as that of another program.
+    // Subscribing fails if a subscription with a different VAPID key exists, such as another app's.
     await (await pushManager.getSubscription())?.unsubscribe();
     return await pushManager.subscribe(options);
   }
 }
 
-/** The policy of the page accepts no plain string as the address of a script. */
+/** The page's content security policy requires script URLs to be Trusted Types. */
 function trustWorkerUrl(): string {
   const { trustedTypes } = globalThis as { trustedTypes?: TrustedTypes };
   const policy = trustedTypes?.createPolicy('worker', { createScriptURL: () => WORKER_URL });

@@ -1,10 +1,10 @@
-// Shows the notifications that come by Web Push. It answers no request and stores nothing, so the
-// page always comes from the collector.
+// Shows Web Push notifications. There's no fetch handler or cache, so the page always comes from
+// the collector.
 const { registration, clients } = globalThis;
 
 globalThis.addEventListener('install', () => globalThis.skipWaiting());
 
-// Another program at this address may have left a worker at this path. Its pages must not stay.
+// Another app on this origin may have left a worker behind, so reload any pages that it served.
 globalThis.addEventListener('activate', (event) => event.waitUntil(reloadPages()));
 
 globalThis.addEventListener('push', (event) => {
@@ -22,7 +22,7 @@ globalThis.addEventListener('notificationclick', (event) => {
 
 async function reloadPages() {
   for (const page of await clients.matchAll({ type: 'window' })) {
-    // Without `await`: the new page waits until this worker is active.
+    // Awaiting this would deadlock, since navigation waits for the worker to activate.
     page.navigate(page.url).catch(() => undefined);
   }
 }

@@ -1,4 +1,4 @@
-// The box for the next prompt. It says how a reply will arrive before you send it.
+// The input for a session's next prompt, which explains up front how the reply will be delivered.
 import './reply.css';
 
 import { isCacheEnding } from '@aepkit/activity';
@@ -34,7 +34,7 @@ interface ReplyBoxProps {
   readonly onArrival?: () => void;
 }
 
-/** The reply box of a session, or one line that says why it has none. */
+/** Renders a session's reply box, or explains why it can't take replies. */
 export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxProps) {
   const reply = useReply(session, onArrival);
   const { run, isBusy, alert } = useAction();
@@ -142,7 +142,10 @@ function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: F
   );
 }
 
-/** Says when a message will arrive, unless that's now. */
+/**
+ * Returns a timing hint: that the reply will be queued, or that the prompt cache is about to
+ * expire.
+ */
 function describeWhen({ channel }: ReplyState, session: Session): string | undefined {
   if (channel?.when === 'after-turn') return 'Sent when this turn ends';
   const cache = findGauges(session)?.cache;
@@ -171,7 +174,7 @@ interface PendingProps {
   readonly onTakeBack: (keepsText: boolean) => void;
 }
 
-/** A message that the agent doesn't have yet. */
+/** Shows a reply that hasn't reached the agent yet. */
 function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: PendingProps) {
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';

@@ -5,7 +5,7 @@ import { visible } from '../ui/format.js';
 import { toPlainLine } from '../ui/text.js';
 import { ReplyBox } from './reply-box.js';
 
-/** The agent's last words and the reply box, for a quick reply from a row. */
+/** Shows the agent's last message above the reply box, for replying without opening the session. */
 export function ReplyDialog({ session, onClose }: { session: Session; onClose: () => void }) {
   const words = session.turn?.error ?? session.turn?.answer ?? null;
   return (

@@ -6,15 +6,16 @@ import type { Payload } from '../data/source.js';
 import { Button, Key } from '../ui/button.js';
 import { MOD } from '../ui/keys.js';
 
-/** What the parts of a card share. */
 interface CardState {
   readonly agent: string;
   readonly decide: (decision: Payload) => void;
-  /** Starts the moment in which the card ignores clicks. */
+  /** Arms the click guard, so that the card briefly ignores clicks. */
   readonly arm: () => void;
-  /** Replaces the buttons once an answer is on its way. */
+  /** Replaces the buttons once a decision has been sent. */
   readonly result: string | undefined;
-  /** Follows the buttons: where else the request can be answered, or why it can't be here. */
+  /**
+   * Shown after the buttons to say where else the request can be answered, or why it can't be here.
+   */
   readonly note: ComponentChildren;
 }
 
@@ -27,15 +28,15 @@ export function useCard(): CardState {
 }
 
 /**
- * @param step names the set of buttons. A different set gets new elements and arms the click guard,
- *   so that neither a double click nor the focus carries over to it
+ * `step` identifies the set of buttons. Changing it remounts them and arms the click guard, so that
+ * neither focus nor a double click carries over to the new set.
  */
 export function Actions({ step, children }: { step: string; children?: ComponentChildren }) {
   const { arm, result, note } = useCard();
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(arm, [arm, step]);
-  // If the button with the focus goes away, the card takes it, so the keyboard keeps its place.
-  // A field that has just appeared may have been quicker, and then keeps it.
+  // If the focused button disappears, focus the card so that keyboard users keep their place,
+  // unless a new field has already taken focus.
   const focused = document.activeElement;
   const hadFocus = box.current?.contains(focused) === true;
   useLayoutEffect(() => {
@@ -57,7 +58,7 @@ export function Actions({ step, children }: { step: string; children?: Component
   );
 }
 
-/** The primary button of a card. Without `onClick`, it submits its form. */
+/** A card's primary button. Without `onClick`, it submits the form. */
 export function Primary({ onClick, children }: { onClick?: () => void; children: string }) {
   return (
     <Button variant="primary" {...(onClick ? { onClick } : { type: 'submit' })}>

@@ -1,5 +1,5 @@
-// What an agent asks, and the answers that are safe to offer. Nobody may allow what they haven't
-// seen in full.
+// Shows an agent's request and the decisions that are safe to offer. Allow is only available once
+// the whole input is visible.
 import { isGeneralPrompt } from '@aepkit/activity';
 import {
   ALWAYS_ALLOW,
@@ -28,13 +28,13 @@ import { type Part, toParts, truncateParts } from './parts.js';
 import { PreviewView } from './preview-view.js';
 import { mayDecide, toRealRequest } from './use-preview.js';
 
-/** The agent words its reason freely. A long one must not push the input away from the buttons. */
+/** The agent controls this text, and could use a long reason to push the input out of view. */
 const MAX_REASON_CHARS = 400;
 /** The form for a question that has neither options nor fields. */
 const FREE_TEXT = [{ id: 'text', label: 'Your answer', required: true }];
 const IN_TERMINAL = 'so it can’t be allowed from here. Review it in the terminal, or deny it.';
 
-/** Null if the collector has none, and undefined while that's unknown. */
+/** Undefined while loading, and null if the collector has no preview. */
 type MaybePreview = Preview | null | undefined;
 
 export function AgentRequest({
@@ -45,7 +45,7 @@ export function AgentRequest({
   preview: MaybePreview;
 }) {
   const [isExpanded, setExpanded] = useState(false);
-  // Offline, the buttons are off, and all of the input must still be readable.
+  // Expand automatically while offline, since the "Show more" button is disabled then.
   const isWhole = isExpanded || connection.value.hasFailed === true;
   const request = useMemo(() => toRealRequest(stored, preview), [stored, preview]);
   const all = useMemo(() => toParts(findBlocks(request, preview)), [request, preview]);
@@ -122,12 +122,12 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   if (offered.length === 0 && request.kind !== 'permission') {
     return <Fields fields={FREE_TEXT} blocks={[]} onSubmit={decide} />;
   }
-  // Only the collector that has the preview accepts a rule.
+  // A rule can only be saved through the collector that holds the preview.
   const rule = isFromHook && preview ? findRule(payload) : undefined;
   return <Options options={offered} {...{ isPlan, rule, more }} />;
 }
 
-/** Returns why this page can't show all of a request, so that it can only be denied. */
+/** Explains why a request can't be shown in full, in which case it can only be denied. */
 function findBlocker(stored: SessionRequest, preview: MaybePreview): string | undefined {
   const { kind, command, payload } = stored;
   if (kind !== 'permission') {
@@ -153,7 +153,7 @@ function findPrompt({ payload, text }: SessionRequest): string | undefined {
   return ownString(payload, 'prompt') ?? text ?? undefined;
 }
 
-/** Returns the preview of a permission prompt, or else the stored text. */
+/** Returns a permission prompt's preview, falling back to the stored text. */
 function findBlocks(request: SessionRequest, preview: MaybePreview): readonly Block[] {
   const isPermission = request.kind === 'permission';
   if (isPermission && preview && preview.blocks.length > 0) return preview.blocks;
@@ -169,7 +169,7 @@ interface PromptProps {
 
 function Prompt({ request, parts, hasForm }: PromptProps) {
   const text = parts.flatMap(({ shown }) => shown.map((line) => line.text)).join('\n');
-  // The form shows its labels, and the same words needn't appear twice.
+  // Skip a prompt that would only repeat the form's labels.
   const labels = readItems(request.payload?.fields).map(({ label }) => label);
   const addsNothing = text === labels[0] || isGeneralPrompt(text, request.agent);
   if (text === '' || (hasForm && labels.length > 0 && addsNothing)) return null;

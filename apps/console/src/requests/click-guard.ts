@@ -7,14 +7,14 @@ import { useListener } from '../ui/hooks.js';
 const GUARD_MS = 500;
 
 /**
- * Makes an element ignore clicks and keys for a moment after it appears, moves or changes size.
- * Spread `props` on it. `arm` starts that moment for any other reason.
+ * Makes an element briefly ignore clicks and keys after it appears, moves or resizes. Spread
+ * `props` on the element, and call `arm` to trigger the guard manually.
  */
 export function useClickGuard() {
   const ref = useRef<HTMLDivElement>(null);
   const state = useRef({ timer: 0, place: '', clickedAt: -Infinity }).current;
 
-  // The attribute is the state. It's set directly, because a render could come a frame too late.
+  // Set the attribute directly instead of through state, since a render could be a frame too late.
   const arm = useCallback(() => {
     ref.current?.setAttribute('aria-disabled', 'true');
     clearTimeout(state.timer);
@@ -27,7 +27,7 @@ export function useClickGuard() {
   }, [state]);
 
   useLayoutEffect(() => {
-    // Whatever pushes the element also resizes one of its ancestors.
+    // Any layout shift that moves the element also resizes one of its ancestors.
     const observer = new ResizeObserver(() => hasMoved() && arm());
     for (let box: Element | null = ref.current; box !== null; box = box.parentElement) {
       observer.observe(box);
@@ -38,7 +38,7 @@ export function useClickGuard() {
       clearTimeout(state.timer);
     };
   }, [arm, hasMoved, state]);
-  // Scrolling is the user's own doing. But a button that jumps to the card can put Allow under the
+  // Manual scrolling is safe, but a button that scrolls to the card could put Allow under the
   // second half of a double click.
   useListener('click', ({ timeStamp }) => {
     state.clickedAt = timeStamp;
@@ -46,8 +46,8 @@ export function useClickGuard() {
   useListener('scroll', ({ timeStamp }) => {
     if (hasMoved() && timeStamp - state.clickedAt < GUARD_MS) arm();
   });
-  // Another site can open this page below its own window, and close that window in the middle of a
-  // double click. So a page that nobody has used yet also ignores clicks when it gets the focus.
+  // Prevent double-clickjacking: another site can open this page behind its own window, then close
+  // that window between two clicks. So arm the guard when an untouched page gains focus.
   useListener('focus', ({ target }) => {
     if (target === window && !navigator.userActivation.hasBeenActive) arm();
   });
@@ -57,7 +57,7 @@ export function useClickGuard() {
     role: 'group',
     onClickCapture: ignoreIfArmed,
     onSubmitCapture: ignoreIfArmed,
-    // A held key must not press the button that appears next.
+    // Holding Enter must not press the button that appears next.
     onKeyDownCapture: (event: KeyboardEvent) => {
       if (event.repeat && event.key === 'Enter') event.preventDefault();
     },

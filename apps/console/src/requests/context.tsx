@@ -1,4 +1,4 @@
-// What led up to a request: the agent's last message and last command.
+// Shows the agent's last message and command, as context for its request.
 import { findToolAction } from '@aepkit/activity';
 import type { Call } from '@aepkit/api';
 
@@ -12,7 +12,7 @@ import { TestResult } from '../ui/work.js';
 const RECENT_ITEMS = 20;
 const MESSAGE_CHARS = 400;
 
-/** Returns the latest message, finished command and failed call of the turn that asks. */
+/** Returns the latest message, finished command and failed call in the request's turn. */
 export function useRecentWork({ sessionId, turn }: SessionRequest) {
   const input = isPaired() ? { sessionId, count: RECENT_ITEMS, chars: MESSAGE_CHARS } : undefined;
   const { data } = useLoad('GET /api/sessions/{sessionId}/conversation', input);

@@ -1,5 +1,4 @@
-// The questions of a request, one at a time. An agent can send any payload, so nothing in it is
-// trusted.
+// Shows a request's form one field at a time. The payload comes from the agent and is untrusted.
 import type { Block } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
@@ -13,10 +12,10 @@ import { MarkedText } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
 import { Actions, Primary } from './actions.js';
 
-/** An option of a request, a field of its form, or a choice in a field. */
+/** A request option, a form field, or one of a field's choices. */
 export type Item = Payload & { readonly id: string; readonly label: string };
 
-/** Returns the entries of a list that have an id. The id stands in for a missing label. */
+/** Parses an untrusted list, skipping entries without an id. The label defaults to the id. */
 export function readItems(list: unknown): Item[] {
   return (Array.isArray(list) ? list : []).flatMap((item: Payload | null) => {
     const id = ownString(item, 'id');
@@ -26,10 +25,10 @@ export function readItems(list: unknown): Item[] {
 
 interface FieldsProps {
   readonly fields: readonly Item[];
-  /** The blocks of the preview, which describe fields and choices. */
+  /** Preview blocks with the descriptions of fields and choices. */
   readonly blocks: readonly Block[];
   readonly onSubmit: (values: Payload) => void;
-  /** The options of a request that also has fields. */
+  /** Extra buttons, for a request that has options as well as fields. */
   readonly children?: ComponentChildren;
 }
 
@@ -37,7 +36,8 @@ export function Fields({ fields, blocks, onSubmit, children }: FieldsProps) {
   const [index, setIndex] = useState(0);
   const [isMissing, setMissing] = useState(false);
   const isLast = index === fields.length - 1;
-  // A browser can't require one of several checkboxes, or either a choice or free text.
+  // Validate by hand, since `required` can't express "at least one checkbox" or "a choice or free
+  // text".
   const submit = withValues((form) => {
     const field = fields[index];
     if (field?.required === true && readField(field, form) === undefined) setMissing(true);
@@ -93,7 +93,7 @@ function Description({ blocks, name }: { blocks: readonly Block[]; name: string 
   );
 }
 
-/** Without a prefix, an input with an id such as `parentNode` would replace that form property. */
+/** The prefix prevents DOM clobbering by a field id such as `parentNode`. */
 function inputName(id: string): string {
   return `field-${id}`;
 }
@@ -167,10 +167,10 @@ function Choices({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
   );
 }
 
-/** Returns the answer to a field. Undefined if it was left empty. */
+/** Returns a field's value, or undefined if it was left empty. */
 function readField({ id, type, multi, choices }: Item, form: FormData): unknown {
-  // An answer that equals the id of a choice means that choice (AEP-0006), so free text that equals
-  // such an id gets a trailing space.
+  // A value that matches a choice id selects that choice (AEP-0006), so add a trailing space to
+  // free text that happens to match one.
   const ids = readItems(choices).map((choice) => choice.id);
   const typed = form.getAll(`other-${id}`) as string[];
   const texts = typed.map((text) => (ids.includes(text) ? `${text} ` : text));

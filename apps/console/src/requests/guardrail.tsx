@@ -1,4 +1,4 @@
-// Why a guardrail holds a call. It has the answers of any other request, but none is primary.
+// The card for a call that a guardrail has paused. None of its buttons is primary.
 import {
   GUARDRAIL_OPTIONS,
   type GuardrailReason,

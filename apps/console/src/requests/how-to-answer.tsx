@@ -15,7 +15,7 @@ interface HowToAnswerProps {
 export function HowToAnswer({ request, reason }: HowToAnswerProps) {
   const words = describe(request, reason);
   if (words !== undefined) return <p class="how">{words}</p>;
-  // Only the agents that aepkit knows also ask in a terminal.
+  // Other programs may not have a terminal prompt to fall back on.
   if (!agents.value.has(request.agent)) return null;
   return (
     <p class="how not-phone">
@@ -45,7 +45,7 @@ function describe(request: SessionRequest, reason: GuardrailReason | undefined):
   );
 }
 
-/** Whether the agent has a setting that would let aepkit answer, and that setting seems off. */
+/** Whether the agent supports "Approve from here", but appears to have it turned off. */
 function couldHold({ agent, kind }: SessionRequest): boolean {
   const isOn = settled.value.some((each) => each.agent === agent && each.respondVia === 'control');
   return kind === 'permission' && agents.value.get(agent)?.needsHold === true && !isOn;

@@ -1,5 +1,4 @@
-// Allow, Deny and the other options of a request. An agent can send any payload, so nothing in it
-// is trusted.
+// The buttons for Allow, Deny and a request's other options, which are untrusted input.
 import { ACCEPT_EDITS, ALWAYS_ALLOW, formatRule, type Rule } from '@aepkit/preview';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
@@ -23,18 +22,17 @@ const PLAN_WORDS = {
   placeholder: 'Tell the agent what to change',
 };
 
-/** A choice that takes a second click. */
+/** The confirmation step for a choice that takes a second click. */
 type Step = 'note' | 'rule';
 
 interface OptionsProps {
-  /** The options that may be chosen now. */
   readonly options: readonly Item[];
   readonly isPlan: boolean;
   /** The rule behind "Always allow…", if it may be offered. */
   readonly rule: Rule | undefined;
-  /** The primary button while part of the input is folded away. */
+  /** The "Show more" button, which is primary while the input is truncated. */
   readonly more: { readonly label: string; readonly show: () => void } | undefined;
-  /** Buttons that come first. */
+  /** Extra buttons to show before the options. */
   readonly children?: ComponentChildren;
 }
 
@@ -84,7 +82,7 @@ function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
   const { options, isPlan, rule, more, children, onStep } = props;
   const { decide } = useCard();
   const words = isPlan ? PLAN_WORDS : CALL_WORDS;
-  // This button says all of its rule, so it needs no second step.
+  // This button's label spells out its rule, so it doesn't need a confirmation step.
   const acceptsEdits = isPlan && rule && formatRule(rule) === formatRule(ACCEPT_EDITS);
   return (
     <>
@@ -99,7 +97,7 @@ function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
             </Primary>
           );
         }
-        // At the capture level `metadata`, the label is the id.
+        // Hard-code "Deny", since labels aren't stored at the `metadata` capture level.
         return id === 'deny' && isPlan ? null : (
           <Button key={id} data-option={id} onClick={choose}>
             {id === 'deny' ? 'Deny' : visible(label)}
@@ -123,7 +121,7 @@ function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
   );
 }
 
-/** The agent's own rule, in full. */
+/** Shows exactly what the agent will save as a rule. */
 function RuleText({ patterns, scope }: Rule) {
   const { agent } = useCard();
   return (

@@ -1,21 +1,19 @@
-// Decides how much of a preview a card shows at first.
+// Truncates a preview to the size that a card shows initially.
 import type { Block } from '@aepkit/preview';
 import { type Line, toLines } from '@aepkit/preview/lines';
 import { formatCount } from '@aepkit/utils';
 
-/** A card shows this much, until a person asks for the rest. */
 const FIRST_LINES = 12;
 const FIRST_CHARS = 600;
 
-/** A block with its lines. */
+/** A preview block, split into lines. */
 export interface Part {
   readonly block: Block;
   readonly lines: readonly Line[];
-  /** The beginning of `lines` that is in view. */
+  /** The visible prefix of `lines`. */
   readonly shown: readonly Line[];
 }
 
-/** Returns the parts for blocks, with all their lines in view. */
 export function toParts(blocks: readonly Block[]): Part[] {
   return blocks.map((block) => {
     const lines = toLines(block);
@@ -23,7 +21,9 @@ export function toParts(blocks: readonly Block[]): Part[] {
   });
 }
 
-/** Returns the beginning of parts, and words for the rest: `19 more lines`. Undefined if none. */
+/**
+ * Returns the initially visible parts. If anything was cut, `rest` is a label like `19 more lines`.
+ */
 export function truncateParts(parts: readonly Part[]): {
   readonly parts: readonly Part[];
   readonly rest: string | undefined;
@@ -40,7 +40,7 @@ export function truncateParts(parts: readonly Part[]): {
       charsLeft -= line.text.length;
     }
     linesLeft -= Math.max(1, shown.length);
-    // A name is never cut, but a long one leaves less room for the next parts.
+    // Names are never truncated, but still count toward the budget.
     charsLeft -= part.block.name.length;
     taken.push({ ...part, shown });
   }
@@ -56,7 +56,7 @@ function measure(parts: readonly Part[]): Size {
   let lines = 0;
   let chars = 0;
   for (const { shown } of parts) {
-    // A deleted file has no lines, and must still count.
+    // Count at least one line, so that a hidden file deletion isn't overlooked.
     lines += Math.max(1, shown.length);
     for (const { text } of shown) chars += text.length;
   }
@@ -66,7 +66,7 @@ function measure(parts: readonly Part[]): Size {
 function describeRest(whole: Size, taken: Size): string | undefined {
   const lines = whole.lines - taken.lines;
   const chars = whole.chars - taken.chars;
-  // One more line can be very long, so then the characters count.
+  // A single line can be arbitrarily long, so report characters instead.
   if (lines <= 1 && chars > 0) return formatCount(chars, 'more character');
   return lines > 0 ? formatCount(lines, 'more line') : undefined;
 }

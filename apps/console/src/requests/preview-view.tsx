@@ -1,4 +1,4 @@
-// The input of a call: commands, files, plans and arguments.
+// Renders a call's input: commands, files, plans and arguments.
 import type { BlockType } from '@aepkit/preview';
 import type { Line } from '@aepkit/preview/lines';
 import type { ComponentType } from 'preact';
@@ -9,7 +9,7 @@ import { MarkedText } from '../ui/marked-text.js';
 import { LineCounts } from '../ui/work.js';
 import type { Part } from './parts.js';
 
-/** Says what happens to a file, if its lines don't. */
+/** Labels for the file operations that aren't obvious from the diff. */
 const FILE_TAGS: Partial<Record<BlockType, string>> = {
   create: 'New',
   delete: 'Will be deleted',
@@ -63,7 +63,7 @@ function count(lines: readonly Line[], type: Line['type']): number {
   return lines.filter((line) => line.type === type).length;
 }
 
-/** Shows the source of a plan until the script for Markdown has loaded, or if that fails. */
+/** Falls back to plain text while the Markdown renderer loads, or if it fails to. */
 function Plan({ text }: { text: string }) {
   const [{ View }, setView] = useState<{ View: ComponentType<{ text: string }> }>({
     View: MarkedText,

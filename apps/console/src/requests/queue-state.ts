@@ -1,4 +1,4 @@
-// Which requests are on screen, and in what order. An answered one keeps its place for a moment.
+// Tracks the requests on screen and their order. An answered request briefly keeps its place.
 import { QUIET_AFTER_MS } from '@aepkit/activity';
 import { ownString } from '@aepkit/utils';
 import { signal } from '@preact/signals';
@@ -13,35 +13,35 @@ import { describeResult } from './wording.js';
 /** How long an answered card shows its result. */
 const RESULT_MS = 2000;
 
-/** The place of one request. */
+/** A request's place in the queue. */
 export interface Slot {
   readonly key: string;
-  /** The request as it was last seen waiting, so that an answer doesn't change its card. */
+  /** The request as it was while still open, so that answering doesn't change its card. */
   readonly request: SessionRequest;
-  /** Undefined while the request waits. Otherwise, what became of it. */
+  /** The outcome to display, or undefined while the request is open. */
   readonly result: string | undefined;
-  /** Whether it waits, or was answered just now. Afterwards, only its row is left. */
+  /** Whether the request is open or was just answered. After that, its card collapses to a row. */
   readonly isActive: boolean;
 }
 
 interface Entry {
   readonly key: string;
   readonly request: SessionRequest;
-  /** When it stopped waiting, and when the agent confirmed that, by this browser's clock. */
+  /** When the request was answered and when the agent confirmed it, by the browser's clock. */
   readonly answeredAt?: number;
   readonly settledAt?: number;
 }
 
-/** The requests that this page has answered. A request never gets a second answer from here. */
+/** The requests that this page has answered, so that it never answers one twice. */
 const ownAnswers = new Set<string>();
-/** The collector scopes a key to its request and decision, so a page needs only one. */
+/** The collector scopes idempotency keys to a request and decision, so one per page is enough. */
 const IDEMPOTENCY_KEY = randomId();
 
 function identify({ sessionId, event }: SessionRequest): string {
   return `${sessionId} ${event}`;
 }
 
-/** Sends a decision, at most once. Rejects with ApiError, and another can be sent after that. */
+/** Sends at most one decision per request. If it rejects, the request can be answered again. */
 export async function decide(request: SessionRequest, decision: Payload): Promise<void> {
   const id = identify(request);
   if (ownAnswers.has(id)) return;
@@ -56,12 +56,12 @@ export async function decide(request: SessionRequest, decision: Payload): Promis
   }
 }
 
-/** Returns the requests of all sessions or of one, oldest first. */
+/** Returns the queue, oldest first, optionally limited to one session. */
 export function useSlots(sessionId?: number): Slot[] {
   const isWanted = (each: SessionRequest): boolean =>
     (sessionId ?? each.sessionId) === each.sessionId;
   const waiting = openRequests.value.filter(isWanted);
-  // An agent that stays silent must not fill the list with unconfirmed answers for good.
+  // Drop old unconfirmed decisions, or an unresponsive agent would clutter the list forever.
   const unconfirmed = sent.value.filter(
     (each) => isWanted(each) && minute.value - (each.settledAt ?? 0) < QUIET_AFTER_MS,
   );
@@ -88,7 +88,7 @@ export function useSlots(sessionId?: number): Slot[] {
   });
 }
 
-/** Known requests keep their order, and new ones follow. */
+/** Keeps existing entries in order, and appends new ones. */
 function updateEntries(
   known: readonly Entry[],
   waiting: readonly SessionRequest[],
@@ -98,7 +98,7 @@ function updateEntries(
   const unplaced = new Map(waiting.map((each) => [identify(each), each]));
   const unplacedSent = new Map(unconfirmed.map((each) => [identify(each), each]));
   const knownIds = new Set(known.map(({ request }) => identify(request)));
-  // After a deadline, the collector replaces a request with a copy, which takes over its place.
+  // When a request times out, the collector replaces it with a copy, which inherits its slot.
   const findCopy = ({ sessionId, event }: SessionRequest): SessionRequest | undefined =>
     [...unplaced.values()].find(
       (each) =>
@@ -126,7 +126,7 @@ function updateEntries(
   return entries;
 }
 
-/** Asks the oldest request on Now to take the focus. That card resets it. */
+/** Set to focus the oldest request on Now. The card resets it once it has focus. */
 export const reviewWanted = signal(false);
 
 export function reviewOldest(): void {

@@ -1,4 +1,4 @@
-// The open card of a request. It's the same on Now, in a session and in a phone's sheet.
+// The body of a request card, shared by Now, the session view and the phone sheet.
 import './request-body.css';
 
 import { isTrusted } from '@aepkit/access/principal';
@@ -28,14 +28,14 @@ interface RequestBodyProps {
   readonly header?: (title: string) => ComponentChildren;
   /** Adds the agent's last message and command, for a card outside its conversation. */
   readonly hasContext?: boolean;
-  /** Called with `create`, `replace` or `delete`, which only the preview can tell. */
+  /** Called with `create`, `replace` or `delete` once the preview reveals the file operation. */
   readonly onVerb?: (verb: string) => void;
-  /** One more action, after those of the request. */
+  /** An extra action to show after the request's own. */
   readonly children?: ComponentChildren;
 }
 
 export function RequestBody(props: RequestBodyProps) {
-  // A request that replaces another must inherit neither its preview nor its state.
+  // The key keeps a replacement request from inheriting its predecessor's preview or state.
   return (
     <Boundary key={props.slot.request.event} what="this request">
       <Body {...props} />
@@ -48,7 +48,7 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
   const guard = useClickGuard();
   const { run, isBusy, alert } = useAction();
   const [isSent, setSent] = useState(false);
-  // A permission prompt must never look like anything else.
+  // Check the kind, so that a permission prompt can't pose as a guardrail.
   const reason = request.kind === 'other' ? readGuardrailReason(request.payload) : undefined;
   const preview = usePreview(request, reason === undefined && mayDecide(request));
   const verb = findFileVerb(preview);
@@ -64,7 +64,7 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
     result,
     note: [children, <HowToAnswer request={request} reason={reason} />],
   };
-  // A loop's card has the last command already.
+  // The card for repeated failures already shows the last command.
   const showsContext = hasContext && reason?.rule !== 'failures';
   return (
     <OnCard value>

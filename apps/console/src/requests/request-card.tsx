@@ -1,4 +1,4 @@
-// A request with a header of its own: in a conversation, and as a sheet on phones.
+// Standalone request cards: inline in a conversation, or as a sheet on phones.
 import './request.css';
 
 import type { Session } from '@aepkit/api';

@@ -11,32 +11,29 @@ import { describeWant } from './wording.js';
 
 const RETRY_MS = 1000;
 
-/** Whether the agent takes a decision from this browser, rather than only from its terminal. */
+/** Whether the request can be answered from this browser, rather than only in the terminal. */
 export function mayDecide({ respondVia, expiresAt }: SessionRequest): boolean {
   return respondVia === 'control' && isPaired() && (expiresAt === null || now.value < expiresAt);
 }
 
-/**
- * Loads the preview of a request, if this browser may answer it. Returns null if the collector
- * has none, and undefined while that is unknown.
- */
+/** Loads a request's preview. Returns undefined until it has loaded, or null if there isn't one. */
 export function usePreview(request: SessionRequest, isWanted: boolean): Preview | null | undefined {
   const { session, event } = request;
   const found = useRef<Preview | undefined>(undefined);
-  // A program sends its preview after its request, and again after a restart, as hooks do.
+  // Keep polling, since a preview arrives after its request, and is resent after a restart.
   const isMissing = found.current === undefined && shownIn(request.payload) === 'preview';
   const { data, error } = useLoad(
     'GET /api/preview',
     isWanted && session !== undefined ? { session, event } : undefined,
     { revision: isMissing && Math.floor(now.value / RETRY_MS) },
   );
-  // The first one stays, so that the card never changes under the eyes of its reader.
+  // Keep the first preview, so that the card can't change while the user is reading it.
   found.current ??= data?.preview ?? undefined;
   const hasResponse = data !== undefined || error !== undefined;
   return found.current ?? (hasResponse ? null : undefined);
 }
 
-/** Returns a request with the unredacted text of its preview. */
+/** Replaces a request's redacted text with the original from its preview. */
 export function toRealRequest(
   stored: SessionRequest,
   preview: Preview | null | undefined,
@@ -60,7 +57,7 @@ export function findFileVerb(preview: Preview | null | undefined): string | unde
 
 const COMMAND_TITLE = 'Allow this command?';
 
-/** Returns the title of a card. Without a preview, only the tool's name says what it does. */
+/** Returns a card's title, falling back to the tool's name if there's no preview. */
 export function describeAction(
   request: SessionRequest,
   preview: Preview | null | undefined,

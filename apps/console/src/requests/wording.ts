@@ -1,4 +1,4 @@
-// The words for a request and for what became of it. Rows use them, so they load with the page.
+// Labels for requests and their outcomes. Now's rows use them, so they're in the initial bundle.
 import { computeOutcome, nameDecision } from '@aepkit/activity';
 import type { Request } from '@aepkit/api';
 
@@ -8,25 +8,25 @@ import { formatAge } from '../ui/format.js';
 
 export { describeWant } from '@aepkit/activity';
 
-/** Returns the time left to answer, as in `42s left`. Undefined without a running deadline. */
+/** Returns the time left to answer, such as `42s left`, or undefined if no deadline is pending. */
 export function describeDeadline({ expiresAt }: SessionRequest): string | undefined {
   const left = (expiresAt ?? 0) - now.value;
   return left > 0 ? `${formatAge(left)} left` : undefined;
 }
 
-/** Where a decision came from, by the name of its sender. */
+/** Where a decision was made, by client name. */
 const PLACES = new Map<string | null, string>([
   ['aep-cli', 'in the terminal'],
   ['aepkit-notification', 'from a notification'],
 ]);
 
-/** Returns who decided, as in `by kim`. Undefined if only one person uses the collector. */
+/** Returns who decided, such as `by kim`, or undefined on a single-user collector. */
 export function describeApprover({ approver }: Request): string | undefined {
   const name = approver === null ? undefined : team.value?.labelSender(approver);
   return name && `by ${name}`;
 }
 
-/** Returns what became of a request. Only what the agent has confirmed counts as a decision. */
+/** Describes a request's outcome. A decision is only reported once the agent has confirmed it. */
 export function describeResult(request: Request | undefined, isFromHere: boolean): string {
   const outcome = request && computeOutcome(request, now.value);
   if (outcome === 'sent') return 'Sending…';

@@ -1,4 +1,4 @@
-// The frame around every view, and the choice of the view.
+// The root component, which renders the shell and routes to the current view.
 import './shell.css';
 
 import type { ComponentType } from 'preact';
@@ -17,7 +17,7 @@ import { address, IS_DEMO } from './route.js';
 import { type Section, SECTIONS } from './sections.js';
 import { Sidebar } from './sidebar.js';
 
-// Only Now is part of the first load.
+// Only Now is in the initial bundle.
 const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
   '/': Now,
   '/sessions': lazy(async () => (await import('../views/sessions/sessions.js')).Sessions),
@@ -67,7 +67,7 @@ export function App() {
   );
 }
 
-/** Moves the focus to a new view, unless the view has placed it already. */
+/** Moves focus to the new view after navigation, unless the view has already focused something. */
 function useFocusAfterNavigation(pathname: string) {
   const main = useRef<HTMLElement>(null);
   const previous = useRef(pathname);

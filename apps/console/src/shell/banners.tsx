@@ -1,4 +1,4 @@
-// Bars above every view, which say why the page shows less than it could.
+// The banners above every view: connection status, pairing, notices and updates.
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 
@@ -14,7 +14,7 @@ import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
 import { TryDemo } from './try-demo.js';
 
-/** One more banner, from a script that loads on demand. */
+/** A slot for a banner from a lazy-loaded module. */
 export const extraBanner = signal<VNode>();
 
 export function Banners() {

@@ -10,7 +10,7 @@ import { Meter } from '../ui/marks.js';
 
 type Limit = AgentLimits['limits'][number];
 
-/** Before this part of a period has passed, its pace says too little about the rest. */
+/** The fraction of a limit's window that has to pass before we extrapolate from its usage. */
 const MIN_ELAPSED = 0.2;
 
 /** After its reset, a limit is unknown until the agent reports again. */
@@ -24,7 +24,7 @@ export function findTightest({ limits: all }: AgentLimits): Limit | undefined {
   return running.toSorted((a, b) => b.usedPercent - a.usedPercent)[0];
 }
 
-/** Returns when a limit fills up at the pace of its period so far, if that's before its reset. */
+/** Predicts when a limit will be reached at the current rate, unless it resets first. */
 function predictFull({ windowMs, usedPercent, resetsAt }: Limit, updatedAt: number) {
   const start = resetsAt - windowMs;
   const elapsed = updatedAt - start;

@@ -1,5 +1,5 @@
-// Draws attention to requests: in the tab, to screen readers, and with browser notifications. Those
-// also report a crash.
+// Announces new requests through the tab's title and icon, screen readers and browser
+// notifications. Crashes also trigger a notification.
 import { isTrusted } from '@aepkit/access/principal';
 import { effect, untracked } from '@preact/signals';
 
@@ -12,7 +12,7 @@ import { projectName } from '../ui/labels.js';
 import { pageTitle } from './page.js';
 import { go } from './route.js';
 
-/** A request that follows another this quickly isn't announced to screen readers. */
+/** The minimum interval between screen reader announcements. */
 const MIN_SPEECH_MS = 5000;
 /** The highest number that the tab's icon can show. */
 const MAX_ICON = 9;
@@ -42,7 +42,7 @@ export function announceRequests(): void {
   };
   effect(() => {
     if (!hasLoaded.value) return;
-    // Requests that were waiting before the page opened aren't news.
+    // Don't announce requests that were already waiting when the page opened.
     const added = openRequests.value.filter(({ event }) => known?.has(event) === false);
     known = new Set(openRequests.value.map(({ event }) => event));
     untracked(() => report(added));
@@ -60,7 +60,7 @@ export function announceRequests(): void {
   });
 }
 
-/** Returns `shop wants to edit a file`. */
+/** Returns a summary such as `shop wants to edit a file`. */
 function describe(request: SessionRequest): string {
   const project = sessions.value.get(request.sessionId)?.project;
   const { verb, object } = describeWant(request);

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** The dialog that's open above every view. */
+/** The global dialog that's currently open, if any. */
 export const overlay = signal<'palette' | 'keys'>();
 
 export function showOverlay(name: typeof overlay.value): void {

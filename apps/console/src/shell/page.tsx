@@ -1,9 +1,9 @@
-// The top of a view.
+// A view's header and tabs.
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 
-/** The name of the open view, for the browser's tab. */
+/** The current view's name, for the document title. */
 export const pageTitle = signal('');
 
 export function usePageTitle(title: string): void {
@@ -14,9 +14,9 @@ export function usePageTitle(title: string): void {
 
 interface PageHeaderProps {
   readonly title: string;
-  /** A few quiet words beside the title. */
+  /** Muted text beside the title. */
   readonly summary?: string | false | undefined;
-  /** Controls at the far end. */
+  /** Right-aligned controls. */
   readonly children?: ComponentChildren;
 }
 
@@ -42,7 +42,6 @@ function reveal(tab: HTMLElement | null): void {
   tab?.scrollIntoView({ block: 'nearest', inline: 'center' });
 }
 
-/** Links between the parts of a view, below its header. */
 export function Tabs<T>({ label, tabs, current }: TabsProps<T>) {
   return (
     <nav class="page-tabs tabs" aria-label={label}>

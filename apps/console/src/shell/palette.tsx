@@ -33,19 +33,18 @@ const MAX_PROJECTS = 3;
 const MAX_SETTINGS = 4;
 
 interface Command {
-  /** Unique among the commands. */
   readonly id: string;
   readonly content: ComponentChildren;
   /** A link to follow, or a function to run. */
   readonly action: string | (() => void);
-  /** Keeps the palette open, to say how it went. */
+  /** Keeps the palette open so that it can show the result. */
   readonly staysOpen?: boolean;
 }
 
 export function Palette({ onClose }: { onClose: () => void }) {
   const id = useId();
   const [text, setText] = useState('');
-  // Results arrive while the user is choosing, so the choice is a command and not a position.
+  // Track the selection by id, since late results can shift the indexes.
   const [chosen, setChosen] = useState<string>();
   const [isEntered, setEntered] = useState(false);
   const { groups, isLoading, note } = useGroups(text.trim());
@@ -60,7 +59,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
     if (typeof action === 'string') go(action);
     else action();
   };
-  // Someone who types fast and presses Enter means the best match, which may still be in flight.
+  // If Enter is pressed while results are loading, wait for them and run the best match.
   const isWaiting = isLoading && chosen === undefined;
   const current = useLatest(() => commands[index] && run(commands[index]));
   useLayoutEffect(() => {
@@ -153,7 +152,7 @@ function useGroups(text: string) {
   const open = (session: Session): Command => openSession(session, words);
   const asking = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
   const named = (all: readonly Named[]): Named[] => all.filter(({ name }) => matches(name));
-  // A name that starts with the text beats the sessions that merely contain it.
+  // Pages with a word that starts with the query rank above sessions.
   const places = named([...GO_TO, ...SETTINGS_PAGES]).filter(({ name }) =>
     ` ${name}`.toLowerCase().includes(` ${words[0] ?? ''}`),
   );
@@ -208,7 +207,7 @@ function useSessions(text: string, matches: (name: string) => boolean) {
   const numbered = useNumbered(text);
   const { data: { sessions: listed = [] } = {}, error, isStale } = list;
 
-  // Until the response is there, the sessions that the page knows are narrowed down.
+  // Filter the sessions that we already have until the response arrives.
   const known = [...listed, ...sessions.value.values()].filter(({ name }) => matches(name));
   const titled =
     isStale || title === undefined ? known.sort((a, b) => b.lastAt - a.lastAt) : listed;
@@ -220,7 +219,7 @@ function useSessions(text: string, matches: (name: string) => boolean) {
   };
 }
 
-/** Returns the session that a text such as `#12` names, as a list. Undefined while it loads. */
+/** Looks up a query like `#12`. Returns at most one session, or undefined while loading. */
 function useNumbered(text: string): readonly Session[] | undefined {
   const number = Number(/^#?([1-9]\d{0,8})$/.exec(text)?.[1]);
   const list = useLoad('GET /api/sessions', number ? { sessionId: [number] } : undefined);
@@ -264,7 +263,6 @@ const ACTIONS = [
   command(icons.keyboard, 'Keyboard shortcuts', () => showOverlay('keys')),
 ];
 
-/** Puts the words in bold. */
 function highlight(text: string, words: readonly string[]): ComponentChildren {
   if (words.length === 0) return visible(text);
   const escaped = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));

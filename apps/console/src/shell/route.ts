@@ -4,18 +4,15 @@ import { signal } from '@preact/signals';
 import { type QueryChanges, withQuery } from '../ui/format.js';
 
 /**
- * The URL of Now, with a trailing slash. Behind a proxy it can have a path, so links are relative
- * to it and never start with a slash: `sessions`, `s/1`, `./`.
+ * The page's base URL, with a trailing slash. It can include a path behind a proxy, so links are
+ * always relative to it: `sessions`, `s/1`, `./`.
  */
 export const ROOT = document.baseURI;
 
-/**
- * Whether this is the demo's build of the page. A static host can serve it, which knows nothing of
- * our paths, so it keeps them in the fragment: `#/s/1`.
- */
+/** Whether this is the demo build, which uses hash routing (`#/s/1`) to work on any static host. */
 export const IS_DEMO = import.meta.env.MODE === 'demo';
 
-/** The current path and query, without the path of {@link ROOT}. */
+/** The current URL, with the base path stripped. */
 export const address = signal(readAddress());
 
 function readAddress(): URL {
@@ -23,12 +20,11 @@ function readAddress(): URL {
   return new URL(location.origin + location.href.slice(ROOT.length - 1));
 }
 
-/** Returns the address at which the browser finds a link, such as `s/1`. */
+/** Converts a link such as `s/1` to a hash URL in the demo, and returns it unchanged otherwise. */
 export function toLocation(href: string): string {
   return IS_DEMO && !href.startsWith('#/') ? `#/${href.replace(/^\.\//, '')}` : href;
 }
 
-/** Returns a query parameter. */
 export function readQuery(name: string): string | undefined {
   return address.value.searchParams.get(name) ?? undefined;
 }
@@ -44,22 +40,21 @@ export function readNumber(name: string): number | undefined {
   return Number.isSafeInteger(value) && value > 0 ? value : undefined;
 }
 
-/** Returns the link to a session. */
 export function sessionHref(sessionId: number, query: QueryChanges = {}): string {
   return withQuery(`s/${sessionId}`, query);
 }
 
-/** Marks the history entries that `go` adds. From one of these, going back stays on this page. */
+/** Marks the history entries that `go` pushes, from which going back stays within the app. */
 const HAS_BACK = 'has-back';
 
-/** Navigates without loading the page again. */
+/** Navigates without a page load. */
 export function go(href: string, { replace = false } = {}): void {
   if (replace) history.replaceState(history.state, '', toLocation(href));
   else history.pushState(HAS_BACK, '', toLocation(href));
   address.value = readAddress();
 }
 
-/** Returns to the previous view, or to Now if the page was opened at this one. */
+/** Returns to the previous view, or to Now if there isn't one. */
 export function goBack(): void {
   if (history.state === HAS_BACK) history.back();
   else go('./', { replace: true });
@@ -71,7 +66,7 @@ export function setQuery(changes: QueryChanges): void {
   go(withQuery(`.${pathname}${search}`, changes), { replace: true });
 }
 
-/** Lets links and the browser's buttons navigate. A link with `data-replace` adds no entry. */
+/** Handles link clicks, Back and Forward. A link with `data-replace` replaces the history entry. */
 export function followLinks(): void {
   addEventListener('popstate', () => {
     address.value = readAddress();
@@ -81,7 +76,7 @@ export function followLinks(): void {
     const link = (event.target as Element).closest('a');
     const hasModifier = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
     if (link === null || event.defaultPrevented || event.button !== 0 || hasModifier) return;
-    // A link in an SVG has no `href` string.
+    // Read the attribute, since an SVG link's `href` property isn't a string.
     const href = link.getAttribute('href') ?? '';
     if (!new URL(href, ROOT).href.startsWith(ROOT) || link.matches('[download], [target]')) return;
 

@@ -1,4 +1,4 @@
-// The entries of the navigation. The sidebar, the palette and the number keys all read this table.
+// The main navigation, shared by the sidebar, the palette and the keyboard shortcuts.
 import * as icons from '../ui/icons.js';
 
 export const SECTIONS = [

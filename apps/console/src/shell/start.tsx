@@ -17,7 +17,7 @@ import { showOverlay } from './overlays.js';
 import { address, followLinks, go, goBack } from './route.js';
 import { SECTIONS } from './sections.js';
 
-/** Renders the page at once, and follows the source as soon as it's ready. */
+/** Renders the page immediately, and starts loading data once the source is ready. */
 export async function startPage(source: Source, ready: Promise<unknown>): Promise<void> {
   setSource(source);
 
@@ -35,7 +35,7 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
     },
   });
   announceRequests();
-  // index.html holds an empty frame, so that there is something to paint before this script runs.
+  // Remove the skeleton that index.html shows until this script runs.
   document.body.replaceChildren();
   render(
     <Boundary what="the page">

@@ -6,10 +6,10 @@ import { Dialog } from '../ui/dialog.js';
 import { visible } from '../ui/format.js';
 import { describeStop, useSteering, waitsForCall } from './use-steering.js';
 
-/** Asks before stopping from a row, a key or a phone, where a slip is likely. */
+/** Confirms a stop from a row, a shortcut or a phone, where it's easy to trigger by accident. */
 export function StopDialog({ session, onClose }: { session: Session; onClose: () => void }) {
   const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
-  // The dialog stays open if the next turn starts, but it isn't about that one.
+  // Pin the turn, so that a dialog left open can't stop the next one.
   const [turn] = useState(openTurn);
   const isOpen = turn !== undefined && turn === openTurn;
   const canStop = isOpen && abilities !== undefined && abilities.stop !== null;

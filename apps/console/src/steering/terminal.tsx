@@ -12,8 +12,8 @@ import { visible } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
 
 /**
- * `open` is undefined if the terminal is unknown. Render `feedback`, which says why it failed, or
- * how to attach to a pane that no window shows.
+ * `open` focuses the session's terminal, and is undefined if that's unknown. Callers must render
+ * `feedback`, which shows errors, or how to attach to a detached pane.
  */
 export function useTerminal(sessionId: number | undefined, revision?: unknown) {
   const refresh = { revision, pauseMs: 1000 };

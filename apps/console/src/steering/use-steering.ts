@@ -7,13 +7,12 @@ import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { useAction } from '../ui/action.js';
 
-/** The collector looks at terminals and servers for the answer, so do not ask often. */
+/** Reloads are throttled, because the collector has to probe terminals and servers each time. */
 const ABILITIES_RELOAD_MS = 3000;
 
-/** Result of {@link useSteering}. */
 export type Steering = ReturnType<typeof useSteering>;
 
-/** Returns what a session takes now, and `send`. `abilities` is undefined until it has loaded. */
+/** Loads the commands that a session currently accepts, and returns a function to send them. */
 export function useSteering(session: Session) {
   const { sessionId, state, turn, lastAt } = session;
   const input = isPaired() && state !== 'ended' ? { sessionId } : undefined;
@@ -21,7 +20,7 @@ export function useSteering(session: Session) {
   const { data } = useLoad('GET /api/sessions/{sessionId}/commands', input, repetition);
   const { run, isBusy, alert } = useAction();
 
-  /** Each command names its turn, so that a late click cannot hit the next one. */
+  /** Each command names its turn, so that a late click can't affect the next one. */
   const send = (command: 'stop' | 'pause' | 'resume', number: number, onSent?: () => void): void =>
     run(async () => {
       const body = { command, turn: number };
@@ -34,18 +33,17 @@ export function useSteering(session: Session) {
   return { abilities: input && data, openTurn, disabledReason, send, isBusy, alert };
 }
 
-/** Returns whether a stop has to wait for the call that runs. */
+/** Whether a stop has to wait for the running call to finish. */
 export function waitsForCall({ doing, phase }: Session, { stop }: Abilities): boolean {
   return stop === 'after-call' && doing !== null && phase?.name !== 'paused';
 }
 
-/** Returns whether an agent should have stopped by now. */
+/** Whether the agent should have confirmed its stop by now. */
 export function isOverdue({ phase }: Session, abilities: Abilities | undefined): boolean {
   const isLate = phase?.name === 'cancelling' && now.value - phase.since >= CONFIRM_WITHIN_MS;
   return isLate && abilities?.stop === 'now';
 }
 
-/** Returns what a stop will do. */
 export function describeStop(session: Session, abilities: Abilities): string {
   const rest = 'Changed files stay as they are, and the session stays open.';
   if (waitsForCall(session, abilities)) return `The running call finishes first. ${rest}`;

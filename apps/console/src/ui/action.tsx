@@ -3,12 +3,12 @@ import { useRef, useState } from 'preact/hooks';
 import { errorText } from '../data/source.js';
 
 /**
- * For work that a click starts. `run` starts it, unless earlier work is still in flight. `alert` is
- * a paragraph that says why it failed.
+ * Tracks an async user action. `run` starts it unless one is already in flight, and `alert` renders
+ * its error, if any.
  */
 export function useAction() {
   const [state, setState] = useState<{ isBusy: boolean; error?: string }>({ isBusy: false });
-  // Two clicks can come before the next render.
+  // Use a ref, since a second click can arrive before the next render.
   const isRunning = useRef(false);
 
   const run = (work: () => Promise<unknown>): void => {
@@ -34,7 +34,7 @@ export function useAction() {
   return { run, isBusy: state.isBusy, alert };
 }
 
-/** Returns an `onSubmit` handler that passes on the form's values, and stays on the page. */
+/** Returns an `onSubmit` handler that prevents navigation and passes on the form's values. */
 export function withValues(submit: (values: FormData) => void): (event: SubmitEvent) => void {
   return (event) => {
     event.preventDefault();
@@ -42,7 +42,7 @@ export function withValues(submit: (values: FormData) => void): (event: SubmitEv
   };
 }
 
-/** As the `ref` of an input, focuses it when it appears and selects its text. */
+/** A ref callback that focuses an input on mount and selects its text. */
 export function takeFocus(input: HTMLInputElement | null): void {
   input?.focus();
   input?.select();

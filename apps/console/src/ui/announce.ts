@@ -6,10 +6,13 @@ const SPOKEN_MS = 3000;
 export const announcement = signal('');
 let timer: ReturnType<typeof setTimeout> | undefined;
 
-/** Tells screen readers. Use it only for new requests, and for the results of a user's action. */
+/**
+ * Announces text to screen readers. Only use it for new requests and the results of user actions.
+ */
 export function announce(text: string): void {
   announcement.value = text;
-  // A screen reader speaks only when the text changes, and the same words may be needed again.
+  // Screen readers only speak when the text changes, so clear it in case the next message is the
+  // same.
   clearTimeout(timer);
   timer = setTimeout(() => {
     announcement.value = '';

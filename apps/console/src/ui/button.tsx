@@ -1,4 +1,3 @@
-// The three actions: primary, secondary and ghost. There is no fourth.
 import type { ButtonHTMLAttributes, ComponentChildren, Ref } from 'preact';
 
 import { announce } from './announce.js';
@@ -8,10 +7,14 @@ import { useFlash } from './hooks.js';
 import { Icon } from './icon.js';
 
 interface Look {
-  /** Default: `secondary`. A view, card or dialog has at most one `primary`. */
+  /**
+   * Use at most one `primary` per view, card or dialog.
+   *
+   * @defaultValue 'secondary'
+   */
   readonly variant?: 'primary' | 'secondary' | 'ghost' | undefined;
   readonly icon?: string | undefined;
-  /** The accessible name, if the content doesn't give it. An icon alone also gets a tooltip. */
+  /** Overrides the accessible name. It's also the tooltip of an icon-only button. */
   readonly label?: string | undefined;
   readonly class?: string | undefined;
   readonly children?: ComponentChildren;
@@ -31,7 +34,7 @@ function toAttributes({ variant = 'secondary', icon, label, class: name, childre
 type ButtonProps = Look &
   Omit<ButtonHTMLAttributes, keyof Look | 'ref'> & {
     readonly ref?: Ref<HTMLButtonElement>;
-    /** Disables the button, and says why. */
+    /** Disables the button, with this text as its tooltip. */
     readonly disabledReason?: string | undefined;
   };
 
@@ -47,7 +50,7 @@ export function Button(props: ButtonProps) {
   );
 }
 
-/** A link that looks like a button. With a `target`, it loads another page. */
+/** A link styled as a button. Setting `target` bypasses the router. */
 export function LinkButton({
   href,
   target,
@@ -57,7 +60,7 @@ export function LinkButton({
   return <a href={href} target={target} onClick={onClick} {...toAttributes(look)} />;
 }
 
-/** Copies a string, and says so for two seconds. */
+/** Copies text to the clipboard, and briefly shows the result as its label. */
 export function CopyButton({ text, children = 'Copy', ...look }: Look & { readonly text: string }) {
   const [result, flash] = useFlash<string>();
   const onClick = async (): Promise<void> => {
@@ -79,7 +82,7 @@ interface SegmentedProps<T> {
   readonly onChoose: (value: T) => void;
 }
 
-/** A few buttons, of which one is pressed. */
+/** A segmented control for choosing one of a few values. */
 export function Segmented<T>({ label, choices, value, onChoose }: SegmentedProps<T>) {
   return (
     <div class="segmented" role="group" aria-label={label}>
@@ -97,7 +100,7 @@ export function Segmented<T>({ label, choices, value, onChoose }: SegmentedProps
   );
 }
 
-/** A hint for a shortcut, unless that's turned off. It isn't part of its button's name. */
+/** A shortcut hint. It's hidden from screen readers, and when that shortcut is turned off. */
 export function Key({ children }: { children: ComponentChildren }) {
   const isSingle = typeof children === 'string' && /^[!-~]$/.test(children);
   return (

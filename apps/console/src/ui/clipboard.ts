@@ -1,8 +1,8 @@
-/** Returns whether it worked. Only local and encrypted pages get the clipboard. */
+/** Returns whether the text was copied. The clipboard is only available in secure contexts. */
 export async function copy(text: string | Promise<string>): Promise<boolean> {
   if (!isSecureContext) return false;
   try {
-    // Safari allows this only during the click, so it gets the text as a promise.
+    // Safari only allows writing during the click, so pass the promise instead of awaiting it.
     await navigator.clipboard.write([new ClipboardItem({ 'text/plain': text })]);
     return true;
   } catch {
@@ -10,7 +10,6 @@ export async function copy(text: string | Promise<string>): Promise<boolean> {
   }
 }
 
-/** Offers a string as a file to save. */
 export function download(name: string, type: string, text: string): void {
   const href = URL.createObjectURL(new Blob([text], { type }));
   Object.assign(document.createElement('a'), { href, download: name }).click();

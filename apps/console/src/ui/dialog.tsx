@@ -15,12 +15,12 @@ interface ModalProps {
 }
 
 /**
- * A modal box without a frame: centred, or a sheet on phones. It's open while it's rendered. Escape
- * and a click beside it ask to close it, and the focus then returns to where it was.
+ * A bare modal, shown as a bottom sheet on phones. It's open while mounted, calls `onClose` on
+ * Escape or a backdrop click, and restores focus when it's unmounted.
  */
 export function Modal({ label, class: name, onClose, children }: ModalProps) {
   const dialog = useRef<HTMLDialogElement>(null);
-  // Closing it on the way out fires `close` too, which must not count as a request to close.
+  // Unmounting also fires `close`, which shouldn't call `onClose` again.
   const isRemoved = useRef(false);
   useLayoutEffect(() => {
     const element = dialog.current;
@@ -28,7 +28,7 @@ export function Modal({ label, class: name, onClose, children }: ModalProps) {
     element?.showModal();
     return () => {
       isRemoved.current = true;
-      // After Escape, the browser has returned the focus, and it may have moved on since.
+      // After Escape, the browser has already restored focus, and the user may have moved it since.
       if (element?.open !== true) return;
       element.close();
       opener?.focus({ preventScroll: true });
@@ -66,9 +66,9 @@ export function Modal({ label, class: name, onClose, children }: ModalProps) {
 
 interface DialogProps extends Omit<ModalProps, 'label'> {
   readonly title: string;
-  /** The buttons that act. With them, the dialog also gets Cancel, which starts with the focus. */
+  /** Footer buttons. Passing any also adds a Cancel button, which gets the initial focus. */
   readonly actions?: ComponentChildren;
-  /** For work that closing the dialog doesn't cancel. */
+  /** Overrides "Cancel" when closing the dialog doesn't cancel anything. */
   readonly cancelLabel?: string;
 }
 

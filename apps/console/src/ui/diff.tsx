@@ -1,4 +1,4 @@
-// Lines of a file. Requests, Changes and exports share these, so nothing here reads live data.
+// The diff viewer. It's also used in HTML exports, so it must not read live data.
 import './diff.css';
 
 import { markText } from '@aepkit/preview';
@@ -13,11 +13,11 @@ import { MarkedText, OnCard } from './marked-text.js';
 import { Text } from './text.js';
 
 const SIGNS: Partial<Record<Line['type'], string>> = { added: '+', removed: '−' };
-/** Some grammars take quadratic time, so a long hunk is coloured in pieces. */
+/** Some grammars take quadratic time, so long hunks are highlighted in pieces. */
 const PIECE_LINES = 100;
 const REDACTION = /\[REDACTED:[^\]]*\]/;
 
-/** A path with its file name in bold. It wraps, and is never cut. */
+/** Shows a path with its file name in bold. Long paths wrap instead of being truncated. */
 export function FilePath({ path }: { path: string }) {
   const { folder, base } = splitPath(path);
   return (
@@ -32,13 +32,13 @@ export function FilePath({ path }: { path: string }) {
 
 interface DiffProps {
   readonly lines: readonly Line[];
-  /** Chooses the colours. */
+  /** Determines the language for highlighting. */
   readonly path: string;
-  /** Returns more attributes for the line with an index, and what goes below it. */
+  /** Returns extra attributes for a line, and content to render below it. */
   readonly annotate?: (index: number) => { attributes: object | false; below: ComponentChildren };
 }
 
-/** Lines with their numbers and signs, which copying leaves out. */
+/** Renders diff lines. Line numbers and signs are left out when the text is copied. */
 export function Diff({ lines, path, annotate }: DiffProps) {
   const language = /[^./\\]*$/.exec(path)?.[0].toLowerCase();
   const tokenize = useTokenizer(language);
@@ -49,7 +49,7 @@ export function Diff({ lines, path, annotate }: DiffProps) {
   );
   const width = highest === 0 ? '0px' : `${Math.max(3, String(highest).length) + 1.5}ch`;
   const hasOld = lines.some((line) => 'oldNumber' in line);
-  // Typing a comment renders the rows again, and Preact skips their content if it's the same.
+  // Memoized, because every keystroke in a comment re-renders the rows.
   const cells = useMemo(
     () => lines.map((line, index) => <Cells key={index} line={line} tokens={tokens?.get(line)} />),
     [lines, tokens],
@@ -86,7 +86,9 @@ function Cells({ line, tokens }: { line: Line; tokens: readonly Token[] | undefi
   );
 }
 
-/** Colours the old and the new side of each hunk separately, since each is code of its own. */
+/**
+ * Highlights each hunk's old and new sides separately, since interleaved they aren't valid code.
+ */
 function colour(lines: readonly Line[], tokenize: Tokenize): Map<Line, readonly Token[]> {
   const pieces: Line[][] = [[]];
   for (const line of lines) {
@@ -107,11 +109,11 @@ function colour(lines: readonly Line[], tokenize: Tokenize): Map<Line, readonly 
 function LineText({ line, tokens }: { line: Line; tokens: readonly Token[] | undefined }) {
   const { type, text, change, isRedacted } = line;
   const isOnCard = useContext(OnCard);
-  // Only the collector can mark text as hidden. On a card, the same characters are the agent's.
+  // Trust only the collector's flag, since an agent could write a redaction marker itself.
   if (isRedacted) return <Redacted text={text} />;
-  // Colours would draw the eye away from a suspicious character.
+  // Highlighting would distract from a suspicious character.
   const isSuspicious = isOnCard && markText(text).some((segment) => segment.type !== 'text');
-  // What people read must be the line itself, whatever a grammar makes of it.
+  // Only use the tokens if they reproduce the line exactly.
   const isExact = tokens?.map((token) => token.text).join('') === text;
   if (isSuspicious) return <MarkedText text={text} />;
 

@@ -1,14 +1,14 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-/** Returns a ref with the value of the latest render, for callbacks that outlive a render. */
+/** Returns a ref that always holds the latest value, for callbacks that outlive their render. */
 export function useLatest<T>(value: T): { readonly current: T } {
   const latest = useRef(value);
   latest.current = value;
   return latest;
 }
 
-/** Listens anywhere in the page, including to events that don't bubble, such as `scroll`. */
+/** Adds a capturing window listener, which also sees events that don't bubble, such as `scroll`. */
 export function useListener<Type extends keyof DocumentEventMap>(
   type: Type,
   listener: (event: DocumentEventMap[Type]) => void,
@@ -21,7 +21,7 @@ export function useListener<Type extends keyof DocumentEventMap>(
   }, [type, latest]);
 }
 
-/** Returns a value that goes back to undefined a while after it was set, such as "Copied". */
+/** Holds a transient value, such as "Copied", that resets shortly after it's set. */
 export function useFlash<T>(ms = 2000): [value: T | undefined, flash: (value: T) => void] {
   const [state, setState] = useState<{ value: T }>();
   useEffect(() => {
@@ -32,14 +32,14 @@ export function useFlash<T>(ms = 2000): [value: T | undefined, flash: (value: T)
   return [state?.value, (value) => setState({ value })];
 }
 
-/** Returns whether the pointer or the focus is in an element, and the props that find out. */
+/** Tracks whether an element is hovered or has keyboard focus. Spread `handlers` on the element. */
 export function useInUse() {
   const [hasPointer, setPointer] = useState(false);
   const [hasFocus, setFocus] = useState(false);
   const handlers = {
     onPointerEnter: () => setPointer(true),
     onPointerLeave: () => setPointer(false),
-    // A click leaves the focus behind, and that must not freeze a list for good.
+    // Ignore focus from a click, which would linger and freeze the list indefinitely.
     onFocusIn: ({ target }: FocusEvent) => setFocus((target as Element).matches(':focus-visible')),
     onFocusOut: ({ currentTarget, relatedTarget }: FocusEvent) =>
       setFocus((currentTarget as Element).contains(relatedTarget as Node | null)),
@@ -47,7 +47,7 @@ export function useInUse() {
   return { isInUse: hasPointer || hasFocus, handlers };
 }
 
-/** Returns `value`, or while `isHeld` the value from before the hold. */
+/** Returns `value`, but stops updating it while `isHeld` is true. */
 export function useHeld<T>(value: T, isHeld: boolean): T {
   const held = useRef(value);
   if (!isHeld) held.current = value;
@@ -64,7 +64,7 @@ function mediaSignal(query: string) {
   return matches;
 }
 
-/** The two breakpoints of the style sheets, for the few parts that change their markup. */
+/** These match the CSS breakpoints, for components whose markup depends on the width. */
 export const isPhone = mediaSignal('(width < 720px)');
 export const isNarrow = mediaSignal('(width < 1180px)');
 export const isTouch = mediaSignal('(pointer: coarse)');

@@ -4,7 +4,7 @@ import { classes } from './format.js';
 
 const drawn = new Map<string, readonly VNode[]>();
 
-/** The content security policy forbids `innerHTML`, so an icon's shapes become virtual nodes. */
+/** Parses an icon into virtual nodes, since the content security policy forbids `innerHTML`. */
 function toShapes(svg: string): readonly VNode[] {
   const shapes =
     drawn.get(svg) ??
@@ -17,9 +17,9 @@ function toShapes(svg: string): readonly VNode[] {
 }
 
 interface IconProps {
-  /** One of icons.ts. */
+  /** An export of icons.ts. */
   readonly svg: string;
-  /** Leave it out if the words beside the icon say the same. */
+  /** The accessible name. Omit it for decorative icons. */
   readonly label?: string | undefined;
   readonly class?: string | undefined;
 }

@@ -1,4 +1,4 @@
-// The Lucide icons that the page uses. Each ships only with the scripts that need it.
+// The Lucide icons that the page uses. Each is only bundled into the chunks that need it.
 export { default as arrowDown } from 'lucide-static/icons/arrow-down.svg?raw';
 export { default as arrowRight } from 'lucide-static/icons/arrow-right.svg?raw';
 export { default as arrowUp } from 'lucide-static/icons/arrow-up.svg?raw';

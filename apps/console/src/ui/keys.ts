@@ -8,7 +8,7 @@ import { useListener } from './hooks.js';
 /** Actions by `KeyboardEvent.key`. The prefix `Mod+` means Ctrl, or ⌘ on a Mac. */
 export type Keys = Readonly<Record<string, (() => void) | undefined>>;
 
-/** The name of the modifier, for hints. */
+/** The modifier key's label in shortcut hints. */
 export const MOD = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘' : 'Ctrl';
 
 const OVERLAY = 'dialog[open], [role=menu]';
@@ -20,7 +20,7 @@ export function useKeys(keys: Keys): void {
   useListener('keydown', (event) => runKey(keys, event));
 }
 
-/** Listens to the global shortcuts, and to the keys of lists and cards. */
+/** Registers the global shortcuts, along with keyboard handling for lists and cards. */
 export function listenForKeys(keys: Keys): void {
   const next = (): void => moveFocus(1);
   const previous = (): void => moveFocus(-1);
@@ -37,7 +37,7 @@ export function listenForKeys(keys: Keys): void {
   });
 }
 
-/** Returns the name of a key press, as {@link Keys} has it. */
+/** Returns a key press's name in the format that {@link Keys} uses. */
 export function nameKey({ key: typed, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): string {
   // Caps Lock must not turn the shortcuts off.
   const key = typed.length === 1 && !shiftKey ? typed.toLowerCase() : typed;
@@ -65,7 +65,9 @@ function pressPrimary(target: Element, event: KeyboardEvent): void {
   if (!event.repeat) scope.querySelector<HTMLElement>('[data-primary]')?.click();
 }
 
-/** At the edge of a row, moves the focus to that edge of the list. The browser does the rest. */
+/**
+ * When tabbing out of a row, jumps to the end of the list so that the browser tabs out of that too.
+ */
 function skipRestOfList(target: Element, isBackward: boolean): void {
   const row = target.closest('[data-list] > :is(li, tr)');
   const findEdge = (parent: Element | null | undefined) =>
@@ -80,7 +82,7 @@ function findVisible(parent: ParentNode | null | undefined, selector: string): H
   return all.filter((element) => element.checkVisibility());
 }
 
-/** Moves the focus by one row. If no row has it, the first one in view gets it. */
+/** Moves focus by one row, starting from the first visible row if none is focused. */
 export function moveFocus(step: 1 | -1): void {
   const rows = findVisible(document, '[data-row]');
   const index = rows.findIndex((row) => row === document.activeElement);

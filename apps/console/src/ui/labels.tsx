@@ -1,4 +1,4 @@
-// Projects and agents by their ids, with the names and colours that the collector has for them.
+// Labels for projects and agents, using the names and colors that the collector provides.
 import { agentName } from '../data/live.js';
 import { findProject } from '../data/projects.js';
 import { splitPath, visible } from './format.js';
@@ -17,7 +17,7 @@ export function ProjectLabel({ path }: { path: string | null }) {
   );
 }
 
-/** An agent's mark and name. Pass `isDecorative` if its name already stands beside it. */
+/** An agent's logo and name. Pass `isDecorative` to show only the logo. */
 export function Agent({ agent, isDecorative = false }: { agent: string; isDecorative?: boolean }) {
   const name = agentName(agent);
   const mark = <AgentMark agent={agent} name={name} />;

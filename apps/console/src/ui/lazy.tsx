@@ -4,7 +4,7 @@ import { useLayoutEffect } from 'preact/hooks';
 
 import { Failure } from './states.js';
 
-/** Returns a component whose script and styles load on first use, to keep the first load small. */
+/** Returns a component that loads its code and styles on first render. */
 export function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
 ): ComponentType<Props> {
@@ -23,7 +23,7 @@ export function lazy<Props extends object>(
     const { Component, error } = script.value;
     useLayoutEffect(() => void start(), []);
     if (Component !== undefined) return <Component {...props} />;
-    // Browsers remember a failed import, and an upgrade renames the script, so reload the page.
+    // Retry by reloading, since browsers cache failed imports and an upgrade renames the chunks.
     return <Failure what="this part of the page" error={error} reload={() => location.reload()} />;
   };
 }

@@ -4,10 +4,10 @@ import { useContext } from 'preact/hooks';
 
 import { Text } from './text.js';
 
-/** Whether a text is on a card, where a person decides about it. */
+/** True inside a request card, where the user makes a decision based on the text. */
 export const OnCard = createContext(false);
 
-/** Text from an agent. On a card, misleading characters are marked. */
+/** Renders agent text, highlighting misleading characters if it's on a request card. */
 export function MarkedText({ text }: { text: string }) {
   const segments: Segment[] = useContext(OnCard) ? markText(text) : [{ type: 'text', text }];
   return <>{segments.map(drawSegment)}</>;
@@ -22,7 +22,7 @@ function drawSegment({ type, text }: Segment) {
   );
 }
 
-/** An address from an agent. It is shown in full, and opens only if it is http or https. */
+/** Shows an untrusted URL in full. Only http and https URLs become links. */
 export function Address({ href }: { href: string }) {
   if (!/^https?:\/\//i.test(href)) return <MarkedText text={href} />;
   return (

@@ -1,4 +1,4 @@
-// Our own marks for states and agents. Each state has its own shape, so colour never works alone.
+// Icons for states and agents. Each state has its own shape, so nothing relies on color alone.
 import { findListState, LIST_STATE_NAMES } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import type { VNode } from 'preact';
@@ -14,7 +14,7 @@ export const STATE_NAMES = {
 } as const;
 export type State = keyof typeof STATE_NAMES;
 
-/** Returns the state of a session as people see it. Without a turn, it's `idle` or `ended`. */
+/** Returns the state to display for a session, which is `idle` or `ended` if it has no turns. */
 export function findState(session: Session): State {
   const state = findListState(session) ?? (session.state === 'ended' ? 'ended' : 'idle');
   return state === 'working' && session.phase?.name === 'paused' ? 'paused' : state;
@@ -28,7 +28,7 @@ const STATE_TONES: Partial<Record<State, string>> = {
   limited: 'bad',
 };
 
-/** Returns the class that colours the name of a state. */
+/** Returns the color class for a state's label. */
 export function findTone(state: State): string | undefined {
   return STATE_TONES[state];
 }
@@ -50,7 +50,7 @@ const SHAPES: Readonly<Record<State, readonly VNode[]>> = {
   ended: [RING],
 };
 
-/** Pass `isDecorative` if the name of the state stands beside it. */
+/** Pass `isDecorative` if the state's name is shown next to it. */
 export function StateMark({ state, isDecorative }: { state: State; isDecorative?: boolean }) {
   return (
     <svg class="state" data-state={state} viewBox="0 0 16 16" role="img" aria-hidden={isDecorative}>
@@ -60,7 +60,7 @@ export function StateMark({ state, isDecorative }: { state: State; isDecorative?
   );
 }
 
-/** An agent that agent-marks.json doesn't have gets its initial. */
+/** Falls back to the agent's initial if it isn't in agent-marks.json. */
 export function AgentMark({ agent, name }: { agent: string; name: string }) {
   const path = new Map(Object.entries(AGENT_MARKS)).get(agent);
   return (
@@ -76,7 +76,7 @@ export function AgentMark({ agent, name }: { agent: string; name: string }) {
   );
 }
 
-/** A bar beside a number that says the same. `percent` is from 0 to 100. */
+/** A decorative bar for a percentage that's also shown as text. */
 export function Meter({ percent, class: name }: { percent: number; class?: string | false }) {
   return <span class={classes('meter', name)} style={{ '--value': `${percent}%` }} />;
 }

@@ -16,12 +16,12 @@ const CloseMenu = createContext<() => void>(() => undefined);
 
 interface MenuProps {
   readonly label: string;
-  /** The props of the button that opens it. */
+  /** Props for the trigger button. */
   readonly button: ComponentProps<typeof Button>;
   readonly children: ComponentChildren;
 }
 
-/** A button and its menu, which is a sheet on phones. */
+/** A dropdown menu, shown as a bottom sheet on phones. */
 export function Menu({ label, button, children }: MenuProps) {
   const [isOpen, setOpen] = useState(false);
   const opener = useRef<HTMLButtonElement>(null);
@@ -98,7 +98,7 @@ function findNextItem(items: readonly HTMLElement[], key: string): HTMLElement |
 interface MenuItemProps {
   readonly icon?: string;
   readonly isDangerous?: boolean;
-  /** Makes it a checkbox, which leaves the menu open. */
+  /** Turns the item into a checkbox, which keeps the menu open when toggled. */
   readonly isChecked?: boolean;
   readonly disabledReason?: string | undefined;
   readonly onChoose: () => void;
@@ -119,7 +119,7 @@ export function MenuItem(props: MenuItemProps) {
       disabled={disabledReason !== undefined}
       title={disabledReason}
       onClick={() => {
-        // The menu closes first, so that a dialog can return the focus to its button.
+        // Close first, so that a dialog opened by this item restores focus to the menu button.
         if (!isCheckbox) close();
         onChoose();
       }}

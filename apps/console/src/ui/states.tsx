@@ -1,4 +1,4 @@
-// What a view shows in place of its content, and the bars above it.
+// Empty, loading and error states, and banners.
 import type { ComponentChildren } from 'preact';
 import { useErrorBoundary } from 'preact/hooks';
 
@@ -24,7 +24,7 @@ export function Empty({ title, action, children }: EmptyProps) {
   );
 }
 
-/** Still placeholders, which appear after 300 ms. */
+/** A static skeleton that appears after 300 ms. */
 export function Loading() {
   return (
     <div class="loading" role="progressbar" aria-label="Loading">
@@ -42,7 +42,7 @@ interface FailureProps {
   readonly reload: () => unknown;
 }
 
-/** Says what failed and why. Without an error, it renders nothing. */
+/** Shows a load error with a retry button, or nothing if there's no error. */
 export function Failure({ what, error, reload }: FailureProps) {
   if (error === undefined) return null;
   const retry = <Button onClick={() => void reload()}>Try again</Button>;
@@ -55,7 +55,7 @@ export function Failure({ what, error, reload }: FailureProps) {
   );
 }
 
-/** Keeps an error in rendering its children from freezing the rest of the page. */
+/** An error boundary, which keeps a render error from freezing the rest of the page. */
 export function Boundary({ what, children }: { what: string; children: ComponentChildren }) {
   const [error, reset] = useErrorBoundary((thrown) => reportError(thrown)) as [
     error: unknown,
@@ -74,7 +74,7 @@ interface AwaitProps<T> {
   readonly children: (data: T) => ComponentChildren;
 }
 
-/** Renders loaded data, or else its placeholder or error. If a refresh fails, the data stays. */
+/** Renders the data, a skeleton or an error. Existing data stays visible if a refresh fails. */
 export function Await<T>({ what, loaded, children }: AwaitProps<T>) {
   const { data, error, isStale } = loaded;
   if (error !== undefined && isStale) return <Failure what={what} {...loaded} />;
@@ -83,15 +83,18 @@ export function Await<T>({ what, loaded, children }: AwaitProps<T>) {
 
 interface BannerProps {
   readonly icon: string;
-  /** `group` is for a bar that changes too often to be read out. Default: `status`. */
+  /**
+   * Use `group` for a banner that changes too often to be announced.
+   *
+   * @defaultValue 'status'
+   */
   readonly role?: 'status' | 'alert' | 'group';
-  /** Blue, for work in progress. */
+  /** Tints the banner blue to indicate work in progress. */
   readonly isActive?: boolean;
   readonly action?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-/** A bar across the view. */
 export function Banner({ icon, role = 'status', isActive, action, children }: BannerProps) {
   return (
     <div class={classes('banner', isActive && 'active')} role={role}>

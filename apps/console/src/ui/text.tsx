@@ -1,4 +1,4 @@
-// Shows text of agents, which is untrusted and can be very long.
+// Renders agent text, which is untrusted and can be very long.
 import { toPlainText } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 import type { VNode } from 'preact';
@@ -7,18 +7,14 @@ import { useState } from 'preact/hooks';
 import { Button } from './button.js';
 import { visible } from './format.js';
 
-/**
- * Size of the first page of an output, and of each further one. Characters are limited too, because
- * one line can have a megabyte.
- */
+/** Page sizes for long output. Characters are capped too, since one line can be a megabyte long. */
 const FIRST_PAGE = { lines: 30, chars: 4000 };
 const NEXT_PAGE = { lines: 500, chars: 60_000 };
 const LONG_WORD = /(\S{400})/;
-/** Lines that say what went wrong. */
 const ERROR_LINE = /^([ \t]*(?:\w*error|fatal|panic)\b.*)/im;
-/** No row is wide enough for more characters. */
+/** More than fits in any row. */
 const LINE_CHARS = 300;
-/** Marks and the paths of links take up room that the line doesn't need. */
+/** Allows for the Markdown syntax and link targets that get stripped. */
 const SOURCE_CHARS = 1000;
 
 interface Drawers {
@@ -26,10 +22,7 @@ interface Drawers {
   readonly between: (part: string) => VNode | string;
 }
 
-/**
- * Splits a string by a pattern with one group. Draws the matches of the group in one way, and the
- * text between them in another.
- */
+/** Renders a pattern's matches and the text between them. The pattern needs one capture group. */
 function split(text: string, pattern: RegExp, draw: Drawers): VNode {
   const parts = text.split(pattern);
   return (
@@ -42,8 +35,8 @@ function plainText(text: string): VNode {
 }
 
 /**
- * Any text of an agent. Long words can break: without that, browsers need half a minute for a line
- * of 200,000 characters.
+ * Renders agent text with break opportunities in very long words. Without them, browsers take half
+ * a minute to lay out a 200,000-character line.
  */
 export function Text({ text }: { text: string }) {
   const match = (word: string): VNode => (
@@ -55,13 +48,12 @@ export function Text({ text }: { text: string }) {
   return split(visible(text), LONG_WORD, { match, between: (part) => part });
 }
 
-/** The size of a part of a text. */
 export interface Size {
   readonly lines: number;
   readonly chars: number;
 }
 
-/** Returns how much of a text is shown after some clicks on {@link More}. */
+/** Returns how much text to show after {@link More} has been clicked this many times. */
 export function sizeAfter(clicks: number, first: Size): Size {
   return {
     lines: first.lines + clicks * NEXT_PAGE.lines,
@@ -69,24 +61,22 @@ export function sizeAfter(clicks: number, first: Size): Size {
   };
 }
 
-/** Returns the beginning of a string, up to a size. */
 export function truncate(text: string, { lines, chars }: Size): string {
   return text.slice(0, chars).split('\n', lines).join('\n');
 }
 
 interface MoreProps {
   readonly rest: string;
-  /** Number of characters after `rest` that are not loaded. Default: 0. */
+  /** The number of characters beyond `rest` that haven't been loaded. */
   readonly missing?: number;
   readonly onClick: () => void;
 }
 
-/** The button for the rest of a string: `Show 36 more lines`. */
+/** The button that reveals truncated text, such as `Show 36 more lines`. */
 export function More({ rest, missing = 0, onClick }: MoreProps) {
   const chars = rest.length + missing;
   if (chars === 0) return null;
-  // If at most one more line follows, the button counts characters, because that line can be very
-  // long.
+  // Report characters unless we know that several lines remain, since one line can be very long.
   const lines = missing > 0 ? 0 : rest.split('\n').length - 1;
   return (
     <Button variant="ghost" onClick={onClick}>
@@ -95,7 +85,7 @@ export function More({ rest, missing = 0, onClick }: MoreProps) {
   );
 }
 
-/** Input or output of a call, in pages. Lines that report an error are marked. */
+/** Shows a call's input or output a page at a time, with error lines highlighted. */
 export function Output({ text }: { text: string }) {
   const [pages, setPages] = useState(0);
   const shown = truncate(text, sizeAfter(pages, FIRST_PAGE));
@@ -112,8 +102,8 @@ function errorLine(line: string): VNode {
 }
 
 /**
- * Returns the beginning of Markdown as one line without its marks, for rows in lists. It needs no
- * parser, which the first view could not afford.
+ * Reduces Markdown to one line of plain text for list rows. It avoids the Markdown parser, which is
+ * too large for the initial bundle.
  */
 export function toPlainLine(markdown: string): string {
   return visible(toPlainText(markdown.slice(0, SOURCE_CHARS)).slice(0, LINE_CHARS));

@@ -7,9 +7,9 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { clamp } from './format.js';
 import { useLatest, useListener } from './hooks.js';
 
-/** Rows above and below the visible ones, so that a short scroll needs no render. */
+/** Extra rows rendered on each side of the viewport, so that short scrolls don't re-render. */
 const OVERSCAN = 16;
-/** Browsers can't lay out much taller elements. In a longer list, rows outrun the scrollbar. */
+/** Browsers can't lay out much taller elements, so longer lists scale their scroll position. */
 const MAX_PX = 8_000_000;
 
 interface VirtualListProps {
@@ -57,7 +57,8 @@ export function VirtualList(props: VirtualListProps) {
         : [from - OVERSCAN, to + OVERSCAN],
     );
   };
-  // Content above can move the list. Only a changed state renders again, so this doesn't loop.
+  // Measure after every render, since content above can move the list. Unchanged state ends the
+  // loop.
   useEffect(measure);
   useListener('scroll', measure);
   useListener('resize', measure);
@@ -78,7 +79,7 @@ export function VirtualList(props: VirtualListProps) {
   for (let index = Math.max(0, first); index <= Math.min(total - 1, last); index += 1) {
     shown.add(index);
   }
-  // The keyboard must not lose its place when the list scrolls.
+  // Keep the focused row mounted, so that scrolling doesn't lose keyboard focus.
   if (focused !== undefined && focused < total) shown.add(focused);
   return (
     <ol

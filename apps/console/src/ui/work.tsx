@@ -1,4 +1,4 @@
-// What came of a session or turn: tests and changed lines. Unknown facts are left out.
+// Test results and line counts. Each component renders nothing if its data is unknown.
 import type { Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
@@ -46,7 +46,7 @@ interface LineCountsProps {
   readonly linesRemoved: number | null;
 }
 
-/** `+19 −4`. */
+/** Shows added and removed lines, such as `+19 −4`. */
 export function LineCounts({ linesAdded, linesRemoved }: LineCountsProps) {
   if (!linesAdded && !linesRemoved) return null;
   return (

@@ -1,4 +1,4 @@
-// The agents of the demo, and their usage limits.
+// The demo's agents and their usage limits.
 import type { KnownAgent, Limits } from '@aepkit/api';
 
 export const CLAUDE = { agent: 'claude-code', title: 'Claude Code', model: 'claude-opus-4-5' };

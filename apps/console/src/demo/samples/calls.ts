@@ -61,7 +61,7 @@ export function edit(file: string, line: number, ...lines: readonly string[]): C
   };
 }
 
-/** A task list, of which the first `done` are completed and the next is in progress. */
+/** Updates a task list so that the first `done` tasks are completed and the next is in progress. */
 export function tasks(names: readonly string[], done: number): Call {
   const todos = names.map((content, index) => {
     if (index === done) return { content, status: 'in_progress' };

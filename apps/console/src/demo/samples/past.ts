@@ -3,7 +3,7 @@ import { type Call, Script } from '../script.js';
 import { CLAUDE, CODEX, OPENCODE } from './agents.js';
 import { commit, edit, failing, grep, read, run, tests } from './calls.js';
 
-/** The slow command of each project, and the way in which it keeps failing. */
+/** Each project's slow command, its duration in seconds, and its recurring error. */
 const COMMANDS = {
   shop: ['npm run e2e', 95, 'Error: connect ECONNREFUSED 127.0.0.1:5432'],
   'payments-api': ['npm run migrate', 40, 'error: lock timeout on table "refunds"'],
@@ -53,7 +53,7 @@ export function createPastSessions(): Script[] {
   return WORK.map(createSession).reverse();
 }
 
-/** The index varies the sessions. */
+/** Derives timings, sizes and outcomes from the index, so the sessions vary deterministically. */
 function createSession(
   [project, branch, title, file, before, after, summary]: Work,
   index: number,

@@ -289,7 +289,7 @@ function rateLimit(): Script {
 
 const SCREENS = ['Orders', 'Cart', 'Search', 'Product', 'Account', 'Returns', 'Wishlist', 'Help'];
 
-/** This one takes a step every few seconds. */
+/** Takes a step every few seconds, so that the demo looks live. */
 function offline(): Script {
   const plan = SCREENS.map((screen) => `Cache the ${screen} screen`);
   const script = new Script({

@@ -90,7 +90,7 @@ export function Events() {
               if (entries.length === 0) {
                 return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;
               }
-              // A filter leaves holes on purpose.
+              // Gaps are expected when filtering, so don't flag them.
               const rows = filter === undefined && !feed.isStale ? withGaps(entries) : entries;
               return (
                 <>
@@ -145,7 +145,10 @@ function Older() {
   );
 }
 
-/** Holds the list still, and counts what has arrived meanwhile. A new filter applies at once. */
+/**
+ * Freezes the list while it's paused or in use, and counts new arrivals. A new filter still
+ * applies.
+ */
 function useShown(latest: Feed | undefined, isInUse: boolean, isPaused: boolean) {
   const shown = useRef(latest);
   const findTop = (feed: Feed | undefined): number => feed?.entries[0]?.key ?? 0;
@@ -154,10 +157,10 @@ function useShown(latest: Feed | undefined, isInUse: boolean, isPaused: boolean)
   return { shown: shown.current, waiting: findTop(latest) - findTop(shown.current) };
 }
 
-/** `given` is the filter in the URL, and `filter` the same if it's valid. */
+/** `given` is the raw filter from the URL, and `filter` is only set if that's valid. */
 function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | undefined>) {
   const id = useId();
-  // A draft counts only as long as the URL is the one that it has left behind.
+  // Discard the draft if something else changes the URL's filter.
   const [draft, setDraft] = useState({ text: given, given });
   const text = draft.given === given ? draft.text : given;
   const problem = findProblem(text);
@@ -200,7 +203,7 @@ function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | u
   );
 }
 
-/** Returns the subject and the simple members of the payload. */
+/** Summarizes an Event as its subject and its payload's primitive fields. */
 function summarize({ subject, data = {} }: AepEvent): string {
   const members = Object.entries(data).flatMap(([name, value]) =>
     typeof value === 'object' ? [] : `${name}: ${value}`,

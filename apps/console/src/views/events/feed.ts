@@ -1,5 +1,5 @@
-// Follows the collector's log. The stream that all tabs share says when the log has grown, so this
-// view needs no connection of its own, and sends no requests while nothing happens.
+// Tails the collector's log. The shared change stream signals when the log has grown, so this view
+// doesn't need to poll or open its own connection.
 import type { AepEvent } from '@aepkit/envelope';
 import { useMemo } from 'preact/hooks';
 
@@ -9,30 +9,28 @@ import { api } from '../../data/source.js';
 import { formatNumber } from '../../ui/format.js';
 import { useHeld } from '../../ui/hooks.js';
 
-/** The list keeps this many entries. */
 const MAX_ENTRIES = 1000;
-/** It starts with at least this many, if it finds them among the latest {@link MAX_SEARCHED}. */
+/** The initial load looks for this many matches among the last {@link MAX_SEARCHED} Events. */
 const FIRST_ENTRIES = 200;
 const MAX_SEARCHED = 100_000;
 const UPDATE_MS = 250;
 
 interface Stored {
-  /** Keys grow with the order of the log. */
+  /** Increases in log order. */
   readonly key: number;
   readonly event: AepEvent;
   readonly json: string;
 }
 
-/** An Event, or a gap. */
 export type Entry = Stored | { readonly key: number; readonly gap: string };
 
 export interface Feed {
   readonly key: string;
-  /** The latest first. */
+  /** Newest first. */
   readonly entries: readonly Entry[];
   /** The offset up to which the log has been read. */
   readonly through: number;
-  /** Whether the log has older Events that weren't looked at. */
+  /** Whether the log has Events older than those that were searched or kept. */
   readonly hasOlder: boolean;
 }
 
@@ -44,7 +42,7 @@ export function useFeed(filter: string | undefined, isPaused: boolean) {
     const feed = await (latest.feed ? readNew(latest.feed, filter) : readLatest(key, filter));
     return Object.assign(latest, { feed }).feed;
   };
-  // Every message of the stream makes a new map, even if no session has changed.
+  // Every stream message replaces this map, even if no session has changed.
   const revision = useHeld(sessions.value, isPaused);
   return useResource(key, load, { revision, pauseMs: UPDATE_MS });
 }
@@ -114,7 +112,7 @@ function append(entries: readonly Entry[], lines: readonly string[]): Entry[] {
  * has no holes (AEP-0001). An Event that arrives late closes its gap.
  */
 export function withGaps(entries: readonly Entry[]): Entry[] {
-  // What was skipped isn't missing, so only the Events since then are compared.
+  // Only check the Events since the last skip, because skipped ones aren't really missing.
   const skip = entries.findIndex((entry) => 'gap' in entry);
   const compared = entries
     .slice(0, skip < 0 ? undefined : skip)

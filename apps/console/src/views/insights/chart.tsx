@@ -1,13 +1,13 @@
-// Stacked bars by day. The chart is one tab stop: the arrow keys choose a bar, and Enter opens it.
+// A stacked bar chart by day. It's a single tab stop: arrow keys select a bar, and Enter opens it.
 import { useState } from 'preact/hooks';
 
 import { minute } from '../../data/live.js';
 import { go } from '../../shell/route.js';
 import { clamp, classes, formatDate } from '../../ui/format.js';
 
-/** With more days than this, a bar covers several weeks. */
+/** Longer periods are grouped into bars of one or more weeks. */
 const MAX_BARS = 92;
-/** A remainder of floating-point subtraction gets no part of a bar. */
+/** Values below this are floating-point noise, and aren't drawn. */
 const NEGLIGIBLE = 1e-6;
 const TICKS = 4;
 const DATE_LABELS = 5;

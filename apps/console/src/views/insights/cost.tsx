@@ -21,7 +21,7 @@ type Grouping = keyof typeof GROUPINGS;
 interface Row {
   readonly name: string;
   readonly color?: number | undefined;
-  /** There are more projects than colours, and a chart has to tell two with the same one apart. */
+  /** Distinguishes two projects that share a color, since the palette is limited. */
   readonly isPale?: boolean;
   readonly cost: Cost;
   readonly previous: Cost | null;
@@ -36,7 +36,7 @@ export function CostSection({ data }: { data: Insights }) {
   const grouping = hasProjects ? readChoice('by', ['project', 'model', 'branch']) : 'model';
   const { rows: named, others } = data.cost[GROUPINGS[grouping].table];
   const [shown, more] = useMoreRows(data, 'cost', others?.groups ?? 0);
-  // The chart still has the further rows as one series, so they share its colour.
+  // The chart still lumps the expanded rows into "others", so give them that color.
   const rows = toRows(shown.cost, grouping).map((row, index) =>
     index < named.length ? row : { ...row, color: undefined, isPale: false },
   );
@@ -135,7 +135,7 @@ function nameRow({ project, branch, model }: CostFinding, grouping: Grouping): s
   return grouping === 'branch' && branch !== null ? `${name} · ${visible(branch)}` : name;
 }
 
-/** Returns a whole percentage. Undefined if there's nothing to compare with. */
+/** Returns the change as a rounded percentage, or undefined if there's no baseline. */
 function findChange({ usd }: Cost, previous: Cost | null): number | undefined {
   return usd !== null && previous?.usd ? Math.round(100 * (usd / previous.usd - 1)) : undefined;
 }

@@ -1,4 +1,4 @@
-// The sections that are a table alone.
+// The table-only sections of Insights: failures, slow commands and cache misses.
 import type { FailureFinding, Insights } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 

@@ -1,4 +1,4 @@
-// A section is a heading, one sentence with the finding, and the evidence.
+// Building blocks for Insights. Each section has a heading, a one-line finding and its evidence.
 import type { Insights } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 import { useId } from 'preact/hooks';
@@ -23,9 +23,9 @@ export function toSessions(
 }
 
 /**
- * Returns the report to take a section's rows from, and the button that shows the rest of them.
+ * Returns the report to display, which has more rows once expanded, and the "Show more" button.
  *
- * @param hidden the number of rows that `data` lacks
+ * @param hidden how many of the section's rows `data` omits
  */
 export function useMoreRows(data: Insights, section: string, hidden: number) {
   const isOpen = hidden > 0 && showsMore(section);
@@ -78,8 +78,8 @@ interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
   /**
-   * `text` is aligned left. `bar` and `extra` are left out on phones. `bar` and `action` show no
-   * title. Default: a number.
+   * Omit it for a right-aligned number. `text` is left-aligned, `bar` and `extra` are hidden on
+   * phones, and `bar` and `action` have no visible title.
    */
   readonly kind?: 'text' | 'bar' | 'extra' | 'action';
 }
@@ -87,10 +87,10 @@ interface Column<Row> {
 interface TableProps<Row> {
   readonly label: string;
   readonly rows: readonly Row[];
-  /** The first column names the row, and is its link. */
+  /** The first column is the row header, and holds the link. */
   readonly columns: readonly Column<Row>[];
   readonly href: (row: Row) => string | undefined;
-  /** A tooltip, for text that a cell may have to cut. */
+  /** A tooltip for text that may be truncated. */
   readonly title?: (row: Row) => string;
   readonly class?: string;
 }

@@ -33,7 +33,7 @@ export function Waiting({ data }: { data: Insights }) {
       .{medianMs !== null && ` You usually answer in ${formatDuration(medianMs)}.`}
     </>
   );
-  // The ticks of the axis are round numbers of this unit.
+  // Pick the unit that gives round axis ticks.
   const longest = Math.max(...days.map((day) => day.waitedMs));
   const unit = [HOUR_MS, MINUTE_MS].find((each) => longest > 2 * each) ?? 1000;
   const format = (units: number): string => formatDuration(units * unit);

@@ -11,7 +11,7 @@ import { Empty } from '../../ui/states.js';
 /** A newcomer may have sent a few Events by hand before opening the page. */
 const MAX_TRIAL_SESSIONS = 10;
 
-/** No agent is doing anything. If none ever has, the owner is taken to the first run. */
+/** Now's empty state. It redirects to the welcome screen if no agent has been set up yet. */
 export function AllClear({ isEmpty }: { isEmpty: boolean }) {
   const mayBeNew = isPaired() && !preferences.value.isWelcomed && preferences.value.person === '';
   const { data: isNew, error } = useResource(mayBeNew ? 'new' : undefined, checkIfNew);

@@ -1,4 +1,4 @@
-// Now: what needs you, whose turn it is, and what's working.
+// The Now view, which groups current sessions into Needs you, Your turn and Working.
 import './now.css';
 
 import { findGroup } from '@aepkit/activity';
@@ -64,7 +64,7 @@ export function Now() {
   );
 }
 
-/** Sorts the sessions that have no request. While `isHeld`, each row keeps its group and place. */
+/** Groups and sorts the sessions without a request. Rows don't move while `isHeld` is true. */
 function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
   // `minute` is rounded up, so that no session stays longer than it should.
   const groups = Map.groupBy(sessions.value.values(), (session) => {
@@ -89,7 +89,7 @@ function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
   const update = (group: keyof typeof latest): Session[] => {
     const kept = held[group].flatMap((before) => {
       const session = sessions.value.get(before.sessionId) ?? before;
-      // A row that you dismiss leaves at once.
+      // Remove a dismissed row immediately, even while the list is held.
       return session.seenAt > before.seenAt && !findGroup(session, minute.value) ? [] : session;
     });
     const added = latest[group].filter(({ sessionId }) => !placed.has(sessionId));

@@ -1,4 +1,4 @@
-// The group "Needs you". A request is its session's row, opened.
+// The "Needs you" group, where each request is shown as its session's expanded row.
 import '../../requests/request.css';
 
 import { shortenPaths } from '@aepkit/activity';
@@ -33,9 +33,9 @@ export function Queue({ slots }: { slots: readonly Slot[] }) {
 
 interface RequestProps {
   readonly slot: Slot;
-  /** The first active card opens by itself. */
+  /** The first active card expands automatically. */
   readonly isFirst: boolean;
-  /** The oldest waiting card answers to the key A. */
+  /** The A shortcut focuses the oldest open request. */
   readonly isOldest: boolean;
 }
 
@@ -47,7 +47,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   const [fileVerb, setFileVerb] = useState<string>();
   const isOpen = isActive && !isPhone.value && (isFirst || isChosen);
 
-  // The card gets the focus rather than a button, so that Enter answers nothing.
+  // Focus the card rather than a button, so that a stray Enter can't answer it.
   const isWanted = isOldest && reviewWanted.value;
   useEffect(() => {
     if (!isWanted) return;
@@ -125,7 +125,7 @@ function Summary({ slot: { request, result }, isOpen, fileVerb }: SummaryProps) 
 
 function findInput({ command, text, folder = null }: SessionRequest, isOpen: boolean) {
   const stored = command ?? text;
-  // An open card shows the real text, and a redacted copy above it would only confuse.
+  // An expanded card shows the original text, so a redacted copy above it would be confusing.
   if (stored === null || (isOpen && stored.includes('[REDACTED:'))) return undefined;
   return visible(shortenPaths(stored.slice(0, 300), folder));
 }

@@ -1,4 +1,4 @@
-// The buttons of a row. They appear on hover and focus, and only if the agent supports them.
+// A row's buttons, which appear on hover or focus if the agent supports them.
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
@@ -28,7 +28,9 @@ function findAction({ agent, state, inferred, sender, phase }: Session): Action 
   return isIdle && known ? 'Reply' : undefined;
 }
 
-/** Only the collector can tell whether a session takes a reply. A phone has none of the buttons. */
+/**
+ * Asks the collector before offering Reply. Phones skip the check, since they hide these buttons.
+ */
 function useRowAction(session: Session): Action | undefined {
   const { sessionId, lastAt } = session;
   const action = findAction(session);
@@ -45,7 +47,7 @@ function needsReview({ turn, review }: Session): boolean {
 }
 
 export function RowActions({ session }: { session: Session }) {
-  // An open dialog stays if the session changes its state.
+  // Stored separately from `action`, so that the dialog stays open if the session's state changes.
   const [open, setOpen] = useState<Action>();
   const { run, alert } = useAction();
   const action = useRowAction(session);
@@ -83,7 +85,7 @@ export function RowActions({ session }: { session: Session }) {
             label="Dismiss"
             disabledReason={findOfflineReason()}
             onClick={({ currentTarget }) => {
-              // This button is about to go, and the keyboard shouldn't lose its place.
+              // This row is about to disappear, so move focus to its neighbor.
               const row = currentTarget.closest('li');
               const next = row?.nextElementSibling ?? row?.previousElementSibling ?? row;
               next?.querySelector('a')?.focus({ preventScroll: true });

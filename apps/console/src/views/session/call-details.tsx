@@ -1,4 +1,4 @@
-// One tool call in full: its diffs, or else its input and output.
+// A tool call's details: its diffs, or its input and output.
 import type { Call, CallDetails as Details } from '@aepkit/api';
 import { countMissingLines } from '@aepkit/api/client';
 import { ownString } from '@aepkit/utils';

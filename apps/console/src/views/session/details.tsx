@@ -1,4 +1,4 @@
-// The panel beside a conversation. In a narrow window, the menu opens it.
+// The details panel beside a conversation. In a narrow window, it opens from the menu instead.
 import { GUESS_NOTE, nameModel, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { ChangedFiles, Session, Todo } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';

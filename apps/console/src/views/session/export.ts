@@ -1,4 +1,3 @@
-// Takes sessions elsewhere: to the clipboard, or into a file.
 import type { Session } from '@aepkit/api';
 
 import { api } from '../../data/source.js';

@@ -4,7 +4,7 @@ import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preac
 
 import { useListener } from '../../ui/hooks.js';
 
-/** A list counts as scrolled to its end if it's this close, in pixels. */
+/** The tolerance for being scrolled to the end. */
 const END_PX = 8;
 
 function isAtEnd({ scrollTop, clientHeight, scrollHeight }: Element): boolean {
@@ -22,7 +22,7 @@ export function useFollow(
   { startsAtEnd, hasEnd }: { startsAtEnd: boolean; hasEnd: boolean },
 ) {
   const [isFollowing, setFollowing] = useState(startsAtEnd);
-  // Events can come between a change and its render.
+  // Mirrored in a ref, since events can fire between a state change and its render.
   const state = useRef({ isFollowing, top: 0 }).current;
 
   const hasGoneUp = useCallback(
@@ -31,7 +31,7 @@ export function useFollow(
   );
   const keepAtEnd = useCallback(() => {
     const box = scroller.current;
-    // The scroll event comes a frame later.
+    // Check for an upward scroll here too, since the scroll event only fires on the next frame.
     if (box === null || !state.isFollowing || hasGoneUp(box)) return;
     box.scrollTo(0, box.scrollHeight);
     state.top = box.scrollTop;
@@ -67,7 +67,7 @@ export function useFollow(
       state.top = currentTarget.scrollTop;
       setFollowing(state.isFollowing);
     },
-    // What a click opens must stay in its place.
+    // Stop following, so that whatever the click expands stays in view.
     onClick({ target }: Event) {
       if ((target as Element).closest('[data-row], [data-item] button')) follow(false);
     },

@@ -1,4 +1,4 @@
-// The title of a session, its one main action, and the menu with the rest.
+// A session's header, with its title, main action and menu.
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
@@ -85,7 +85,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
   );
 }
 
-/** A session covers a phone's tab bar, so it needs its own way out. */
+/** The session view hides a phone's tab bar, so it needs a back button. */
 export function Back() {
   return (
     <Button
@@ -124,7 +124,7 @@ function Title({ session: { name, project, branch, pinned } }: { session: Sessio
   );
 }
 
-/** Takes one click, except on a phone, where a thumb can hit it by mistake. */
+/** Stops immediately, but asks for confirmation on phones, where it's easy to tap by mistake. */
 function Stop(props: { session: Session; steering: Steering; onAsk: () => void }) {
   const { session, steering, onAsk } = props;
   const { abilities, openTurn, disabledReason, send } = steering;

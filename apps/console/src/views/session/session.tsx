@@ -1,4 +1,4 @@
-// One session. The URL says which tab is open, and at which turn, call or file.
+// The session view. The URL selects the tab, and the turn, call or file within it.
 import './session.css';
 
 import type { Session, SessionDetails } from '@aepkit/api';
@@ -98,7 +98,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
   const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
   useKeys({ v: () => go(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 
-  // An edit or a commit can leave the net counts as they were, but it takes time in a tool.
+  // `toolMs` catches edits and commits that leave the net line counts unchanged.
   const { changedFiles, linesAdded, linesRemoved, toolMs } = session;
   const files = useLoad(
     'GET /api/sessions/{sessionId}/files',

@@ -1,4 +1,4 @@
-// What the tabs of a session have in common.
+// Components shared by a session's tabs.
 import type { ChangedFiles, Conversation, Session, Turn } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
@@ -17,7 +17,7 @@ import { Empty } from '../../ui/states.js';
 export interface TabProps {
   /** A new object means that the session has changed. */
   readonly session: Session;
-  /** The latest turns, the latest first. */
+  /** The most recent turns, newest first. */
   readonly turns: readonly Turn[];
   readonly files: Loaded<ChangedFiles>;
 }
@@ -41,11 +41,11 @@ export function NoText({ state }: { state: Exclude<Conversation['textState'], 's
 
 interface RequestLinkProps {
   readonly sessionId: number;
-  /** Default: opens the conversation. */
+  /** Overrides the default action, which opens the Conversation tab. */
   readonly onJump?: () => void;
 }
 
-/** Leads to a request that's out of sight. */
+/** A button that jumps to an off-screen request. */
 export function RequestLink({ sessionId, onJump }: RequestLinkProps) {
   const request = openRequests.value.find((each) => each.sessionId === sessionId);
   const jump =
@@ -61,7 +61,7 @@ export function RequestLink({ sessionId, onJump }: RequestLinkProps) {
   );
 }
 
-/** Offers to return to the end. */
+/** A button that scrolls to the newest content. */
 export function Latest({ count, onClick }: { count: number; onClick: () => void }) {
   return (
     <Button icon={icons.arrowDown} onClick={onClick}>
@@ -70,7 +70,7 @@ export function Latest({ count, onClick }: { count: number; onClick: () => void 
   );
 }
 
-/** The bottom of a tab. `children` float above it, so that they move nothing when they appear. */
+/** A tab's footer. `children` float above it, so they don't shift the layout when they appear. */
 export function Footer({ session, children }: { session?: Session; children: ComponentChildren }) {
   return (
     <div class="session-footer">

@@ -46,11 +46,11 @@ export const PLACE_NAMES: Readonly<Record<(typeof PLACES)[number], string>> = {
 
 interface FilterProps {
   readonly label: string;
-  /** What's chosen, in words. Empty if nothing is. */
+  /** The current selection's label, or an empty string if there's none. */
   readonly value: string;
-  /** Removes the filter. */
+  /** The query changes that remove the filter. */
   readonly clear: QueryChanges;
-  /** The items of its menu. Without them, it can only be removed. */
+  /** The menu items. Without any, the filter can only be cleared. */
   readonly children?: ComponentChildren;
 }
 
@@ -114,7 +114,7 @@ function ListFilter({ name, label, choices, toName }: ListFilterProps) {
 
 interface FacetProps {
   readonly facets: Facets | undefined;
-  /** False beside a search, whose words the counts would ignore. Default: true. */
+  /** Pass false during a search, since the counts ignore the search terms. */
   readonly hasCounts?: boolean;
 }
 
@@ -173,7 +173,7 @@ function describeDates(): string {
   return from === to ? to : `${from} – ${to}`;
 }
 
-/** The filters that only a link sets: a finding of Insights, and a changed file. */
+/** Filters that can only be set by following a link: an Insights finding, or a changed file. */
 export function LinkedFilters() {
   const changed = readQuery('changed');
   return (

@@ -1,4 +1,4 @@
-// The filter of Sessions and Insights, as the URL has it. Its names are those of the API.
+// Reads the filter for Sessions and Insights from the URL. Parameter names match the API's.
 import type { SessionFilter } from '@aepkit/api';
 import { LIST_STATES } from '@aepkit/api/client';
 
@@ -8,7 +8,7 @@ import { startOfDay } from '../../ui/format.js';
 
 export const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-/** Values of the parameter `days`. */
+/** Presets for the `days` parameter. */
 export const PERIODS = new Map([
   [1, 'Today'],
   [7, 'Last 7 days'],

@@ -1,4 +1,4 @@
-// All sessions that pass the filter, in one virtual list: by day, or by project.
+// A virtual list of every session that matches the filter, grouped by day or project.
 import type { Cost, Facets, Session, SessionFilter } from '@aepkit/api';
 import { NO_PROJECT } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -61,14 +61,14 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
   const pages = usePages(
     key,
     (before) => api.call('GET /api/sessions', { ...input, before }),
-    // An empty list has nothing to hold still, and has to fill up under the pointer.
+    // Never hold an empty list, or it would stay empty for as long as it's hovered.
     isInUse && !isEmpty.current,
   );
   isEmpty.current = !pages.data?.[0]?.sessions.length;
 
   const today = startOfDay(minute.value);
   const rows = useMemo(() => {
-    // A session that becomes active between two pages can be on both.
+    // Deduplicate, since a session that becomes active while paging can appear twice.
     const all = pages.data?.flatMap((page) => page.sessions) ?? [];
     return [...new Map(all.map((each) => [each.sessionId, each])).values()];
   }, [pages.data]);

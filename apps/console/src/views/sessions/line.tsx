@@ -1,4 +1,4 @@
-// A session on one line.
+// A session's row in the history and in search results.
 import type { Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
@@ -13,10 +13,10 @@ import { findState, findTone, type State, STATE_NAMES, StateMark } from '../../u
 import { LineCounts, Tests } from '../../ui/work.js';
 import type { Selection } from './selection.js';
 
-/** These states need no word beside their mark. */
+/** States that are shown as just an icon, without a label. */
 const ORDINARY: readonly State[] = ['needs-you', 'working', 'done', 'idle', 'ended'];
 
-/** The columns between the title and the time. A cell is false if its session has no such fact. */
+/** The columns between the title and the time. Each returns false if it has nothing to show. */
 const CELLS = {
   'in-project': ({ project }) => project !== null && <ProjectLabel path={project} />,
   branch: ({ branch, worktree, project }) =>
@@ -34,7 +34,7 @@ const CELLS = {
 } satisfies Record<string, (session: Session) => ComponentChildren>;
 type Column = keyof typeof CELLS;
 
-/** Returns the columns that aren't empty. Below the heading of a project, its name is left out. */
+/** Returns the columns that have any content, omitting the project when grouped by project. */
 export function findColumns(sessions: readonly Session[], isByProject = false): Column[] {
   return (Object.keys(CELLS) as Column[])
     .filter((column) => !isByProject || column !== 'in-project')
@@ -43,11 +43,11 @@ export function findColumns(sessions: readonly Session[], isByProject = false): 
 
 interface LineProps {
   readonly session: Session;
-  /** The sessions of its list, in order, for selecting a range. */
+  /** All sessions in the list, in order, for range selection. */
   readonly among: readonly Session[];
   readonly selection: Selection;
   readonly columns: readonly Column[];
-  /** False under the heading of a day, where the time is enough. */
+  /** False under a day heading, where the time alone is enough. */
   readonly showsDay: boolean;
   /** Replaces the plain title. */
   readonly children?: ComponentChildren;

@@ -1,13 +1,13 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
-/** Where a list was scrolled to, and which of its links had the focus. */
+/** The most recent list's scroll position, and the link that was clicked in it. */
 let last = { key: '', top: 0, href: '' };
 
 /**
- * Returns the props for the element that scrolls a list. On the way back from a session, the list
- * is then where it was, and so is the focus.
+ * Restores a list's scroll position and focus when the user returns from a session. Spread the
+ * result on the scroll container.
  *
- * @param key identifies the list. Undefined until it has loaded
+ * @param key identifies the list, and is undefined until it has loaded
  */
 export function usePlace(key: string | undefined) {
   const ref = useRef<HTMLDivElement>(null);
@@ -17,7 +17,7 @@ export function usePlace(key: string | undefined) {
     const { top, href } = last;
     ref.current?.scrollTo(0, top);
 
-    // A virtual list renders its rows only after the scroll.
+    // Wait for the link to appear, since a virtual list only renders it after scrolling.
     const focus = (): void => {
       const links = [...(ref.current?.querySelectorAll('a') ?? [])];
       const link = links.find((each) => each.href === href);

@@ -1,4 +1,4 @@
-// Selecting rows to export or delete them.
+// Row selection, for exporting or deleting several sessions at once.
 import type { Session } from '@aepkit/api';
 import { useEffect, useState } from 'preact/hooks';
 
@@ -17,7 +17,7 @@ export type Selection = ReturnType<typeof useSelection>;
 
 export function useSelection() {
   const [sessions, setSessions] = useState<readonly Session[]>([]);
-  // Rows that a new filter hides must not be deleted along with the others.
+  // Clear the selection when the filter changes, so that hidden rows can't be deleted by accident.
   const { search } = address.value;
   useEffect(() => setSessions([]), [search]);
   const has = ({ sessionId }: Session): boolean =>

@@ -1,4 +1,4 @@
-// The whole history. Search, filters and grouping live in the URL.
+// The Sessions view. Its search, filters and grouping are all stored in the URL.
 import './sessions.css';
 
 import type { Facets } from '@aepkit/api';
@@ -114,7 +114,7 @@ function SearchBox() {
   );
 }
 
-/** The filters and the order: in the bar, or in a sheet on phones. */
+/** The filter and sort controls, which move into a sheet on phones. */
 function Controls({ facets, isSearch }: { facets: Facets | undefined; isSearch: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const controls = (

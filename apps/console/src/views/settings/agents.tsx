@@ -53,9 +53,9 @@ const CHANGES = {
 type Change = (typeof CHANGES)[keyof typeof CHANGES];
 
 export function Agents() {
-  // The settings reload when the window gets the focus, and the set-up follows them.
+  // Reload along with the settings, which refresh whenever the window regains focus.
   const setup = useLoad('GET /api/setup', {}, { revision: settingStates.value });
-  // The signal `agents` has the state of the hooks too, but can be a minute old.
+  // The `agents` signal also has the hook status, but can be up to a minute stale.
   const known = useLoad('GET /api/agents', {}, { revision: sessions.value, pauseMs: RELOAD_MS });
   return (
     <>
@@ -186,7 +186,7 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
   );
 }
 
-/** "Connected" means that calls arrive. Hooks in a file don't prove that. */
+/** Only says "Connected" once a hook call has arrived, since installed hooks may not be running. */
 function Status({ setup: { title, found, connected, problems }, known }: AgentProps) {
   const lastCallAt = known?.hooks?.lastCallAt ?? null;
   const untested = known?.untried ? ' · untested' : '';

@@ -28,7 +28,7 @@ export function withTilde(file: string): string {
 }
 
 export function FileChangeView({ file, diff }: FileChange) {
-  // The head names the files, and the first hunk needs no separator.
+  // Strip the file header and the first hunk header.
   const body = diff.trimEnd().replace(/^[^]*?^@@.*\n/m, '');
   const lines = body.split('\n').filter((line) => !line.startsWith('\\'));
   const toLine = (line: string): Line => {
@@ -52,7 +52,7 @@ interface ChangeDialogProps {
   readonly preview: () => Promise<FileChange>;
   readonly apply: () => Promise<unknown>;
   readonly onClose: (isApplied: boolean) => void;
-  /** A further choice, above the change. */
+  /** Extra controls to show above the diff. */
   readonly extra?: ComponentChildren;
   readonly children: ComponentChildren;
 }

@@ -14,23 +14,23 @@ import { sendTest } from './notifications.js';
 import { Card, Row, SettingField, useSaving } from './rows.js';
 import { findSetting, loadSettings, saveSettings } from './values.js';
 
-/** While a phone is being paired, the list of browsers loads this often. */
+/** The poll interval for the browser list while a phone is being paired. */
 const RELOAD_MS = 1000;
-/** A port that SSH forwards has such an address. It isn't for phones. */
+/** Matches loopback URLs, such as a port forwarded over SSH, which phones can't reach. */
 const LOOPBACK = /^https?:\/\/(?:127\.[\d.]+|localhost|\[::1\])(?:[:/]|$)/;
-/** The empty border of a QR code, in modules. The standard asks for four. */
+/** The QR code's margin in modules, as the standard requires. */
 const QUIET_ZONE = 4;
 
 interface Code {
   readonly address: string;
   readonly expiresAt: number;
-  /** Ids of the browsers that were there before the code. */
+  /** The ids of the browsers that were already paired when the code was created. */
   readonly known: readonly string[];
 }
 
 export function Devices() {
   const [code, setCode] = useState<Code>();
-  // Loading continues after the scan, because the phone turns its notifications on a moment later.
+  // Keep polling after the scan, since the phone enables notifications a moment later.
   const isPairing = code !== undefined && now.value < code.expiresAt;
   const refresh = { revision: isPairing && now.value, pauseMs: RELOAD_MS };
   const browsers = useLoad('GET /api/browser-keys', {}, refresh);

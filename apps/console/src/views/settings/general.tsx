@@ -18,7 +18,7 @@ const THEMES = [
   ['light', 'Light'],
   ['dark', 'Dark'],
 ] as const;
-/** These plugins have their rows in other tabs. */
+/** Plugins whose settings appear on other tabs. */
 const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'launch', 'guardrails'];
 
 export function Appearance() {
@@ -94,7 +94,7 @@ function KeepRunning() {
   const isInstalled = service.data?.installed === true;
   const isOn = findSetting('autostart')?.value === true || isInstalled;
   const hasService = isInstalled || service.data?.text !== undefined;
-  // The service comes first: it's the likelier one to fail, and the switch then stays as it was.
+  // Change the service first. It's more likely to fail, and then nothing has changed yet.
   const change = async (wanted: boolean): Promise<void> => {
     if (hasService && isInstalled !== wanted) {
       await api.call(`${wanted ? 'PUT' : 'DELETE'} /api/setup/service`).then(service.reload);

@@ -21,11 +21,11 @@ import {
 } from './rows.js';
 import { findSetting, saveSettings } from './values.js';
 
-/** A channel is on if the setting of its first field is set. */
+/** A notification channel, which is enabled if its first field is set. */
 interface Channel {
   readonly id: string;
   readonly title: string;
-  /** How to get the values of the fields. */
+  /** Setup instructions. */
   readonly advice: string;
   readonly fields: readonly {
     readonly setting: string;
@@ -86,7 +86,7 @@ const DELAYS = [
   [300_000, '5m'],
 ] as const;
 
-/** Rejects with the reason if the channel didn't take the notification. */
+/** Sends a test notification, and rejects if it couldn't be delivered. */
 export async function sendTest(channel: string): Promise<void> {
   const { results } = await api.call('POST /api/notifications/test', { channel });
   const problem =
@@ -96,7 +96,7 @@ export async function sendTest(channel: string): Promise<void> {
   if (typeof problem === 'string') throw new CodedError('not-sent', `the test failed: ${problem}`);
 }
 
-/** Rejects, and leaves them off, if this computer can't show notifications. */
+/** Toggles desktop notifications. If the test fails, turns them back off and rejects. */
 export async function toggleDesktop(isOn: boolean): Promise<void> {
   await saveSettings({ 'notify-desktop': isOn || null });
   if (!isOn) return;
@@ -234,7 +234,7 @@ function ChannelRow({ channel }: { channel: Channel }) {
   );
 }
 
-/** It saves all fields, so that an old token never goes to a new server. */
+/** Always saves every field, so that an old token is never sent to a new server. */
 function ChannelDialog(props: { channel: Channel; onSaved: () => void; onClose: () => void }) {
   const { channel, onSaved, onClose } = props;
   const [suggestions] = useState(() => channel.fields.map(({ suggest }) => suggest?.() ?? ''));

@@ -1,4 +1,4 @@
-// What's saved, the import of past sessions, retention, and the audit log.
+// The Privacy tab: capture level, history import, retention and the audit log.
 import type { BrowserKeyInfo, Transcripts } from '@aepkit/api';
 import { formatBytes } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
@@ -67,7 +67,7 @@ function Level({
   current: unknown;
 }) {
   const saving = useSaving();
-  // The button is checked only once the level is in force.
+  // Don't check the radio button until the level has been saved.
   const choose = (click: Event): void => {
     click.preventDefault();
     saving.save(() => saveSettings({ capture }));
@@ -183,8 +183,8 @@ function Storage() {
 }
 
 /**
- * The log has the ids of browsers, since they choose their own names. A removed browser's name is
- * still in the entry that added it.
+ * Returns a function that replaces browser ids with names. The log records ids because browsers
+ * choose their own names. A removed browser's name is recovered from the entry that added it.
  */
 function nameDevices(
   entries: readonly { text: string }[],

@@ -1,4 +1,4 @@
-// Every setting is a row: a label, one sentence, one control. Changes save at once.
+// Settings rows, each with a label, a hint and a control. Changes are saved immediately.
 import type { SettingState } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
@@ -13,7 +13,7 @@ import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { findSetting, saveSettings } from './values.js';
 
-/** Returns the props that mark a row or card, and take the user to it, if the URL names it. */
+/** Returns props that highlight and focus a row or card when the URL links to it. */
 function useTarget<T extends HTMLElement>(label: string) {
   const ref = useRef<T>(null);
   const isTarget = readQuery('row') === label;
@@ -46,11 +46,11 @@ export function Card({ title, mark, aside, children }: CardProps) {
 
 interface RowProps {
   readonly label: string;
-  /** One sentence. */
+  /** A one-sentence hint. */
   readonly children?: ComponentChildren;
 }
 
-/** The attributes that tie a control to the words of its row. */
+/** ARIA attributes that link a control to its row's label and hint. */
 interface Names {
   readonly 'aria-labelledby': string;
   readonly 'aria-describedby': string;
@@ -95,7 +95,7 @@ interface SwitchProps extends RowProps {
   readonly onChange: (isOn: boolean) => Promise<unknown>;
 }
 
-/** Shows the new state while it's being saved, and goes back if that fails. */
+/** Updates optimistically, and reverts if saving fails. */
 export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) {
   const saving = useSaving();
   const [wanted, setWanted] = useState(isOn);
@@ -122,7 +122,7 @@ export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) 
 }
 
 interface SettingProps extends RowProps {
-  /** The key of one of the collector's settings. If it has no such setting, the row is left out. */
+  /** The setting's name. The row is hidden if the collector doesn't have it. */
   readonly setting: string;
 }
 
@@ -165,9 +165,8 @@ export function SettingChoice(
 }
 
 /**
- * A number, a string or a list. It saves on Enter and when it loses the focus.
- *
- * @param placeholder what an empty field means. It also stands for the number 0
+ * A text field for a number, string or list, which saves on Enter or blur. `placeholder` says what
+ * an empty field means, and is also shown for 0.
  */
 export function SettingField({
   setting,
@@ -187,7 +186,7 @@ export function SettingField({
     saving.save(() =>
       saveSettings({ [setting]: parseValue(draft, state) })
         .catch((error: unknown) => {
-          // The collector names a setting by its key, which this row doesn't show.
+          // The error refers to the setting by its internal name, which this row doesn't show.
           if (error instanceof Error) {
             error.message = error.message.replace(`${setting} must`, 'this must');
           }
@@ -207,7 +206,7 @@ export function SettingField({
         value={draft ?? saved}
         onInput={({ currentTarget }) => setDraft(currentTarget.value)}
         onKeyDown={(event) => {
-          // Otherwise Escape would leave the field, which saves it.
+          // Discard the draft on Escape, which would otherwise blur the field and save it.
           if (event.key !== 'Escape' || draft === undefined) return;
           event.stopPropagation();
           setDraft(undefined);
@@ -225,7 +224,7 @@ function formatValue({ value }: SettingState): string {
   return value !== null && typeof value === 'object' ? value.join(', ') : String(value ?? '');
 }
 
-/** Text that isn't a number stays text, so that the collector says what it expects. */
+/** Passes invalid numbers through as text, so that the collector reports the validation error. */
 function parseValue(draft: string, { value }: SettingState): SettingState['value'] {
   const text = draft.trim();
   if (text === '') return null;

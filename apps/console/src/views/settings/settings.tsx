@@ -1,4 +1,4 @@
-// Settings in tabs. Only the owner's browser can change those of the collector.
+// The Settings view. Only the owner's browser can change the collector's settings.
 import './settings.css';
 
 import { aep } from '../../data/aep-command.js';

@@ -1,7 +1,7 @@
 // The tabs of Settings, and the rows that the palette and links can lead to.
 import { withQuery } from '../../ui/format.js';
 
-/** `rows` has the label of each row, with other words that people would search for. */
+/** `rows` maps each row's label to extra search keywords. */
 export const SETTINGS_TABS = [
   {
     id: 'agents',
@@ -56,7 +56,7 @@ export const SETTINGS_TABS = [
 type KeysOf<T> = T extends unknown ? keyof T : never;
 export type RowLabel = KeysOf<(typeof SETTINGS_TABS)[number]['rows']>;
 
-/** Returns a link that opens a tab, and marks one of its rows. */
+/** Returns a link that opens Settings with a row highlighted. */
 export function settingHref(row: RowLabel): string {
   return withQuery('settings', { tab: SETTINGS_TABS.find(({ rows }) => row in rows)?.id, row });
 }

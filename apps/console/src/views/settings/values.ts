@@ -10,18 +10,17 @@ type States = Readonly<Record<string, SettingState>>;
 /** The settings that the page can change, by key. */
 export const settingStates = signal<States>({});
 
-/** Only the owner can load them. */
+/** Rejects unless this is the owner's browser. */
 export async function loadSettings(): Promise<States> {
   settingStates.value = (await api.call('GET /api/settings')).settings;
   return settingStates.value;
 }
 
-/** Changes all of these settings, or none. Null resets one to its default. */
+/** Saves the settings atomically. A null value resets a setting to its default. */
 export async function saveSettings(body: Input<'PUT /api/settings'>['body']): Promise<void> {
   settingStates.value = (await api.call('PUT /api/settings', { body })).settings;
 }
 
-/** Undefined if the collector has no such setting. */
 export function findSetting(key: string): SettingState | undefined {
   return settingStates.value[key];
 }

@@ -11,7 +11,9 @@ import { LatestEvent } from '../now/session-row.js';
 
 const RELOAD_MS = 500;
 
-/** Reports the first Event. Until then, someone without agents is offered a way to send one. */
+/**
+ * Confirms that the first Event has arrived. If no agents were found, it offers a way to send one.
+ */
 export function FirstEvent({ hasNoAgents }: { hasNoAgents: boolean }) {
   const refresh = { revision: sessions.value, pauseMs: RELOAD_MS };
   const session = useLoad('GET /api/sessions', { limit: 1 }, refresh).data?.sessions[0];

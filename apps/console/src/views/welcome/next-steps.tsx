@@ -12,10 +12,10 @@ import { Banner } from '../../ui/states.js';
 
 const RELOAD_MS = 5000;
 
-/** What the first run couldn't do, although it has moved on. */
+/** Warnings from setup steps that failed without blocking the setup. */
 export const notes = signal<readonly string[]>([]);
 
-/** Shows a bar above every view, for as long as a connected agent has such a step left. */
+/** Shows a banner until every connected agent's remaining steps are done. */
 export function remindOfNextSteps(): void {
   extraBanner.value = <NextSteps />;
 }

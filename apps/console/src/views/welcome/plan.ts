@@ -1,4 +1,4 @@
-// What the first run would do. Nothing is written until a step runs.
+// Plans the first-run setup. Nothing is written until a step runs.
 import type { AgentSetup } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
@@ -10,29 +10,29 @@ import { countNew } from '../settings/privacy.js';
 import { findSetting, loadSettings, saveSettings } from '../settings/values.js';
 import { notes } from './next-steps.js';
 
-/** One line of the first run. */
+/** One checkbox on the welcome screen. */
 export interface Step {
   readonly id: string;
   readonly label: string;
   readonly text?: string;
-  /** The files that it changes, given the agents that are ticked. */
+  /** Returns the files that the step changes for the selected agents. */
   readonly files?: (agents: readonly AgentSetup[]) => readonly PlannedFile[];
-  /** The collector's settings that it changes. */
+  /** The settings to save if the step is checked. */
   readonly settings?: Readonly<Record<string, string | boolean>>;
   readonly run?: (agents: readonly AgentSetup[]) => Promise<unknown>;
-  /** The settings that it changes instead if the line is unticked. */
+  /** The settings to save if it's unchecked. */
   readonly otherwise?: Step['settings'];
 }
 
 export interface PlannedFile {
   readonly file: string;
-  /** Returns the change, or a sentence about a file that isn't worth reading. */
+  /** Returns the diff, or a short description if the content isn't worth showing. */
   readonly preview: () => Promise<FileChange | string>;
 }
 
 export interface Plan {
   readonly agents: readonly AgentSetup[];
-  /** The ids of the agents that aepkit has never been run with. */
+  /** The ids of the agents that aepkit hasn't been tested with. */
   readonly untried: readonly string[];
   /** The names of all supported agents. */
   readonly supported: readonly string[];
@@ -52,7 +52,7 @@ export function toAgentStep({ agent, title, file }: AgentSetup): Step {
   };
 }
 
-/** Rejects with ApiError. A step that this collector can't do is left out. */
+/** Builds the plan, leaving out any steps that this collector doesn't support. */
 export async function loadPlan(): Promise<Plan> {
   const [{ agents }, known, transcripts, service, command] = await Promise.all([
     api.call('GET /api/setup'),
@@ -125,7 +125,7 @@ export async function loadPlan(): Promise<Plan> {
       label: 'Notify me when an agent needs me',
       text: 'On this computer. You can add your phone later.',
       settings: { 'notify-desktop': true },
-      // A computer without a desktop is no reason to hold up the first run.
+      // Don't fail the setup on a headless machine.
       run: () =>
         toggleDesktop(true).catch(() => {
           notes.value = [

@@ -5,7 +5,7 @@ import type { ComponentChildren } from 'preact';
 import { Agent } from '../../ui/labels.js';
 import { type State, StateMark } from '../../ui/marks.js';
 
-/** A picture of Now. Nothing in it can be used. */
+/** A non-interactive mockup of the Now view. */
 export function Sample({ agents }: { agents: readonly string[] }) {
   const [first, second = first, third = first] = agents;
   return (

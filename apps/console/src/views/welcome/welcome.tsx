@@ -1,4 +1,4 @@
-// The first run: one screen, one button.
+// The welcome screen, which sets everything up with one click.
 import './welcome.css';
 
 import type { AgentSetup } from '@aepkit/api';
@@ -39,7 +39,7 @@ import {
 } from './plan.js';
 import { Sample } from './sample.js';
 
-/** By step id: true once it's done, or else why it failed. */
+/** Maps each step's id to true if it succeeded, or to its error message. */
 type Results = Readonly<Record<string, true | string | undefined>>;
 
 export function Welcome() {
@@ -121,7 +121,7 @@ function Form({ plan }: { plan: Plan }) {
     const next: Record<string, true | string | undefined> = { ...results };
     if (Object.keys(declined).length > 0) await saveSettings(declined);
     for (const step of steps.filter(({ id }) => next[id] !== true)) {
-      // An import stores only what the capture level allows, so it waits for that choice.
+      // Skip the import if saving the capture level failed, since it would store too little.
       const isBlocked =
         step.id === 'import' && !unticked.includes('capture') && typeof next.capture === 'string';
       if (!isBlocked) {
@@ -210,7 +210,7 @@ function Form({ plan }: { plan: Plan }) {
 interface ChangesProps {
   readonly steps: readonly Step[];
   readonly agents: readonly AgentSetup[];
-  /** The settings of the unticked lines. */
+  /** The settings to save for unchecked steps. */
   readonly declined: Step['settings'];
 }
 

@@ -1,8 +1,8 @@
-// A comment on lines of a diff: where it belongs, and how it reads in a prompt.
+// Anchors review comments to diff lines, and formats them as a prompt.
 import type { Line } from '@aepkit/preview/lines';
 import { cutText } from '@aepkit/utils';
 
-/** Lines of one file. `part` is the index of a diff, for a file whose edits are shown in order. */
+/** A range of diff lines. `part` selects the diff if the file's edits are shown separately. */
 export interface Place {
   readonly part: number;
   readonly start: number;
@@ -11,11 +11,11 @@ export interface Place {
 
 type QuotedLine = Pick<Line, 'type' | 'text' | 'number' | 'oldNumber'>;
 
-/** What a comment is about, as it was when the comment was written. */
+/** A snapshot of the lines that a comment refers to. */
 export interface Quote {
   readonly file: string;
   readonly lines: readonly QuotedLine[];
-  /** The line above, which tells equal lines apart. */
+  /** The preceding line, used to tell identical matches apart. */
   readonly above: string | undefined;
   readonly place: Place;
 }
@@ -25,22 +25,26 @@ export interface Comment extends Quote {
   readonly text: string;
 }
 
-/** It comes first, so no message, path or code can make the prompt a command such as `/clear`. */
+/** Starts every review, so that its content can't turn the prompt into a command like `/clear`. */
 export const REVIEW_HEADING = 'I reviewed your changes. Lines after ">" quote the diff.';
 
 const MAX_QUOTED_LINES = 21;
 const MAX_LINE_CHARS = 300;
 /** A shorter quote, such as `}`, could be any line. */
 const DISTINCT_CHARS = 12;
-/** Indented, a quote is code in Markdown. Otherwise both `+` and `-` would become a bullet. */
+/**
+ * The indent makes it a Markdown code block. Otherwise, `+` and `-` would both render as bullets.
+ */
 const QUOTE = '>     ';
 const SIGNS = { added: '+', removed: '-', same: ' ', hunk: '…' };
 
-/** A terminal obeys control characters, and invisible ones could hide an instruction. */
+/** Terminals interpret control characters, and invisible ones could hide an instruction. */
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
-/** Agents attach the file after an `@`, without asking. */
+/** Agents attach any file that's mentioned with `@`, without asking. */
 const MENTION = /(?<![\w'"])@/g;
-/** They also attach an image whose path ends a line or precedes a path, backslashes aside. */
+/**
+ * They also attach an image path that ends a line or precedes another path, ignoring backslashes.
+ */
 const IMAGE =
   /\.(?=\\?(?:p\\?n\\?g|j\\?p\\?(?:e\\?)?g|g\\?i\\?f|w\\?e\\?b\\?p)['"]?(?:\s*$| \/| [a-z]:\\))/gi;
 
@@ -51,7 +55,9 @@ export function quoteLines(file: string, diff: readonly Line[], place: Place): Q
   return { file, lines, above: diff[place.start - 1]?.text, place };
 }
 
-/** Returns where the quoted lines are now. Undefined if they've changed, or aren't shown. */
+/**
+ * Locates the quoted lines in the current diffs, or returns undefined if they're no longer there.
+ */
 export function findPlace(
   { lines, above, place }: Quote,
   diffs: readonly (readonly Line[])[],
@@ -70,12 +76,12 @@ export function findPlace(
     .sort((a, b) => distance(a) - distance(b))[0];
 }
 
-/** An added line is an unchanged one after the next review. */
+/** Treats added and unchanged lines alike, since additions become context after a review. */
 function isSameLine(quoted: QuotedLine, line: Line | undefined): boolean {
   return line?.text === quoted.text && (line.type === 'removed') === (quoted.type === 'removed');
 }
 
-/** Returns `line 19`, `lines 18-20` or `removed line 14`. Undefined if the numbers are unknown. */
+/** Returns `line 19`, `lines 18-20` or `removed line 14`, or undefined without line numbers. */
 export function describeLines({ lines }: Pick<Quote, 'lines'>): string | undefined {
   const kept = lines.flatMap(({ number }) => number ?? []);
   const numbers = kept.length > 0 ? kept : lines.flatMap(({ oldNumber }) => oldNumber ?? []);
@@ -85,7 +91,7 @@ export function describeLines({ lines }: Pick<Quote, 'lines'>): string | undefin
   return kept.length > 0 ? range : `removed ${range}`;
 }
 
-/** Returns the reply for a review, with its comments in the order of the diff. */
+/** Formats a review as a single reply, with its comments in diff order. */
 export function formatReview(message: string, comments: readonly Comment[]): string {
   const sorted = comments.toSorted(
     (a, b) =>
@@ -100,10 +106,10 @@ export function formatReview(message: string, comments: readonly Comment[]): str
   return [REVIEW_HEADING, message.trim(), ...parts].filter(Boolean).join('\n\n');
 }
 
-/** The agent wrote these lines, and they arrive as the person's prompt. So each stays one line. */
+/** Escapes agent-written lines so that they can't break out of the quote and pose as the user. */
 export function formatQuote({ file, lines }: Quote): string {
   const all = lines.map((line) => {
-    // The agent would take a placeholder for the real code.
+    // The agent would mistake a redaction marker for real code.
     const text = line.text.includes('[REDACTED:')
       ? `… ${cite({ file, lines: [line] })} (redacted)`
       : `${SIGNS[line.type]} ${escapeCode(line.text)}`;
@@ -119,7 +125,7 @@ function cite(quote: Pick<Quote, 'file' | 'lines'>): string {
   return [escapePath(quote.file), describeLines(quote)].filter(Boolean).join(', ');
 }
 
-/** The agent chose the name too. In quotes, words in it can't pass for the person's. */
+/** The agent also controls file names, so quote any that could pass for the user's own words. */
 function escapePath(path: string): string {
   return /^[\w./+~[\]()-]+$/.test(path) ? path : `"${escapeCode(path.replaceAll('"', '\\"'))}"`;
 }

@@ -1,4 +1,4 @@
-// Choosing lines by mouse, touch or keyboard, and the comments between them.
+// Inline review comments, and line selection by mouse, touch or keyboard.
 import './review.css';
 
 import type { Line } from '@aepkit/preview/lines';
@@ -14,7 +14,7 @@ import * as icons from '../../../ui/icons.js';
 import { type Comment, describeLines, formatQuote, type Place, quoteLines } from './comment.js';
 import { editing, type OpenDraft } from './draft.js';
 
-/** The lines from the one that was chosen first to the one that was chosen last. */
+/** Line indexes in selection order, so `from` can be greater than `to`. */
 type Range = readonly [from: number, to: number];
 
 const ARROWS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
@@ -27,7 +27,7 @@ interface CommentedDiffProps {
   readonly comments: readonly { readonly comment: Comment; readonly place: Place }[];
 }
 
-/** A diff whose lines take comments. It's one tab stop, and the arrow keys move through it. */
+/** A diff that can be commented on. It's a single tab stop, navigated with the arrow keys. */
 export function CommentedDiff({ review, file, part, lines, comments }: CommentedDiffProps) {
   const box = useRef<HTMLDivElement>(null);
   const [range, setRange] = useState<Range>();
@@ -46,14 +46,14 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
     const place = { part, start: Math.min(...chosen), end: Math.max(...chosen) };
     review.add(quoteLines(file, lines, place));
   };
-  /** Until a comment has text, a second line makes it a range. */
+  /** While the open comment is still empty, selecting another line extends its range. */
   const extend = (index: number): void =>
     comment(open?.comment.text === '' ? [open.place.start, open.place.end, index] : [index]);
 
   const onPointerDown = (event: TargetedPointerEvent<HTMLElement>): void => {
     const index = findLine(event.target);
     isFinger.current = event.pointerType !== 'mouse';
-    // The code itself is for selecting text, and for scrolling.
+    // Only drag from the gutter, so that the code can still be selected and scrolled.
     const isOnNumbers = (event.target as Element).closest('code') === null;
     isDragging.current = index !== undefined && isOnNumbers && event.button === 0;
     setRange(isDragging.current && index !== undefined ? [index, index] : undefined);
@@ -65,7 +65,8 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
     if (range && index !== undefined && index !== range[1]) setRange([range[0], index]);
   };
   const onPointerUp = (): void => {
-    // A press without a drag is a click, after which the editor can keep the focus.
+    // Leave a press without a drag to `onClick`, which fires late enough for the editor to keep
+    // focus.
     if (!isDragging.current || range === undefined || range[0] === range[1]) return;
     isDragging.current = false;
     comment(range);
@@ -126,7 +127,7 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
   );
 }
 
-/** Starts a comment on the line that has the focus or the pointer, or else on the first in view. */
+/** Starts a comment on the focused or hovered line, falling back to the first visible change. */
 export function commentOnCurrentLine(scroller: HTMLElement): void {
   const { top } = scroller.getBoundingClientRect();
   const changed = scroller.querySelectorAll('[data-index]:not([data-line="same"])');
@@ -140,7 +141,7 @@ export function commentOnCurrentLine(scroller: HTMLElement): void {
 interface CommentBoxProps {
   readonly review: OpenDraft;
   readonly comment: Comment;
-  /** Takes the focus when the editor closes. Without it, the comment has no line to stand under. */
+  /** Returns focus to the commented line. Omit it if that line isn't shown, to quote it instead. */
   readonly onDone?: () => void;
 }
 
@@ -196,7 +197,7 @@ interface EditorProps {
   readonly onDelete: () => void;
 }
 
-/** Every key is saved at once, so closing it never loses text. */
+/** Saves on every keystroke, so closing the editor never loses text. */
 function Editor({ text, where, onInput, onClose, onDelete }: EditorProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   useLayoutEffect(() => field.current?.focus(), []);

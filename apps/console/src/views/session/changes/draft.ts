@@ -1,4 +1,4 @@
-// The review that a person is writing. It stays in this browser until the agent has it.
+// Review drafts, which are kept in localStorage until they've reached the agent.
 import type { Session } from '@aepkit/api';
 import { ignoreErrors } from '@aepkit/utils';
 import { signal } from '@preact/signals';
@@ -13,17 +13,17 @@ interface Review {
 }
 
 export interface Draft extends Review {
-  /** The idempotency key of its reply. Every change renews it. */
+  /** The reply's idempotency key, which is regenerated on every change. */
   readonly id: string;
   readonly changedAt: number;
-  /** The part that's on its way as the reply `id`, which follows the turn `turn`. */
+  /** The part of the review that's in flight, with its reply's id and the turn that it follows. */
   readonly sent?: (Review & { readonly id: string; readonly turn: number }) | undefined;
 }
 
 type Drafts = Readonly<Record<string, Draft | undefined>>;
 
 const STORAGE_KEY = `reviews ${ROOT}`;
-/** Drafts quote code, so forgotten ones don't stay for good. */
+/** Drafts contain code, so abandoned ones expire. */
 const KEEP_MS = 14 * 86_400_000;
 const EMPTY: Draft = { id: '', changedAt: 0, message: '', comments: [] };
 
@@ -32,7 +32,7 @@ addEventListener('storage', ({ key }) => {
   if (key === STORAGE_KEY) drafts.value = readDrafts();
 });
 
-/** Id of the comment whose editor is open. */
+/** The id of the comment that's being edited. */
 export const editing = signal<string>();
 
 function readDrafts(): Drafts {
@@ -46,9 +46,9 @@ function prune(all: Drafts): Drafts {
   return Object.fromEntries(Object.entries(all).filter(([, draft]) => draft && isKept(draft)));
 }
 
-/** Returns the draft of a session, and what changes it. Reading `draft` subscribes to it. */
+/** Returns a session's draft and methods to edit it. Reading `draft` subscribes to changes. */
 export function openDraft({ sessionId, session }: Pick<Session, 'sessionId' | 'session'>) {
-  // After a restore, another session can have the same number.
+  // The numeric id isn't enough, since it can be reused after a backup is restored.
   const key = `${sessionId} ${session}`;
   const change = (toChanges: (draft: Draft) => Partial<Draft>): void => {
     const before = drafts.peek()[key] ?? EMPTY;
@@ -85,7 +85,7 @@ export function openDraft({ sessionId, session }: Pick<Session, 'sessionId' | 's
     },
     writeMessage: (message: string): void => change(() => ({ message })),
     clear: (): void => change(() => ({ message: '', comments: [] })),
-    /** Whatever was written while the request was in flight stays a draft. */
+    /** Moves a review to `sent`. Anything written while it was being posted stays in the draft. */
     markSent(review: Review, reply: { id: string; turn: number }): void {
       change(({ message, comments, sent }) => ({
         message: message === review.message ? '' : message,
@@ -93,7 +93,7 @@ export function openDraft({ sessionId, session }: Pick<Session, 'sessionId' | 's
         sent: { ...join(sent, review), ...reply },
       }));
     },
-    /** What hasn't arrived becomes a draft again. */
+    /** Clears `sent`, returning its content to the draft unless it has arrived. */
     settle(hasArrived: boolean): void {
       change((draft) => ({ ...join(hasArrived ? undefined : draft.sent, draft), sent: undefined }));
     },

@@ -1,4 +1,4 @@
-// One file of the Changes tab.
+// A single file in the Changes tab.
 import type { ChangedFile } from '@aepkit/api';
 import { countMissingLines } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -15,10 +15,10 @@ import { CommentBox, CommentedDiff } from './commenting.js';
 import type { OpenDraft } from './draft.js';
 import { FileDiffs, FileTitle, toLines } from './parts.js';
 
-/** A longer diff starts folded, and so does a lockfile. */
+/** Longer diffs start out collapsed, as do lockfiles. */
 const FOLD_LINES = 400;
 const LOCKFILE = /(?:\.lock|[.-]lock\.(?:json|ya?ml)|\.lockb|go\.sum|shrinkwrap\.json)$/;
-/** Lines that one click adds, and the most that the route returns. */
+/** How many lines each click loads, and the route's maximum. */
 const PAGE_LINES = 2000;
 const MAX_LINES = 100_000;
 export const LINE_PX = 20;
@@ -46,7 +46,7 @@ function useDiffs({ scope, until, file }: FileProps, hasComments: boolean) {
   const [count, setCount] = useState(isFolded ? 0 : PAGE_LINES);
   const { box, isNear } = useIsNear();
   const input = { ...scope, path: file.path ?? '', lines: count };
-  // `until` isn't part of the key, or an edit of one file would load them all again.
+  // `until` is left out of the key, or editing one file would reload all of them.
   const loaded = useResource(
     isNear && count > 0 ? JSON.stringify(input) : undefined,
     () => api.call('GET /api/sessions/{sessionId}/files', { ...input, until }),

@@ -1,4 +1,4 @@
-// How changed files look. Exports share this file, so it reads neither the URL nor live data.
+// Components for changed files. HTML exports use them, so they can't read the URL or live data.
 import './changes.css';
 
 import type { ChangedFile, ChangedFiles, Diff as StoredDiff } from '@aepkit/api';
@@ -34,7 +34,7 @@ export function FileTitle({ file }: { file: ChangedFile }) {
 
 interface FileDiffsProps {
   readonly file: ChangedFile;
-  /** Renders the lines of the diff with this index. Default: a plain diff. */
+  /** Overrides how each diff's lines are rendered. */
   readonly renderDiff?: (index: number) => ComponentChildren;
 }
 

@@ -1,4 +1,4 @@
-// Sends all comments as one reply, and says what became of it.
+// Sends all review comments as a single reply, and tracks its delivery.
 import type { Reply, ReplyState, Session, Turn } from '@aepkit/api';
 import { MAX_REPLY_CHARS } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -133,7 +133,7 @@ function CopyOnly({ reason }: { reason: string | undefined }) {
   );
 }
 
-/** Follows a review that was sent, and returns why it's a draft again. */
+/** Tracks a sent review. If it isn't delivered, restores the draft and returns the reason. */
 function useDelivery(
   review: OpenDraft,
   { data, reload }: Pick<Loaded<ReplyState>, 'data' | 'reload'>,
@@ -142,7 +142,7 @@ function useDelivery(
   const { sent } = review.draft;
   const sentId = sent?.id;
   const [problem, setProblem] = useState<string>();
-  // What this tab loaded before the review was sent, maybe by another tab, says nothing about it.
+  // Ignore any state that was loaded before the review was sent, possibly from another tab.
   const [loadedFor, setLoadedFor] = useState<string>();
   useEffect(() => {
     if (sentId !== undefined) void reload().then(() => setLoadedFor(sentId));
@@ -160,14 +160,14 @@ function useDelivery(
 
 type End = Exclude<Reply['state'], 'queued' | 'sending'>;
 
-/** Returns what became of a reply. Undefined while it's on its way. */
+/** Returns a reply's final state, or undefined while it's in flight. */
 function findEnd(
   sent: NonNullable<Draft['sent']>,
   { latest }: ReplyState,
   turns: readonly Turn[],
 ): End | undefined {
   const state = latest?.state;
-  // A later reply takes over the text of one that's still queued.
+  // A queued reply gets merged into the next one, which has a different id.
   if (latest?.id === sent.id || latest?.text?.includes(REVIEW_HEADING)) {
     return state === 'queued' || state === 'sending' ? undefined : state;
   }

@@ -1,5 +1,5 @@
-// Which edits the Changes tab shows. Once you start reading, later ones wait until you ask for
-// them: nothing moves under a comment, and a review never covers an edit that you weren't shown.
+// Decides which edits the Changes tab shows. Once the user starts reading, new edits are held back,
+// so lines don't move under a comment and unseen edits are never marked as reviewed.
 import type { ChangedFile, ChangedFiles, Session } from '@aepkit/api';
 import { ignoreNotFound } from '@aepkit/api/client';
 import { useState } from 'preact/hooks';
@@ -21,7 +21,6 @@ export interface View {
   readonly canMark: boolean;
   readonly hold: () => void;
   readonly release: () => void;
-  /** Rejects with the error of the API. */
   readonly markReviewed: () => Promise<void>;
 }
 
@@ -82,7 +81,7 @@ async function loadChanges(
   return { scope, changes, reviewedFiles: files.filter(({ path }) => !shown.has(path)) };
 }
 
-/** An old session gets no updates, so the mark that this page has set is kept here. */
+/** Keeps a local copy of the review mark, since old sessions don't get live updates. */
 function useReviewMark({ sessionId, review }: Session) {
   const [own, setOwn] = useState<{ review: Session['review']; replaces: number | undefined }>();
   const mark = async (lastEdit: string): Promise<void> => {

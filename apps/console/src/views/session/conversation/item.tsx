@@ -1,4 +1,4 @@
-// The items of a conversation in the page. Steps and long texts load their rest on demand.
+// Interactive conversation items. Step details and long texts are loaded on demand.
 import type { ConversationItem, Cost, Session } from '@aepkit/api';
 import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -30,7 +30,7 @@ const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };
 const FIRST_CALLS = 30;
 const COSTS_RELOAD_MS = 5000;
 
-/** Renders exactly one element for each item. That of a folded or hidden item is empty. */
+/** Renders exactly one element per item, which is empty if the item is folded or hidden. */
 export function Items({ session, loaded: { items, start } }: { session: Session; loaded: Window }) {
   const { sessionId } = session;
   const [openFolds, setOpenFolds] = useState<readonly string[]>([]);
@@ -56,7 +56,7 @@ export function Items({ session, loaded: { items, start } }: { session: Session;
       );
       seenFolds.add(fold.id);
     } else if (!(isAsking && 'request' in item && item.request?.outcome === 'open')) {
-      // While a request waits, its card stands in for its step.
+      // A step with an open request is skipped, since the request's card replaces it.
       const cost = item.kind === 'end' ? costs.get(item.turn) : undefined;
       content = <Item sessionId={sessionId} item={item} cost={cost} />;
     }
@@ -85,7 +85,7 @@ interface ItemProps<Kind = ConversationItem> {
   readonly item: Kind;
 }
 
-/** Renders again only if its item has changed. */
+/** Memoized, so that only changed items re-render. */
 function Item({ sessionId, item, cost }: ItemProps & { cost: Cost | undefined }) {
   return useMemo(() => {
     if (isStep(item)) return <Step sessionId={sessionId} item={item} />;
@@ -129,12 +129,11 @@ function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { cha
 
 interface DisclosureProps {
   readonly line: ComponentChildren;
-  /** Shown below the line while it's closed. */
+  /** Shown below the line while collapsed. */
   readonly teaser?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-/** A step opens in place, and never by itself. */
 function Disclosure({ line, teaser, children }: DisclosureProps) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -167,7 +166,7 @@ function Step({ sessionId, item }: ItemProps<StepItem>) {
   );
 }
 
-/** The calls of a step. If there are very many, Timeline has the rest. */
+/** Lists a step's calls, and links to Timeline if there are too many. */
 function Calls({ sessionId, item }: ItemProps) {
   const [count, setCount] = useState(FIRST_CALLS);
   const loaded = useLoad(

@@ -1,14 +1,14 @@
-// Joins the parts of a conversation that the page has loaded. Indexes can shift between two loads:
-// a late message is inserted, and a call that has ended joins the fold before it.
+// Merges pages of a conversation. Indexes can shift between loads, when a late message is inserted
+// or a finished call joins the preceding fold.
 import type { Conversation, ConversationItem } from '@aepkit/api';
 
 /**
- * The page keeps at most this many items, and loads others again when you scroll back. Folded steps
- * don't count: they take no room, so dropping them would only make the page load them again.
+ * The most items to keep loaded. Folded steps don't count: they take up no space, so evicting them
+ * would only trigger another load.
  */
 export const MAX_ITEMS = 300;
 
-/** Some items of a conversation, from the index `from` on. */
+/** A slice of a conversation, starting at index `from`. */
 export type Part = Pick<Conversation, 'from' | 'items'>;
 
 export function countUnfolded(items: Part['items']): number {
@@ -20,7 +20,7 @@ function takeFirst(items: ConversationItem[]): ConversationItem[] {
   return firstDropped === undefined ? items : items.slice(0, items.indexOf(firstDropped));
 }
 
-/** Returns `known` with an earlier part before it. Drops the items at the end that are too many. */
+/** Prepends an earlier slice, evicting any excess items from the end. */
 export function prepend(known: Part, earlier: Part): Part {
   const ids = new Set(known.items.map(({ id }) => id));
   const added = earlier.items.filter(({ id }) => !ids.has(id));
@@ -28,8 +28,8 @@ export function prepend(known: Part, earlier: Part): Part {
 }
 
 /**
- * Returns `known` with a later part in place of its end. Drops the items at the start that are too
- * many. An item that has not changed stays the same object, so that it is not drawn again.
+ * Appends a later slice, replacing the overlap and evicting any excess items from the start.
+ * Unchanged items keep their identity, so that they don't re-render.
  */
 export function append(known: Part, later: Part): Part {
   const ids = new Set(later.items.map(({ id }) => id));

@@ -1,5 +1,5 @@
-// How the items of a conversation look. Exports share this file, so it reads neither the URL nor
-// live data.
+// Components for conversation items. HTML exports use them, so they can't read the URL or live
+// data.
 import './conversation.css';
 
 import { findToolAction, OUTCOME_NAMES, type ToolAction } from '@aepkit/activity';
@@ -24,9 +24,9 @@ import { LineCounts, TestResult } from '../../../ui/work.js';
 
 type Item<Kind extends ConversationItem['kind']> = Extract<ConversationItem, { kind: Kind }>;
 
-/** An item that's always open. */
+/** An item that's always shown in full. */
 type MessageItem = Item<'prompt' | 'text' | 'plan' | 'question' | 'end'>;
-/** An item that takes one line until it's opened. */
+/** An item that's collapsed to one line by default. */
 export type StepItem = Exclude<ConversationItem, MessageItem>;
 
 const MESSAGE_KINDS = new Set(['prompt', 'text', 'plan', 'question', 'end']);
@@ -41,7 +41,7 @@ export function isStep(item: ConversationItem): item is StepItem {
 
 interface MessageProps {
   readonly item: MessageItem;
-  /** Who decided, such as `by kim`. Default: you. */
+  /** Who decided, such as `by kim`. If it's omitted, the label says "You". */
   readonly approver?: string | undefined;
   /** For the end of a turn: its cost, and the link to its changes. */
   readonly cost?: Cost | undefined;
@@ -74,7 +74,7 @@ export function Message({ item, approver, children, ...end }: MessageProps) {
   }
 }
 
-/** Screen readers get each prompt as a heading. */
+/** Each prompt has a heading, so that screen readers can jump between turns. */
 function Prompt({ item, children }: { item: Item<'prompt'>; children: ComponentChildren }) {
   const { text, chars, turn, time } = item;
   const isShort = text === null || (chars <= SHORT_CHARS && !text.includes('\n'));
@@ -112,7 +112,7 @@ function Outcome({
   changesHref,
 }: Pick<MessageProps, 'cost' | 'changesHref'> & { item: Item<'end'> }) {
   const { outcome, ms, changedFiles, text } = item;
-  // Nobody knows when an interrupted turn ended, and some transcripts have no times.
+  // An interrupted turn's end time is unknown, and some transcripts have no timestamps.
   const isTimed = outcome !== 'interrupted' && ms >= 1000;
   return (
     <>
@@ -157,7 +157,7 @@ interface DecisionProps {
   readonly isPlan?: boolean;
 }
 
-/** The lasting record of a request: `You allowed`. */
+/** A tag that shows a request's outcome, such as `You allowed`. */
 export function Decision({ request, approver, isPlan = false }: DecisionProps) {
   if (!request) return null;
   const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'answered';
@@ -197,7 +197,7 @@ export function StepLine({ item, approver, time }: StepLineProps) {
   );
 }
 
-/** `0.0s` would say nothing. */
+/** Hides durations that would round to `0.0s`. */
 function formatStepTime(ms: number | null): string | undefined {
   return ms !== null && ms >= 50 ? formatCallDuration(ms) : undefined;
 }
@@ -329,9 +329,9 @@ export function CallLine({ call }: { call: Call }) {
 
 interface CallWordsProps {
   readonly call: Call;
-  /** How often it happened in a row. */
+  /** The number of consecutive repeats. */
   readonly count?: number;
-  /** Whether a tag beside it says that it was denied. */
+  /** Hides the "Denied" tag when a {@link Decision} is shown next to the call. */
   readonly isDecided?: boolean;
 }
 
@@ -365,7 +365,7 @@ export function CallWords({ call, count = 1, isDecided = false }: CallWordsProps
   );
 }
 
-/** The line of a failure that names its cause, or the note that came with a denial. */
+/** Shows the key line of a call's error, or the note that came with a denial. */
 export function StepError({ call: { outcome, error, errorLine } }: { call: Call }) {
   if (outcome === 'denied' && error !== null) return <p class="denial">{visible(error)}</p>;
   return errorLine === null ? null : <pre class="error">{visible(errorLine)}</pre>;

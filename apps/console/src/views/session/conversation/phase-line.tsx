@@ -8,7 +8,7 @@ import { Button } from '../../../ui/button.js';
 import { formatDuration, visible } from '../../../ui/format.js';
 import { StateMark } from '../../../ui/marks.js';
 
-/** The last line of an open turn. A model can think for minutes without a step to show. */
+/** Shows that a turn is still running, since a model can think for minutes without any output. */
 export function WorkingLine({ session: { turn, since } }: { session: Session }) {
   return (
     <p class="aside inline">
@@ -19,7 +19,7 @@ export function WorkingLine({ session: { turn, since } }: { session: Session }) 
   );
 }
 
-/** The last line of a conversation while its turn is asked to stop or pause. */
+/** The status line for a turn that's stopping, pausing or paused. */
 export function PhaseLine({ session }: { session: Session }) {
   const { abilities, openTurn, disabledReason, send, alert } = useSteering(session);
   const { phase, state } = session;

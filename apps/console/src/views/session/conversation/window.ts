@@ -1,4 +1,4 @@
-// Loads the part of a conversation that is near the eye. A session can have thousands of items.
+// Loads a sliding window of a conversation, since a session can have thousands of items.
 import type { Conversation, ConversationItem } from '@aepkit/api';
 import { type Input, MAX_PAGE_ROWS } from '@aepkit/api/client';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
@@ -7,43 +7,40 @@ import { connection } from '../../../data/live.js';
 import { api } from '../../../data/source.js';
 import { append, countUnfolded, MAX_ITEMS, prepend } from './items.js';
 
-/** The route of a conversation. */
 export const CONVERSATION = 'GET /api/sessions/{sessionId}/conversation';
-/** Number of characters of each text that are loaded before a click. */
+/** How much of each text is loaded before it's expanded. */
 export const FIRST_CHARS = 10_000;
-/** Number of items in the first load, enough to fill a tall window. */
+/** The size of the first page, which is enough to fill a tall viewport. */
 const FIRST_ITEMS = 40;
-/** Number of items that one step of scrolling adds. The browser draws them within a frame. */
+/** The page size while scrolling, which is small enough to render within a frame. */
 const STEP_ITEMS = 12;
-/** The same inside a fold, whose items aren't drawn. */
+/** The page size inside a fold, whose items aren't rendered. */
 const FOLDED_STEP_ITEMS = 200;
-/** Only this many items at the end change, apart from calls and subagents that still run. */
+/** Only this many trailing items can still change, apart from running calls and subagents. */
 const CHANGING_ITEMS = 20;
-/** Number of items before a target. */
+/** How many items to load before a target. */
 const LEAD_ITEMS = 10;
 
-/** A place in a conversation. If it names nothing, it is the end. */
+/** A place to scroll to. An empty object means the end of the conversation. */
 export type Place = Pick<Input<typeof CONVERSATION>, 'turn' | 'call' | 'at'>;
 
-/** The items that are loaded. */
 export interface Window extends Conversation {
-  /** The place that they were loaded for, and the id of its item. The end has no id. */
+  /** Where the window was opened, and the id of the item there, which is undefined for the end. */
   readonly start: { readonly place: Place; readonly id: string | undefined };
 }
 
-/** What to load next. One request runs at a time, so each continues the result of the last. */
+/** What to load next. Steps run one at a time, so each builds on the previous result. */
 type Step = 'earlier' | 'later' | 'changes';
 
-/** Returns whether a window has the last item of its conversation. */
 export function hasEnd({ from, items, total }: Window): boolean {
   return from + items.length >= total;
 }
 
 /**
- * Loads the items around a place, and then their changes. Meanwhile the old items stay.
+ * Loads the items around a place and keeps them up to date. Old items stay visible while loading.
  *
- * @param place a new object loads again
- * @param revision any value. If it changes, the changes are loaded
+ * @param place compared by identity, so a new object starts over
+ * @param revision changing this value refreshes the loaded items
  */
 export function useWindow(sessionId: number, place: Place, revision: unknown) {
   const [state, setState] = useState<{ readonly loaded?: Window; readonly error?: unknown }>({});
@@ -54,7 +51,7 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
     let isStopped = false;
 
     const work = async (): Promise<void> => {
-      // The loop also visits the steps that are added meanwhile.
+      // Iterating a Set also visits steps that are added during the loop.
       for (const step of steps) {
         steps.delete(step);
         const next = await loadStep({ sessionId, place, step }, loaded);
@@ -108,7 +105,7 @@ async function loadStep(
 
   if (step === 'later' && hasEnd(known)) return known;
   const first = step === 'later' ? Math.max(0, items.length - 1) : findFirstChanging(items);
-  // New items must not push out those that a person reads.
+  // Limit a refresh, so that new items don't evict the ones being read.
   const room = step === 'later' ? findStepSize(items.at(-1)) : countRoom(known);
   const count = Math.min(MAX_PAGE_ROWS, items.length - first + room) || 1;
   const page = await fetchItems({ from: from + first, count });

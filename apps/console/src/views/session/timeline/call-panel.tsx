@@ -1,4 +1,4 @@
-// The chosen call: beside the list, or in a dialog if the window is narrow.
+// Shows the selected call beside the list, or in a dialog if the window is narrow.
 import type { Call, Session } from '@aepkit/api';
 
 import { useLoad } from '../../../data/load.js';
@@ -75,7 +75,7 @@ function Content({ call }: { call: Call }) {
   );
 }
 
-/** The agent gave the same input before or after, so it may be going in circles. */
+/** Lists the calls with the same input, which can mean that the agent is stuck in a loop. */
 function Repeats({ call }: { call: Call }) {
   const { sessionId, inputDigest, tool, outcome, error } = call;
   const input =

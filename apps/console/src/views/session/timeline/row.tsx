@@ -27,9 +27,9 @@ interface RowProps<Kind = TurnRow['kind']> {
   readonly row: TurnRow & { readonly kind: Kind };
   /** Paths are shown relative to it. */
   readonly folder: string | null;
-  /** The whole turn. A row's bar shows its part of it. */
+  /** The whole turn's time span, which each row's bar is scaled to. */
   readonly span: Span;
-  /** Numbers of the folds whose calls are shown. */
+  /** The numbers of the expanded folds. */
   readonly openFolds: Signal<readonly number[]>;
 }
 

@@ -8,7 +8,7 @@ import { useLatest } from '../../../ui/hooks.js';
 
 const ROUTE = 'GET /api/sessions/{sessionId}/turns/{turn}/rows';
 const PAGE_ROWS = 200;
-/** Pages that stay loaded: 2,000 rows. */
+/** The size of the page cache. */
 const MAX_PAGES = 10;
 
 /** The rows of one turn that pass a filter. */
@@ -18,40 +18,36 @@ export interface RowSelection {
   readonly only: readonly RowFilter[] | undefined;
 }
 
-/** A page that is loaded or requested. */
 interface Page {
   rows: readonly TurnRow[];
-  /** Number of its latest request that has ended. */
+  /** The sequence number of the last request that settled for this page. */
   request: number;
-  /** Why that request has failed. */
   error?: unknown;
 }
 
-/** Total and counts of the latest request that succeeded, and the selection that it was for. */
+/** The totals from the latest successful request. `subject` identifies its selection. */
 interface Totals extends Partial<Pick<TurnRows, 'total' | 'counts'>> {
   readonly request: number;
   readonly subject?: string;
 }
 
-/** Requests are numbered, because an older response can arrive after a newer one. */
+/** Requests are numbered because their responses can arrive out of order. */
 let requests = 0;
 
-/** Returns a window of rows. Rejects with ApiError. */
 export function fetchRows(input: Input<typeof ROUTE>): Promise<TurnRows> {
   return api.call(ROUTE, input);
 }
 
 /**
- * Loads the rows that are in view, and again when an argument changes. Meanwhile the old rows
- * stay. No page is ever final: an answered request or a growing fold changes rows in the middle of
- * a turn.
+ * Loads the visible rows, and keeps showing them while they reload. No page is ever final, since an
+ * answered request or a growing fold can change rows in the middle of a turn.
  *
- * @param open numbers of the open folds. A fold is one row for several quick calls of the same tool
- * @param revision any value. If it changes, the rows are loaded again
+ * @param open the numbers of the expanded folds, each of which groups quick calls to one tool
+ * @param revision changing this value reloads the rows
  */
 export function useRows(selection: RowSelection, open: readonly number[], revision: unknown) {
   const subject = JSON.stringify(selection);
-  // The browser window never shows more than `PAGE_ROWS` rows, so one or two pages are in view.
+  // The viewport never fits more than `PAGE_ROWS` rows, so at most two pages are visible.
   const cache = useMemo(
     () => ({ subject, pages: new Map<number, Page>(), visible: new Set([0]) }),
     [subject],
@@ -68,21 +64,19 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
   const load = async (number: number): Promise<void> => {
     requests += 1;
     const request = requests;
-    // The entry also stays after an error. Otherwise drawing the error would ask again, without
-    // end.
+    // Keep the entry after an error too, or rendering the error would retry in an endless loop.
     const page = pages.get(number) ?? { rows: [], request };
     pages.set(number, page);
     evictDownTo(MAX_PAGES);
 
     const input = { ...selection, open, from: number * PAGE_ROWS, count: PAGE_ROWS };
     const result = await fetchRows(input).catch((error: unknown) => ({ error }));
-    // A slow response counts although a later request is in flight. Otherwise a busy session would
-    // never show its rows.
+    // Accept a response even if a newer request is in flight, or a busy session would never render.
     if (request < page.request) return;
     Object.assign(page, { error: undefined, ...result, request });
 
     setTotals((known) => {
-      // A copy of the old state makes Preact draw the changed page.
+      // Return a copy to force a re-render, since the page was mutated in place.
       if ('error' in result || request < known.request) return { ...known };
       return { ...result, request, subject };
     });
@@ -107,7 +101,7 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
   const latestReload = useLatest(reload);
   useLayoutEffect(() => latestReload.current(), [latestReload, subject, open, revision]);
   const error = [...pages.values()].find((page) => page.error !== undefined)?.error;
-  // The counts are the same for all filters, but the total is not.
+  // Unlike the counts, the total depends on the filter.
   const total = totals.subject === subject ? totals.total : undefined;
   return { total, counts: totals.counts, error, reload, at, setVisibleRange };
 }

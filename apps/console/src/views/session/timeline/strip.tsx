@@ -1,4 +1,4 @@
-// The whole session on one axis. It shortens long pauses, so times go through `interpolate`.
+// A minimap of the whole session. Long pauses are compressed, so the time axis isn't linear.
 import type { Session, Timeline, Turn } from '@aepkit/api';
 import type { Signal } from '@preact/signals';
 import type { TargetedPointerEvent } from 'preact';
@@ -8,15 +8,14 @@ import { useLoad } from '../../../data/load.js';
 import { clamp, formatCalls, formatDuration, formatWhen } from '../../../ui/format.js';
 import { isPhone } from '../../../ui/hooks.js';
 
-/** The start and end of a period. */
 export type Span = readonly [from: number, to: number];
 
 const RELOAD_MS = 5000;
-/** Sizes in the units of the SVG. */
+/** These sizes are in SVG user units. */
 const BAR_WIDTH = 4;
 const BAR_HEIGHT = 26;
 const MIN_SPAN_WIDTH = 6;
-/** A bar needs at least this many calls for its full height, so that a calm session looks calm. */
+/** The minimum number of calls for a full-height bar, so that a quiet session doesn't look busy. */
 const FULL_BAR_CALLS = 4;
 const TURNS_BY_KEY = new Map([
   ['ArrowLeft', -1],
@@ -36,7 +35,7 @@ interface StripProps {
   readonly onStep: (turns: number) => void;
 }
 
-/** Calls are bars, failures hang below the line, and waits are blocks. Drag it to scroll. */
+/** Draws calls as bars, failures below the axis and waits as blocks. Dragging scrolls the list. */
 export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: StripProps) {
   const { data } = useLoad(
     'GET /api/sessions/{sessionId}/overview',
@@ -122,13 +121,13 @@ export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: Str
   );
 }
 
-/** Only this part renders again while the list scrolls. */
+/** Isolated so that scrolling the list only re-renders the marker. */
 function Marker(props: Pick<StripProps, 'visibleSpan'> & { draw: (span: Span) => string }) {
   const span = props.visibleSpan.value;
   return span ? <path class="window" d={props.draw(span)} /> : null;
 }
 
-/** When the turns started. A label is left out if it's too close to the last one or the edge. */
+/** Labels the start of each turn, skipping any that would overlap a neighbor or the edge. */
 function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['axis'] }) {
   const room = isPhone.value ? 0.2 : 0.12;
   let lastX = -1;
@@ -144,15 +143,12 @@ function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['ax
   });
 }
 
-/** Returns the turn at a time. `turns` has the latest one first. */
+/** Returns the turn that was current at a given time. `turns` must be sorted newest first. */
 export function turnAt(turns: readonly Turn[], moment = Infinity): Turn | undefined {
   return turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
 }
 
-/**
- * Returns the y for an x on the lines between points, which are sorted by x. Beyond them, it is the
- * y of the nearest point.
- */
+/** Interpolates linearly between points sorted by x, clamping at both ends. */
 function interpolate(points: readonly (readonly [x: number, y: number])[], x: number): number {
   const lastBefore = points.findLastIndex(([at]) => at <= x);
   const before = Math.max(0, lastBefore);
