@@ -19,7 +19,15 @@ const THEMES = [
   ['dark', 'Dark'],
 ] as const;
 /** Plugins whose settings appear on other tabs. */
-const KNOWN_PLUGINS = ['hooks', 'notify', 'retention', 'replies', 'launch', 'guardrails'];
+const KNOWN_PLUGINS = [
+  'hooks',
+  'transcripts',
+  'notify',
+  'retention',
+  'replies',
+  'launch',
+  'guardrails',
+];
 
 export function Appearance() {
   const { theme, keys } = preferences.value;

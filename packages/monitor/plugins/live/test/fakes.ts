@@ -10,9 +10,9 @@ import { needs, stubHome } from '@aepkit/testkit/system';
 import { onTestFinished, vi } from 'vitest';
 
 import type { LiveSessionInfo } from '../src/session/services.js';
-import type { SessionName } from '../src/session/session-name.js';
 import { Sessions, type SessionsDeps } from '../src/session/sessions.js';
 import type { Tracker } from '../src/session/tracker.js';
+import type { SessionName } from '../src/shared/session-name.js';
 import type { SessionPane } from '../src/terminal/index.js';
 
 type DeepPartial<T> = T extends object ? { readonly [K in keyof T]?: DeepPartial<T[K]> } : T;

@@ -6,7 +6,7 @@ import { acceptsRespond, RESPOND } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
 
-import type { HookIngest } from '../hooks/ingest.js';
+import type { HookIngest } from '../ingest/ingest.js';
 import type { PartDefinition } from '../session/live-session.js';
 import type { Sessions } from '../session/sessions.js';
 import {

@@ -16,7 +16,7 @@ import type { History } from '@aepkit/history';
 import { HAS_DETOURS } from '@aepkit/preview';
 import { ownString } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { askAfterLostAnswer } from './approval-events.js';
 
 /** After a start, only this many of the latest open requests are checked. */

@@ -7,7 +7,7 @@ import { definePlugin } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
-import { mapHookError } from '../hooks/errors.js';
+import { mapHookError } from '../shared/errors.js';
 import { findRepeatedApprovals, type RepeatedApproval } from './often-allowed.js';
 
 const MAX_ROWS = 10;

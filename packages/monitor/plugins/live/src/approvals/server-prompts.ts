@@ -19,11 +19,12 @@ import { createIdFactory } from '@aepkit/envelope/internal';
 import type { Host } from '@aepkit/plugin';
 import { after, backgroundTimers } from '@aepkit/utils';
 
-import { HOOKS } from '../hooks/hook-principal.js';
-import type { HookIngest } from '../hooks/ingest.js';
+import { HOOKS } from '../ingest/hook-principal.js';
+import type { HookIngest } from '../ingest/ingest.js';
+import { connectToServer, type OpenConnection } from '../session/agent-server.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
-import { connectToServer, type OpenConnection } from '../steering/agent-server.js';
+import type { Reconciler } from '../session/reconciler.js';
 import { askInTerminal, closeAsAnsweredInTerminal, type CloseRequest } from './approval-events.js';
 import type { Approvals } from './approvals.js';
 
@@ -39,8 +40,7 @@ export interface ServerPromptsDeps extends Pick<Host, 'ignored' | 'log'> {
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly approvals: Pick<Approvals, 'deadline' | 'take'>;
   readonly hookIngest: Pick<HookIngest, 'take'>;
-  /** Reads the new lines of a session's transcript. Never rejects. */
-  readonly catchUp: (session: LiveSession) => Promise<void>;
+  readonly reconciler: Pick<Reconciler, 'catchUp'>;
 }
 
 /** A hook call that announces a permission prompt. */
@@ -111,7 +111,7 @@ export class ServerPrompts implements SessionPart {
       this.#settleLater();
       return true;
     }
-    await this.#deps.catchUp(this.#session);
+    await this.#deps.reconciler.catchUp(this.#session);
     return this.#session.observe().isReviewed === true;
   }
 

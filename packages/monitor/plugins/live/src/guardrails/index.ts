@@ -3,12 +3,11 @@ import { definePlugin, optional } from '@aepkit/plugin';
 import { createPrices, PRICES } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
-import { hookFolders } from '../hooks/socket.js';
 import type { PartDefinition } from '../session/live-session.js';
 import { SESSIONS } from '../session/sessions.js';
-import { checkSharedStore } from '../shared-store.js';
+import { hookFolders, MarkerFile } from '../shared/hook-folders.js';
+import { checkSharedStore } from '../shared/shared-store.js';
 import { PAUSES } from '../steering/index.js';
-import { markFolders } from '../steering/pause-points.js';
 import { BlindSpots } from './blind-spots.js';
 import { Guardrails } from './guardrails.js';
 import { guardrailSettings } from './settings.js';
@@ -40,19 +39,17 @@ export const guardrailsPlugin = definePlugin({
           sessions.all().map((each) => each.part(guards)),
         ),
     });
-    let folders: readonly string[] = [];
-    const markGuarded = (isOn = shared.values['guardrail-shared-folder']): void =>
-      markFolders(folders, GUARDED_FILE, isOn);
+    const guarded = new MarkerFile(GUARDED_FILE);
     return {
       start(url) {
-        if (data !== undefined) folders = hookFolders(data, url);
-        markGuarded();
+        if (data !== undefined) guarded.folders = hookFolders(data, url);
+        guarded.set(shared.values['guardrail-shared-folder']);
       },
-      stop: () => markGuarded(false),
+      stop: () => guarded.set(false),
       reload(changed) {
         shared.values = changed;
         blindSpots.clear();
-        markGuarded();
+        guarded.set(changed['guardrail-shared-folder']);
       },
     };
   },

@@ -22,7 +22,7 @@ import type { SessionSummary } from '@aepkit/history';
 import { findProject, followExisting } from '@aepkit/installation/repository';
 import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 
-import type { FileWork } from '../hooks/file-work.js';
+import type { FileWork } from '../ingest/file-work.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
 import { type GuardrailsContext, toPauseRequest } from './guardrails.js';

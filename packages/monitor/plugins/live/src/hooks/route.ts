@@ -1,20 +1,13 @@
 import { addAbortListener } from 'node:events';
 
 import { FairQueue, type Principal } from '@aepkit/access';
-import {
-  type AdapterDefinition,
-  AdapterError,
-  type HookAdapter,
-  type HookRecord,
-  parsePayload,
-} from '@aepkit/adapter-kit';
-import { findCaller } from '@aepkit/agents';
+import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
+import { type Agent, findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { bodyReader } from '@aepkit/binding-http';
 import type { Capture } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
 import {
-  type CaptureSettings,
   EXPECTS_JSON_HEADER,
   formatTicket,
   LISTEN_TYPE,
@@ -35,15 +28,15 @@ import type { Context } from 'hono';
 import type { Approvals, StoredCall } from '../approvals/approvals.js';
 import type { ApprovalResult, PendingApproval } from '../approvals/holds.js';
 import { type Hint, type ServerPrompts, withoutRequest } from '../approvals/server-prompts.js';
+import { findFileWork } from '../ingest/file-work.js';
+import type { Ingest } from '../ingest/index.js';
+import { LARGE_CALL_BYTES, strangerOf } from '../ingest/large-calls.js';
+import { type ReadCall, readPayload } from '../ingest/read-payload.js';
+import { parseLine } from '../ingest/spools.js';
 import type { PartDefinition } from '../session/live-session.js';
+import type { PausePointId } from '../session/pause-points.js';
 import type { Reconciler } from '../session/reconciler.js';
 import type { Sessions } from '../session/sessions.js';
-import type { PausePointId } from '../steering/pause-points.js';
-import { findFileWork } from './file-work.js';
-import type { HookIngest } from './ingest.js';
-import { LARGE_CALL_BYTES, type LargeCalls, strangerOf } from './large-calls.js';
-import { type ReadCall, readPayload } from './read-payload.js';
-import { type HookSpools, parseLine } from './spools.js';
 import { respondAfterWait, WAIT_HEADER, writeProcessing } from './waits.js';
 
 /**
@@ -60,21 +53,12 @@ const MAX_REPORTS = 256;
 /** Dependencies of {@link hookRoute}. */
 export interface HookRouteDeps {
   readonly limits: BatchLimits;
-  /** Returns the settings in force. */
-  readonly settings: () => CaptureSettings;
-  readonly adapters: ReadonlyMap<string, HookAdapter>;
-  readonly definitions: ReadonlyMap<string, Pick<AdapterDefinition, 'describe'>>;
-  /** Names of the agents that expect `{}` from a hook that has nothing to say. */
-  readonly expectingJson: ReadonlySet<string>;
-  readonly hookIngest: HookIngest;
-  readonly spools: HookSpools;
+  readonly agents: readonly Agent[];
+  readonly ingest: Ingest;
   readonly approvals: Approvals;
   readonly sessions: Sessions;
   readonly serverPrompts: PartDefinition<ServerPrompts>;
-  readonly largeCalls: LargeCalls;
   readonly reconciler: Pick<Reconciler, 'needsProcess' | 'setPaths'>;
-  /** Called for a call that is lost, because it cannot be read. */
-  readonly onUnreadable: (agent: string, reason: string) => void;
 }
 
 interface HookRequest {
@@ -87,21 +71,11 @@ interface HookRequest {
 type TakeBody = (request: HookRequest, bytes: Uint8Array) => Promise<StoredCall | Response>;
 
 /** Creates the handler of `POST /hooks/{agent}`. */
-export function hookRoute({
-  limits,
-  settings,
-  adapters,
-  definitions,
-  expectingJson,
-  hookIngest,
-  spools,
-  approvals,
-  sessions,
-  serverPrompts,
-  largeCalls,
-  reconciler,
-  onUnreadable,
-}: HookRouteDeps): RouteHandler {
+export function hookRoute(deps: HookRouteDeps): RouteHandler {
+  const { limits, approvals, sessions, serverPrompts, reconciler } = deps;
+  const { hookIngest, spools, largeCalls, stats } = deps.ingest;
+  const adapters = deps.ingest.adapters.byAgent;
+  const agents = new Map(deps.agents.map((agent) => [agent.adapter.agent, agent]));
   const { maxBodyBytes, maxLines: maxRecords } = limits;
   const bodies = bodyReader({ maxBodyBytes });
   const turns = new FairQueue();
@@ -123,7 +97,8 @@ export function hookRoute({
   /** Returns the response to a new call that waits for no decision. */
   const accept = (body: object, place: PausePointId, principal: Principal): Response => {
     const response = json(body, 202);
-    if (expectingJson.has(place.agent)) response.headers.set(EXPECTS_JSON_HEADER, '1');
+    const { expectsJson = false } = agents.get(place.agent)?.hookSettings ?? {};
+    if (expectsJson) response.headers.set(EXPECTS_JSON_HEADER, '1');
     if (
       principal.isHook === true &&
       sessions.get(place)?.pausePoints?.isArmed(place.hook) === true
@@ -139,7 +114,7 @@ export function hookRoute({
 
   /** Comes before the response, so that a guardrail can still hold this very call. */
   const reportWork = async (record: HookRecord, read: ReadCall, payload: unknown) => {
-    const definition = payload === undefined ? undefined : definitions.get(record.agent);
+    const definition = payload === undefined ? undefined : agents.get(record.agent)?.adapter;
     const work = definition ? findFileWork(definition.describe(payload).events) : read.work;
     if (work === undefined) return;
     const { key } = record;
@@ -172,10 +147,7 @@ export function hookRoute({
       expiresAt: deadline,
     };
     const read = isLarge
-      ? await largeCalls.readHookCall(
-          { agent: adapter.agent, bytes, options, settings: settings() },
-          principal,
-        )
+      ? await largeCalls.read({ agent: adapter.agent, bytes, options }, principal)
       : readPayload(adapter, payload, options);
     if (read === undefined) return { events: [] };
     const hint = { hook: read.record.hook, payload, isHeld: deadline !== undefined };
@@ -248,7 +220,7 @@ export function hookRoute({
       return turns.run(request.principal, () => takeBody(request, bytes));
     });
     return taken.catch((error: unknown) => {
-      if (isUnreadable(error)) onUnreadable(request.adapter.agent, error.message);
+      if (isUnreadable(error)) stats.onUnreadable(request.adapter.agent, error.message);
       throw !isBodyRead && error instanceof RouteError ? toBodyError(error) : error;
     });
   };

@@ -3,32 +3,21 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-import { endpointSettings } from '@aepkit/config';
-import { hookFolder } from '@aepkit/config/folders';
 import { createApp } from '@aepkit/endpoint';
-import { type Log, type RouteHandler } from '@aepkit/plugin';
+import type { Log, RouteHandler } from '@aepkit/plugin';
 import { mapHistoryError } from '@aepkit/storage';
 import { systemTimers, within } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import { getRequestListener } from '@hono/node-server';
 
-import { mapHookError } from './errors.js';
-import { HOOKS } from './hook-principal.js';
+import { HOOKS } from '../ingest/hook-principal.js';
+import { mapHookError } from '../shared/errors.js';
 
 /**
  * Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher,
  * too, waits about a second for its response.
  */
 const MAX_CLOSE_MS = 1000;
-
-/**
- * Returns the hook folders of a collector: that of its data folder, and the default one if it has
- * the default port. That is where people's agents and commands look for a collector.
- */
-export function hookFolders(data: string, url: string): readonly string[] {
-  const isDefault = new URL(url).port === String(endpointSettings.port.default);
-  return [...new Set([hookFolder(data), ...(isDefault ? [hookFolder()] : [])])];
-}
 
 /**
  * Listens on the socket of a hook folder for POST at the paths of `routes`, and for nothing else.

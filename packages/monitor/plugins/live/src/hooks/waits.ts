@@ -7,8 +7,8 @@ import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
 
+import { parseTicket } from '../session/pause-points.js';
 import type { Sessions } from '../session/sessions.js';
-import { parseTicket } from '../steering/pause-points.js';
 
 /** Header of a request whose hook command can wait: for how long, in milliseconds. */
 export const WAIT_HEADER = 'aep-hold';

@@ -3,7 +3,7 @@ import type { SessionSummary } from '@aepkit/history';
 import type { Host } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { closePrivateTerminal, listPrivateTerminals } from '../terminal/private-terminal.js';
 import type { Ender } from './ender.js';
 

@@ -7,8 +7,8 @@ import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import type { State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
 
-import { type SessionName, toSessionKey } from '../session/session-name.js';
 import type { Sessions } from '../session/sessions.js';
+import { type SessionName, toSessionKey } from '../shared/session-name.js';
 
 /** A shutdown ends the agents at most this long before the collector, in milliseconds. */
 const SHUTDOWN_MS = 15_000;

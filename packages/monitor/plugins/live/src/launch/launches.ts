@@ -4,7 +4,7 @@ import { withTilde } from '@aepkit/config/folders';
 import type { Log } from '@aepkit/plugin';
 import { BoundedMap, delay, serial, systemTimers } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import {
   closePrivateTerminal,
   listPrivateTerminals,

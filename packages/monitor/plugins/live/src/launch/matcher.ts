@@ -4,8 +4,8 @@ import { isRunning, parseProcess } from '@aepkit/agents/process';
 import { realPath } from '@aepkit/utils/files';
 
 import type { LiveSession } from '../session/live-session.js';
-import { type SessionName, toSessionKey } from '../session/session-name.js';
 import type { Sessions } from '../session/sessions.js';
+import { type SessionName, toSessionKey } from '../shared/session-name.js';
 import { findForegroundDevice } from '../terminal/agent-terminal.js';
 import { findPane } from '../terminal/find-pane.js';
 import {

@@ -12,7 +12,7 @@ import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
 import { checkPath } from '@aepkit/installation/programs';
 import { findProject } from '@aepkit/installation/repository';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { checkTmux, findPrivateTerminal } from '../terminal/private-terminal.js';
 import { checkPrompt } from './first-prompt.js';
 import { checkFolder, findResumeFolder } from './folders.js';

@@ -6,7 +6,7 @@ import { identifyProcess } from '@aepkit/agents/process';
 import type { Log } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import {
   findForegroundPid,
   listPrivateTerminals,

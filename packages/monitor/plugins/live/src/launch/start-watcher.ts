@@ -12,7 +12,7 @@ import { backgroundTimers, BoundedMap, ownString, within } from '@aepkit/utils';
 
 import type { LiveSession, PartDefinition } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { findForegroundDevice } from '../terminal/agent-terminal.js';
 import { listPrivateTerminals } from '../terminal/private-terminal.js';
 import { checkFolder } from './folders.js';

@@ -4,7 +4,7 @@ import { NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { Gauges, UsageLimit } from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
 
-import { type SessionName, toSessionKey } from '../session/session-name.js';
+import { type SessionName, toSessionKey } from '../shared/session-name.js';
 
 const MAX_SESSIONS = 256;
 /** Reset times of one period differ by less than this, in milliseconds. */

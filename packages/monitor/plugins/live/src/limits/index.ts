@@ -6,7 +6,7 @@ import { API, createPrices, NOTIFY, PRICES } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
 import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { PAUSES } from '../steering/index.js';
 import { type AgentEntry, GaugeStore } from './gauge-store.js';
 import { SAVED_GAUGES } from './saved-gauges.js';

@@ -9,7 +9,7 @@ import type { HistoryReader } from '@aepkit/history';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import type { Pauses } from '../steering/index.js';
 
 const MAX_INPUT_BYTES = 65_536;

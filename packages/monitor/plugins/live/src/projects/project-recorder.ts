@@ -15,9 +15,9 @@ import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/producer';
 import { backgroundTimers, BoundedMap, coalesced, delay, ownString, within } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
-import type { HookIngest } from '../hooks/ingest.js';
-import type { SavedSession } from '../session/saved-sessions.js';
-import type { SessionName } from '../session/session-name.js';
+import type { HookIngest } from '../ingest/ingest.js';
+import type { CheckoutReport } from '../session/sessions.js';
+import type { SessionName } from '../shared/session-name.js';
 import { KnownProjects, type LostFolder } from './known-projects.js';
 
 const POLL_INTERVAL_MS = 1000;
@@ -83,7 +83,7 @@ export class ProjectRecorder {
    * Records the project of a running session without waiting for a backlog, and the worktree of its
    * current `folder`. Never rejects.
    */
-  recordLive(live: SessionName & Partial<Pick<SavedSession, 'folder' | 'levels'>>): Promise<void> {
+  recordLive(live: CheckoutReport): Promise<void> {
     return this.#guard(async () => {
       const stored = await this.#find(live);
       if (stored === undefined) return;

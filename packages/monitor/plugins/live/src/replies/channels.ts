@@ -5,9 +5,9 @@ import type { Reply } from '@aepkit/api';
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
 
+import { findServer } from '../session/agent-server.js';
 import type { LiveSession } from '../session/live-session.js';
-import type { SessionName } from '../session/session-name.js';
-import { findServer } from '../steering/agent-server.js';
+import type { SessionName } from '../shared/session-name.js';
 import type { ObstacleCode } from './obstacles.js';
 import type { Typist } from './typing.js';
 

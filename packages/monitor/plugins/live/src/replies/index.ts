@@ -8,7 +8,7 @@ import { coalesced, defined } from '@aepkit/utils';
 
 import type { LiveSession } from '../session/live-session.js';
 import { SESSIONS } from '../session/sessions.js';
-import { checkSharedStore } from '../shared-store.js';
+import { checkSharedStore } from '../shared/shared-store.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { findChannel } from './channels.js';
 import { ReplyQueue } from './queue.js';

@@ -11,7 +11,7 @@ import { type Log, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
 import type { SessionPart } from '../session/part.js';
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import type { Channel } from './channels.js';
 import { describeObstacle, type ObstacleCode } from './obstacles.js';
 import type { SessionState } from './sessions.js';

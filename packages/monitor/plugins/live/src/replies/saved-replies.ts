@@ -3,7 +3,7 @@ import type { StateDefinition } from '@aepkit/plugin';
 import { defined } from '@aepkit/utils';
 import * as Type from 'typebox';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { OBSTACLE_CODES } from './obstacles.js';
 import type { Entry } from './queue.js';
 

@@ -4,7 +4,7 @@ import { computeStatus, type Turn } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import type { HistoryReader } from '@aepkit/history';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import type { Recipient } from './channels.js';
 import type { ObstacleCode } from './obstacles.js';
 

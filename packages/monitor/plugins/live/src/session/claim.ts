@@ -2,7 +2,7 @@ import type { HookAdapter } from '@aepkit/adapter-kit';
 import type { WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 
-import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
+import { FROM_HOOKS } from '../ingest/hook-principal.js';
 import type { ControlTargets } from './control-targets.js';
 import type { LiveSession } from './live-session.js';
 
@@ -28,5 +28,5 @@ export async function claimOpenTurn(
     }
     return [];
   };
-  await live.store(findStart, { ...FROM_TRANSCRIPTS, connection });
+  await live.store(findStart, { ...FROM_HOOKS, connection });
 }

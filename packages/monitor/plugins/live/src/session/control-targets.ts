@@ -7,9 +7,9 @@ import { callbackSink, type Connection, type Hub, type PeerConnection } from '@a
 import type { Log } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
+import type { SessionName } from '../shared/session-name.js';
 import type { LiveSession } from './live-session.js';
 import type { CommandVerdict } from './part.js';
-import type { SessionName } from './session-name.js';
 
 /** Commands whose ack is remembered, so that a retry gets the same one. */
 const MAX_REMEMBERED_ACKS = 10_000;

@@ -3,9 +3,9 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 
-import type { FileWork } from '../hooks/file-work.js';
-import type { CreateEvents, HookIngest } from '../hooks/ingest.js';
-import type { PausePoints } from '../steering/pause-points.js';
+import type { FileWork } from '../ingest/file-work.js';
+import type { CreateEvents, HookIngest } from '../ingest/ingest.js';
+import type { SessionName } from '../shared/session-name.js';
 import { AgentPlugin } from './agent-plugin.js';
 import {
   type CloseReason,
@@ -15,8 +15,8 @@ import {
   rejectCommand,
   type SessionPart,
 } from './part.js';
+import type { PausePoints } from './pause-points.js';
 import type { LiveSessionInfo } from './services.js';
-import type { SessionName } from './session-name.js';
 import type { Tracker } from './tracker.js';
 
 /** A kind of part. Each session gets its own instance: see {@link LiveSession.part}. */

@@ -4,7 +4,7 @@ import type { HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-import type { FileWork } from '../hooks/file-work.js';
+import type { FileWork } from '../ingest/file-work.js';
 
 /** `stopping`: the next collector takes over. `dropped`: the session was evicted or deleted. */
 export type CloseReason = 'stopping' | 'dropped';

@@ -5,12 +5,12 @@ import { hostname } from 'node:os';
 import { basename } from 'node:path';
 
 import { plainType } from '@aepkit/activity';
-import {
-  type HookAdapter,
-  type HookRecord,
-  type Observation,
-  type PlaceOptions,
-  type Signal,
+import type {
+  HookAdapter,
+  HookRecord,
+  Observation,
+  PlaceOptions,
+  Signal,
 } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import { createObserver } from '@aepkit/agents/observe';
@@ -21,13 +21,11 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { Log, State, StateStore } from '@aepkit/plugin';
 import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/utils';
 
-import { reopenIfAnswerIsLost } from '../approvals/held-requests.js';
-import type { ReadCall } from '../hooks/read-payload.js';
-import type { ProjectRecorder } from '../projects/project-recorder.js';
-import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
+import { FROM_HOOKS } from '../ingest/hook-principal.js';
+import type { ReadCall } from '../ingest/read-payload.js';
+import type { SessionName } from '../shared/session-name.js';
 import type { LiveSession } from './live-session.js';
 import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
-import type { SessionName } from './session-name.js';
 import type { Sessions } from './sessions.js';
 import {
   storeBranch,
@@ -49,7 +47,11 @@ const CATCH_UP_MS = 500;
 /** Dependencies of a {@link Reconciler}. */
 export interface ReconcilerDeps extends TranscriptDeps {
   readonly sessions: Sessions;
-  readonly projects: Pick<ProjectRecorder, 'recordLive'>;
+  /** Returns Events that correct the open requests, after a poll that found nothing else. */
+  readonly checkRequests: (
+    adapter: HookAdapter,
+    observation: Observation & { readonly session: string },
+  ) => Promise<readonly WireEvent[]>;
   readonly agents: readonly Agent[];
   /** The adapters that take hook calls, by name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
@@ -153,7 +155,7 @@ export class Reconciler {
     }
     const start = events.find(({ type }) => type === 'session.started');
     // A short session can end, and its worktree be deleted, before the first poll.
-    if (start !== undefined) void this.#deps.projects.recordLive({ agent, session });
+    if (start !== undefined) void this.#deps.sessions.reportCheckout({ agent, session });
     // A call that has waited on disk, or that Node has sent, has no folder but this one.
     const cwd = ownString(start?.data, 'cwd') ?? '';
     const folder = isInFolder(cwd, '~') ? expandPath(cwd) : cwd;
@@ -275,7 +277,7 @@ export class Reconciler {
     this.#reportGauges(tracker);
     await this.#readCheckout(tracker).catch((error: unknown) => errors.push(error));
     await session
-      .store((adapter) => this.#reconcile(tracker, adapter), FROM_TRANSCRIPTS)
+      .store((adapter) => this.#reconcile(tracker, adapter), FROM_HOOKS)
       .then((stored) => {
         if (stored.some(({ event }) => plainType(event.type) === 'session.ended')) tracker.end();
       })
@@ -316,7 +318,7 @@ export class Reconciler {
   async #readCheckout({ saved, checkout, hasEnded }: Tracker): Promise<void> {
     if (hasEnded) return;
     const { hasMoved, branch } = await checkout.findChange(saved.folder);
-    if (hasMoved === true) await this.#deps.projects.recordLive(saved);
+    if (hasMoved === true) await this.#deps.sessions.reportCheckout(saved);
     if (branch !== undefined) await storeBranch(this.#deps, saved, branch);
   }
 
@@ -339,7 +341,7 @@ export class Reconciler {
     const events = adapter.reconcile(session, { ...observation, name: newName }, levels);
     if (isGone && events.length === 0) tracker.end();
     if (events.length > 0) return events;
-    return reopenIfAnswerIsLost(this.#deps.history, adapter, { ...observation, session });
+    return this.#deps.checkRequests(adapter, { ...observation, session });
   }
 
   async #isStored({ saved: { agent, session } }: Tracker): Promise<boolean> {

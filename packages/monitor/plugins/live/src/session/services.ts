@@ -2,7 +2,7 @@
 import type { Gauges, Observation } from '@aepkit/adapter-kit';
 import { defineService, type RouteHandler } from '@aepkit/plugin';
 
-import type { SessionName } from './session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 
 /** A session of the owner that the collector follows. */
 export interface LiveSessionInfo {

@@ -3,20 +3,23 @@ import type { Gauges } from '@aepkit/adapter-kit';
 import type { History } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
 import { defineService, type Log } from '@aepkit/plugin';
+import type { Preview } from '@aepkit/preview';
 
-import type { HeldPreview } from '../approvals/previews.js';
-import type { HookIngest } from '../hooks/ingest.js';
+import type { HookIngest } from '../ingest/ingest.js';
+import { type SessionName, toSessionKey } from '../shared/session-name.js';
 import { claimOpenTurn } from './claim.js';
 import { ControlTargets } from './control-targets.js';
 import { LiveSession, type PartDefinition, type SessionContext } from './live-session.js';
 import type { SessionPart } from './part.js';
+import type { SavedSession } from './saved-sessions.js';
 import type { GaugeListener, LiveSessionInfo, LiveSessions } from './services.js';
-import { type SessionName, toSessionKey } from './session-name.js';
 
 const MAX_SESSIONS = 256;
 
 /** The package's own view of `LIVE_SESSIONS`, which also lets a plugin add a part. */
 export const SESSIONS = defineService<Sessions>('@aepkit/plugin-live/sessions');
+
+export type CheckoutReport = SessionName & Partial<Pick<SavedSession, 'folder' | 'levels'>>;
 
 export interface SessionsDeps {
   readonly hub: Pick<Hub, 'connect'>;
@@ -39,6 +42,7 @@ export class Sessions implements LiveSessions {
   readonly #sessions = new Map<string, LiveSession>();
   readonly #parts: PartDefinition[] = [];
   readonly #gaugeListeners: GaugeListener[] = [];
+  readonly #checkoutListeners: ((report: CheckoutReport) => Promise<void>)[] = [];
   readonly #context: SessionContext;
   #isClosed = false;
 
@@ -128,7 +132,7 @@ export class Sessions implements LiveSessions {
   }
 
   /** Returns the preview of the request about a pause. Only the owner's agents can be paused. */
-  findPreview(session: string, request: string): HeldPreview | undefined {
+  findPreview(session: string, request: string): { preview: Preview; sender: string } | undefined {
     const [preview] = this.all().flatMap(({ name, pausePoints }) =>
       name.session === session ? (pausePoints?.findPreview(request) ?? []) : [],
     );
@@ -141,6 +145,15 @@ export class Sessions implements LiveSessions {
 
   reportGauges(name: SessionName, gauges: Gauges): void {
     for (const listener of this.#gaugeListeners) listener(name, gauges);
+  }
+
+  /** Calls `listener` when a session starts or enters another worktree. It must not reject. */
+  onCheckout(listener: (report: CheckoutReport) => Promise<void>): void {
+    this.#checkoutListeners.push(listener);
+  }
+
+  async reportCheckout(report: CheckoutReport): Promise<void> {
+    for (const listener of this.#checkoutListeners) await listener(report);
   }
 
   /**

@@ -12,10 +12,9 @@ import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { Slices } from '@aepkit/utils/slices';
 
-import type { HookIngest } from '../hooks/ingest.js';
-import { FROM_TRANSCRIPTS } from '../transcripts/import-file.js';
-import { toStepIdempotencyKey } from '../transcripts/read-file.js';
-import { isImported } from '../transcripts/stored-session.js';
+import { FROM_HOOKS } from '../ingest/hook-principal.js';
+import type { HookIngest } from '../ingest/ingest.js';
+import { isImported, toStepIdempotencyKey } from '../ingest/step-ids.js';
 import type { SavedSession } from './saved-sessions.js';
 
 /** Dependencies of the collector that store the steps of live sessions. */
@@ -90,7 +89,7 @@ export async function storeUnreported(
   }
   if (fresh.length === 0) return;
   const append = (live: HookAdapter): readonly WireEvent[] => live.append(session, fresh);
-  await deps.hookIngest.add({ agent, session }, append, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, append, FROM_HOOKS);
 }
 
 /**
@@ -175,7 +174,7 @@ export async function storeMissedCalls(
   };
 
   await deps.flushSpools();
-  await deps.hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, create, FROM_HOOKS);
 }
 
 /** An agent that poses as its hook can name the transcript of a session in another project. */
@@ -210,7 +209,7 @@ export async function storeResume(
 ): Promise<void> {
   const payload = { session_id: session, hook_event_name: 'SessionStart' };
   const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, levels);
-  await deps.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, handle, FROM_HOOKS);
 }
 
 /** Stores the Git branch of a session, unless the history has it. */
@@ -228,7 +227,7 @@ export async function storeBranch(
   const options = { ...levels, time: activity.lastAt, events: [branchEvent(agent, branch)] };
   const payload = { session_id: session, hook_event_name: 'Branch' };
   const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, options);
-  await deps.hookIngest.add({ agent, session }, handle, FROM_TRANSCRIPTS);
+  await deps.hookIngest.add({ agent, session }, handle, FROM_HOOKS);
 }
 
 /**

@@ -1,47 +1,42 @@
-import { AGENTS, describeLimits, findAbilities } from '@aepkit/agents';
-import type { LostCalls } from '@aepkit/agents/hooks';
+import { type Agent, describeLimits, findAbilities } from '@aepkit/agents';
+import { lostCalls } from '@aepkit/agents/lost-calls';
 import { type HookState, ROUTES } from '@aepkit/api';
-import { type AddRoute } from '@aepkit/api/server';
+import type { AddRoute } from '@aepkit/api/server';
+import { hookFolder } from '@aepkit/config/folders';
 
-/** Returns the state of the hook calls of an agent. */
-type FindHookState = (agent: string) => Promise<HookState>;
+import type { Ingest } from '../ingest/index.js';
+import type { Reconciler } from '../session/reconciler.js';
+import { loadAgents } from '../shared/agents.js';
 
-/** What a collector knows about the hook calls that it takes. */
-interface HookStates {
-  readonly readStates: () => Promise<FindHookState>;
-  readonly readLostCalls: () => LostCalls | undefined;
+interface HookSources {
+  readonly data: string;
+  readonly ingest: Ingest;
+  readonly reconciler: Pick<Reconciler, 'describeSignals'>;
+  /** How long each agent's requests may wait for a decision, in milliseconds. */
+  readonly times: ReadonlyMap<string, number>;
 }
 
 /**
  * Adds `GET /api/agents`.
- *
- * @param server undefined if the collector accepts no hook calls
+ * @param sources undefined if the collector accepts no hook calls
  */
-export function agentsRoute(api: AddRoute, server?: HookStates): void {
+export function agentsRoute(api: AddRoute, sources?: HookSources): void {
   api(
     ROUTES['GET /api/agents'],
     async (_input, caller) => {
-      // The state of the hooks says when the agents of others have worked.
-      const findHookState = caller.only === undefined ? await server?.readStates() : undefined;
-
-      const agents = Array.from(AGENTS, async ([agent, load]) => {
-        const loaded = await load();
-        const { hookSettings, adapter, coverage } = loaded;
-        return {
-          agent,
-          title: hookSettings.title,
-          limits: describeLimits(coverage),
-          // `afterwards`: the agent shows its own prompt only after the hook has ended. Unless its
-          // server takes answers, it then waits for aepkit only if its hooks have `--hold`.
-          needsHold:
-            adapter.requestHooks.PermissionRequest === 'afterwards' &&
-            loaded.steering?.server?.prompts === undefined,
-          untried: coverage.recordedVersion === undefined,
-          canStop: server !== undefined && findAbilities(loaded).stops,
-          hooks: await findHookState?.(agent),
-        };
-      });
-      const lost = caller.only === undefined ? server?.readLostCalls() : undefined;
+      // The hook state would tell a restricted token when other people's agents were active.
+      const visible = caller.only === undefined ? sources : undefined;
+      const spooled = await visible?.ingest.spools.waiting().catch(() => undefined);
+      const agents = (await loadAgents()).map(async (agent) => ({
+        agent: agent.adapter.agent,
+        title: agent.hookSettings.title,
+        limits: describeLimits(agent.coverage),
+        needsHold: needsHold(agent),
+        untried: agent.coverage.recordedVersion === undefined,
+        canStop: sources !== undefined && findAbilities(agent).stops,
+        hooks: visible && (await readHookState(agent.adapter.agent, visible, spooled)),
+      }));
+      const lost = visible && lostCalls(hookFolder(visible.data));
       return {
         agents: await Promise.all(agents),
         lost: lost && { count: lost.count, time: lost.time },
@@ -49,4 +44,29 @@ export function agentsRoute(api: AddRoute, server?: HookStates): void {
     },
     { obeysSenders: true },
   );
+}
+
+/**
+ * Some agents only show their own prompt once the hook has exited. Unless their server accepts
+ * answers, they won't wait for aepkit without `--hold`.
+ */
+function needsHold({ adapter, steering }: Agent): boolean {
+  const asksAfterHook = adapter.requestHooks.PermissionRequest === 'afterwards';
+  return asksAfterHook && steering?.server?.prompts === undefined;
+}
+
+async function readHookState(
+  agent: string,
+  { ingest, reconciler, times }: HookSources,
+  spooled: ReadonlyMap<string, number> | undefined,
+): Promise<HookState> {
+  const { values } = ingest.adapters.config;
+  return {
+    ...(await ingest.stats.read(agent)),
+    holdMs: times.get(agent) ?? 0,
+    capture: values.capture,
+    categories: values['capture-category'],
+    signals: reconciler.describeSignals(agent),
+    waiting: spooled && (spooled.get(agent) ?? 0),
+  };
 }

@@ -8,7 +8,7 @@ import { definePlugin, json } from '@aepkit/plugin';
 import { DATA_FOLDER } from '@aepkit/storage';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-import { hookFolders } from '../hooks/socket.js';
+import { hookFolders } from '../shared/hook-folders.js';
 
 /** The caller with the agent key. It cannot add to the sessions of hooks, or get their answers. */
 const LOCAL_AGENTS: Principal = Object.freeze({

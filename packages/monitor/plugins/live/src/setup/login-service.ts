@@ -5,7 +5,7 @@ import { definePlugin, optional, RouteError, SETTINGS } from '@aepkit/plugin';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { API } from '@aepkit/plugin-core';
 
-import { PROGRAM } from '../hooks/plugin.js';
+import { PROGRAM } from './program.js';
 
 /** Adds the routes at `/api/setup/service`, which start the collector at each login. */
 export const loginServicePlugin = definePlugin({

@@ -15,22 +15,40 @@ import {
   uninstallHooks,
 } from '@aepkit/agents/hooks';
 import { type AgentSetup, ROUTES } from '@aepkit/api';
-import { type AddRoute } from '@aepkit/api/server';
+import type { AddRoute } from '@aepkit/api/server';
 import { privateFolders } from '@aepkit/config/folders';
-import type { Installation } from '@aepkit/installation';
+import { definePlugin, optional } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-core';
+import { DATA_FOLDER } from '@aepkit/storage';
 import { RouteError } from '@aepkit/utils/http';
 
+import { mapHookError } from '../shared/errors.js';
+import { PROGRAM, type Program } from './program.js';
+
 /** What the routes of this file need. */
-export interface SetupDeps {
+interface SetupDeps {
   readonly api: AddRoute;
   readonly data: string;
   /** Without it, the settings of agents can't be changed. */
-  readonly program:
-    { readonly hookCommand: string; readonly installation: Installation } | undefined;
+  readonly program: Program | undefined;
 }
 
-/** Adds the routes under `/api/setup` that connect agents. Only the owner may use them. */
-export function setupRoutes(deps: SetupDeps): void {
+/** Adds the owner's routes under `/api/setup` that connect agents and put `aep` on the PATH. */
+export const setupPlugin = definePlugin({
+  name: 'setup',
+  needs: { api: API, data: DATA_FOLDER, program: optional(PROGRAM) },
+  setup(host, values, deps) {
+    if (values.store !== undefined) return;
+    host.mapErrors(mapHookError);
+    agentRoutes(deps);
+    addOnRoutes(deps);
+    const installation = () => requireProgram(deps).installation;
+    deps.api(ROUTES['GET /api/setup/command'], () => installation().commandStatus());
+    deps.api(ROUTES['POST /api/setup/command'], () => installation().addCommand());
+  },
+});
+
+function agentRoutes(deps: SetupDeps): void {
   const { api, data } = deps;
 
   api(ROUTES['GET /api/setup'], async () => {
@@ -67,7 +85,6 @@ export function setupRoutes(deps: SetupDeps): void {
       return { agent: await readAgentSetup(agent, data), backup };
     });
   }
-  addOnRoutes(deps);
 }
 
 function addOnRoutes(deps: SetupDeps): void {
@@ -101,13 +118,10 @@ function checkAgent(agent: string): void {
   throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
 }
 
-function requireProgram({ program }: SetupDeps): NonNullable<SetupDeps['program']> {
+function requireProgram({ program }: SetupDeps): Program {
   if (program !== undefined) return program;
-  throw new RouteError(
-    409,
-    'no-hook-command',
-    'this collector has no hook command to install. Run: aep agents connect',
-  );
+  const advice = 'this collector runs as a library, without the aep command. Run: aep setup';
+  throw new RouteError(409, 'no-hook-command', advice);
 }
 
 interface HookRequest {

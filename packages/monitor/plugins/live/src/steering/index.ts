@@ -4,8 +4,8 @@ import { definePlugin, defineService } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
-import type { SessionName } from '../session/session-name.js';
 import { SESSIONS } from '../session/sessions.js';
+import type { SessionName } from '../shared/session-name.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { Channels } from './channels.js';
 import { steeringCommands } from './commands.js';

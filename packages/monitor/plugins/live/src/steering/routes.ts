@@ -10,7 +10,7 @@ import { callbackSink, type Hub } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';
 import { sendCommand } from '@aepkit/plugin-core';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import type { Channels } from './channels.js';
 import { COMMAND_TYPES } from './commands.js';
 

@@ -5,7 +5,7 @@ import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import type { Preview } from '@aepkit/preview';
 import { defined } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 
 /** Asks whether to continue while an agent is paused. */
 export interface PauseRequest {

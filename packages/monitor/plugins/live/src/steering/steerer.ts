@@ -16,11 +16,11 @@ import type { Log } from '@aepkit/plugin';
 import type { Preview } from '@aepkit/preview';
 import { after, backgroundTimers, delay } from '@aepkit/utils';
 
-import type { CreateEvents } from '../hooks/ingest.js';
+import type { CreateEvents } from '../ingest/ingest.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
+import type { PausePointArrival, PausePoints } from '../session/pause-points.js';
 import type { Channels } from './channels.js';
-import type { PausePointArrival, PausePoints } from './pause-points.js';
 import {
   type Cause,
   closeRequest,

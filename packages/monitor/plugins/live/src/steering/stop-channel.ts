@@ -1,8 +1,8 @@
 // The mechanisms that end a turn, and the order in which they're tried.
 import type { Agent } from '@aepkit/agents';
 
+import { findServer } from '../session/agent-server.js';
 import type { SessionPane } from '../terminal/index.js';
-import { findServer } from './agent-server.js';
 
 /** Attempts with a plugin or a server, before the next mechanism gets its turn. */
 const MESSAGE_ATTEMPTS = 2;

@@ -7,7 +7,7 @@ import { API } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { findPane } from './find-pane.js';
 import type { Pane, SessionPane } from './pane.js';
 import { findPrivateTerminal } from './private-terminal.js';

@@ -11,7 +11,7 @@ import { findProgram, ProgramError, runProgram, startProgram } from '@aepkit/ins
 import { own, ownString, tryParseJson } from '@aepkit/utils';
 import { errorCode, makeFolder } from '@aepkit/utils/files';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 import { askPs, run, TIMEOUT_MS } from './agent-terminal.js';
 import type { Pane } from './pane.js';
 import { createLink, isStaleLink, removeSocket } from './socket-link.js';

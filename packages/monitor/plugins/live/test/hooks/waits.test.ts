@@ -2,8 +2,8 @@ import { TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { Hono } from 'hono';
 import { expect, it, vi } from 'vitest';
 
-import { HOOKS } from '../../src/hooks/hook-principal.js';
 import { respondAfterWait, WAIT_HEADER } from '../../src/hooks/waits.js';
+import { HOOKS } from '../../src/ingest/hook-principal.js';
 import { createSessions } from '../fakes.js';
 
 const TICKET = 'claude-code/PreToolUse/s1';

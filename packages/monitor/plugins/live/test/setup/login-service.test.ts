@@ -8,8 +8,8 @@ import { apiPlugin } from '@aepkit/plugin-core';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { PROGRAM } from '../../src/hooks/plugin.js';
 import { loginServicePlugin } from '../../src/setup/login-service.js';
+import { PROGRAM } from '../../src/setup/program.js';
 import { fakePrograms, freshHome } from '../fakes.js';
 
 needs('systemd');

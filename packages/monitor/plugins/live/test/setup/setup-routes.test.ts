@@ -3,16 +3,15 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 
 import type { AgentSetup } from '@aepkit/api';
-import { startPlugins } from '@aepkit/endpoint/testing';
+import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { Installation } from '@aepkit/installation';
-import { definePlugin } from '@aepkit/plugin';
-import { API, apiPlugin } from '@aepkit/plugin-core';
+import { apiPlugin } from '@aepkit/plugin-core';
+import { DATA_FOLDER } from '@aepkit/storage';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { mapHookError } from '../../src/hooks/errors.js';
-import { commandRoutes } from '../../src/setup/command-routes.js';
-import { setupRoutes } from '../../src/setup/setup-routes.js';
+import { PROGRAM } from '../../src/setup/program.js';
+import { setupPlugin } from '../../src/setup/setup-routes.js';
 import { freshHome } from '../fakes.js';
 
 const SETTINGS = '{\n  // mine\n  "theme": "dark"\n}\n';
@@ -26,19 +25,16 @@ async function start({ hasProgram = true } = {}) {
     commandStatus: vi.fn(() => ({})),
     addCommand: vi.fn(() => ({})),
   };
-  const program = hasProgram
-    ? { hookCommand: import.meta.filename, installation: installation as unknown as Installation }
-    : undefined;
-  const routes = definePlugin({
-    name: 'setup',
-    needs: { api: API },
-    setup(host, _values, { api }) {
-      host.mapErrors(mapHookError);
-      setupRoutes({ api, data: home.file('data'), program });
-      commandRoutes(api, program?.installation);
-    },
-  });
-  const endpoint = await startPlugins([apiPlugin, routes]);
+  const program = {
+    hookCommand: import.meta.filename,
+    installation: installation as unknown as Installation,
+  };
+  const endpoint = await startPlugins([
+    apiPlugin,
+    fakeService(DATA_FOLDER, home.file('data')),
+    ...(hasProgram ? [fakeService(PROGRAM, program)] : []),
+    setupPlugin,
+  ]);
   onTestFinished(() => endpoint.close());
   const call = (method: string, path: string) =>
     endpoint.call<{ agent: AgentSetup; file: string; diff: string; error?: string }>(

@@ -6,7 +6,7 @@ import { callbackSink, type PeerConnection } from '@aepkit/hub';
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { HOOKS } from '../../src/hooks/hook-principal.js';
+import { HOOKS } from '../../src/ingest/hook-principal.js';
 import { startStage } from './stage.js';
 
 const PATH = '/api/sessions/1/commands';

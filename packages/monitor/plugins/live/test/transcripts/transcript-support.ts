@@ -16,8 +16,9 @@ import type { Ingress } from '@aepkit/hub';
 import { tempDir } from '@aepkit/testkit';
 import { expect, vi } from 'vitest';
 
-import { createHookIngest, type HookIngest } from '../../src/hooks/ingest.js';
-import { Reconciler } from '../../src/session/reconciler.js';
+import { reopenIfAnswerIsLost } from '../../src/approvals/held-requests.js';
+import { HookIngest } from '../../src/ingest/ingest.js';
+import { Reconciler, type ReconcilerDeps } from '../../src/session/reconciler.js';
 import type { TranscriptDeps } from '../../src/session/store-steps.js';
 import { Imports } from '../../src/transcripts/import-job.js';
 import type { ImportDeps } from '../../src/transcripts/import-run.js';
@@ -100,8 +101,9 @@ export function createDeps({
   history,
   hookIngest,
   ceiling = 'metadata',
-}: PartOptions): TranscriptDeps & ImportDeps {
+}: PartOptions): TranscriptDeps & ImportDeps & Pick<ReconcilerDeps, 'checkRequests'> {
   return {
+    checkRequests: (live, observation) => reopenIfAnswerIsLost(history, live, observation),
     createAdapter: () => adapter.create({ host: 'box', ceiling, namedRuns: true }),
     readStep: ({ payload, time, events }, reader, options) =>
       Promise.resolve(reader.read(payload, { ...options, time, events })),
@@ -134,12 +136,11 @@ export async function withMachine<T>(
     admissions: await history.append(events),
   });
   const adapters = new Map([[adapter.agent, adapter.create(options)]]);
-  const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
+  const hookIngest = new HookIngest({ adapters, history, hub: { ingest } });
   const deps = createDeps({ adapter, history, hookIngest, ceiling });
-  const imports = new Imports(createStateStore(dir.path), deps);
+  const imports = await Imports.open(createStateStore(dir.path), deps);
   const agents = [await loadAgent(adapter.agent)];
   const reconciler = new Reconciler({
-    projects: { recordLive: () => Promise.resolve() },
     ...deps,
     sessions: createSessions({ hookIngest }),
     agents,

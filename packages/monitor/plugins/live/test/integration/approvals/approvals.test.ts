@@ -21,7 +21,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import { Approvals, type ApprovalsDeps } from '../../../src/approvals/approvals.js';
 import type { PendingApproval } from '../../../src/approvals/holds.js';
-import { createHookIngest } from '../../../src/hooks/ingest.js';
+import { HookIngest } from '../../../src/ingest/ingest.js';
 import type { Sessions } from '../../../src/session/sessions.js';
 import { createSessions } from '../../fakes.js';
 
@@ -116,10 +116,8 @@ async function bench(
       definition.create({ host: 'box', ...(ceiling === undefined ? {} : { ceiling }) }),
     ]),
   );
-  const hookIngest = createHookIngest({
-    adapters,
-    history,
-    hub,
+  const hookIngest = new HookIngest({ adapters, history, hub });
+  hookIngest.setObserver({
     onEvents: (name, stored) => fixture.sessions.get(name)?.onEvents(stored),
   });
   const times = new Map(definitions.map(({ agent }) => [agent, 60_000]));

@@ -14,9 +14,9 @@ import { ownString } from '@aepkit/utils';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { mayStillWait } from '../../../src/approvals/holds.js';
-import { createHookIngest } from '../../../src/hooks/ingest.js';
+import { FROM_HOOKS } from '../../../src/ingest/hook-principal.js';
+import { HookIngest } from '../../../src/ingest/ingest.js';
 import { Reconciler } from '../../../src/session/reconciler.js';
-import { FROM_TRANSCRIPTS } from '../../../src/transcripts/import-file.js';
 import { createSessions } from '../../fakes.js';
 import { createDeps } from '../../transcripts/transcript-support.js';
 
@@ -74,17 +74,14 @@ async function follow(agent = 'claude-code') {
     const ingest = async (events: readonly WireEvent[]) => ({
       admissions: await history.append(events),
     });
-    const hookIngest = createHookIngest({
-      adapters,
-      history,
-      hub: { ingest },
+    const hookIngest = new HookIngest({ adapters, history, hub: { ingest } });
+    hookIngest.setObserver({
       beforeCall: (record) => reconciler.beforeCall(record),
       consultSources: (record) => reconciler.consultSources(record),
       onStored: (record) => reconciler.hookCalled(record),
     });
     const table = createSessions({ hookIngest });
     const reconciler: Reconciler = new Reconciler({
-      projects: { recordLive: () => Promise.resolve() },
       sessions: table,
       agents: [loaded],
       adapters,
@@ -99,7 +96,7 @@ async function follow(agent = 'claude-code') {
   async function hook(process: string, name: string, members: object = {}, time = BEFORE) {
     const payload = { session_id: session, hook_event_name: name, ...members };
     const record = { ...loaded.adapter.create(options).read(payload, { time }), process };
-    const events = await collector.hookIngest.take(record, FROM_TRANSCRIPTS);
+    const events = await collector.hookIngest.take(record, FROM_HOOKS);
     const named = ownString(members, 'transcript_path') ?? transcript;
     collector.reconciler.setPaths(record, { transcript: named, folder: undefined });
     return events;

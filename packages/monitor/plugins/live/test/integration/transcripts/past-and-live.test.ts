@@ -7,9 +7,9 @@ import { openHistory } from '@aepkit/history';
 import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { createHookIngest } from '../../../src/hooks/ingest.js';
+import { FROM_HOOKS } from '../../../src/ingest/hook-principal.js';
+import { HookIngest } from '../../../src/ingest/ingest.js';
 import { Reconciler } from '../../../src/session/reconciler.js';
-import { FROM_TRANSCRIPTS } from '../../../src/transcripts/import-file.js';
 import { Imports } from '../../../src/transcripts/import-job.js';
 import { createSessions } from '../../fakes.js';
 import { recordingsOf } from '../../support.js';
@@ -32,15 +32,13 @@ async function machine(agent: string, variable: string, folder: string) {
     admissions: await history.append(events),
   });
   const adapters = new Map([[agent, live]]);
-  const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
+  const hookIngest = new HookIngest({ adapters, history, hub: { ingest } });
   const parts = createDeps({ adapter, history, hookIngest });
   const place = { state: createStateStore(dir.path), log: SILENT_LOG };
   const sessions = createSessions({ hookIngest });
-  const projects = { recordLive: () => Promise.resolve() };
   const reconciler = new Reconciler({
     ...parts,
     ...place,
-    projects,
     sessions,
     agents: [loaded],
     adapters,
@@ -55,14 +53,14 @@ async function machine(agent: string, variable: string, folder: string) {
   return {
     history,
     reconciler,
-    imports: new Imports(createStateStore(dir.path), parts),
+    imports: await Imports.open(createStateStore(dir.path), parts),
     /** Stores the hook calls of a scenario, or of all. */
     async play(only?: string) {
       const lines = readRecording(new URL('sessions.jsonl', recordings)).filter(
         ({ scenario }) => scenario === (only ?? scenario),
       );
       for (const record of lines.map(({ payload }) => live.read(payload))) {
-        await hookIngest.take(record, FROM_TRANSCRIPTS);
+        await hookIngest.take(record, FROM_HOOKS);
         reconciler.hookCalled(record);
       }
     },

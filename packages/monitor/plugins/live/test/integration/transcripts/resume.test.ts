@@ -8,7 +8,7 @@ import { agentFolder, loadAgent } from '@aepkit/agents';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { standardSchema } from '@aepkit/api/server';
 import { createStateStore } from '@aepkit/endpoint/testing';
-import { type AepEvent, type WireEvent } from '@aepkit/envelope';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { SessionSpans } from '@aepkit/otlp/genai';
 import { askData } from '@aepkit/plugin-core';
@@ -19,7 +19,7 @@ import { stubHome } from '@aepkit/testkit/system';
 import * as Type from 'typebox';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import { createHookIngest } from '../../../src/hooks/ingest.js';
+import { HookIngest } from '../../../src/ingest/ingest.js';
 import { Imports } from '../../../src/transcripts/import-job.js';
 import { recordingsOf } from '../../support.js';
 import { createDeps, said, untilEnd } from '../../transcripts/transcript-support.js';
@@ -53,12 +53,12 @@ async function openCollector(data: string, isStored = (_event: AepEvent) => true
   const ingest = async (events: readonly WireEvent[]) => ({
     admissions: await history.append(events),
   });
-  const hookIngest = createHookIngest({ adapters, history, hub: { ingest } });
+  const hookIngest = new HookIngest({ adapters, history, hub: { ingest } });
   for (const each of adapters.values()) {
     const append = each.append.bind(each);
     each.append = (session, events) => append(session, events.filter(isStored));
   }
-  const imports = new Imports(createStateStore(data), {
+  const imports = await Imports.open(createStateStore(data), {
     ...createDeps({ adapter, history, hookIngest }),
     planCapture: () => ({ levels, redaction: {} }),
   });

@@ -137,7 +137,7 @@ it('a crash before any write loses nothing and doubles nothing', async () => {
       // After a kill, the notes about the latest files are missing.
       const folder = crashAt % 2 === 0 ? data : join(data, 'other');
       mkdirSync(folder, { recursive: true });
-      await importAll(new Imports(createStateStore(folder), deps));
+      await importAll(await Imports.open(createStateStore(folder), deps));
       expect(await countCalls(history)).toEqual({ a: 1, b: 2 });
       return { writes, events: said(await events()) };
     });

@@ -316,7 +316,7 @@ it('an import of a file that has grown compares only its new calls, also after a
 
     appendFileSync(join(past, 'blog/s.jsonl'), lines.slice(6).join(''));
     const storedIds = vi.spyOn(history, 'storedIds');
-    const restarted = new Imports(createStateStore(data), deps);
+    const restarted = await Imports.open(createStateStore(data), deps);
     restarted.start(ALL);
     await untilEnd(restarted);
     const stored = await events();
@@ -340,7 +340,7 @@ it('a resumed import still removes a secret that was found in the part stored ea
     await runImport(true);
 
     appendFileSync(join(past, 'blog/s.jsonl'), call('2', `signed in with ${secret}`));
-    const restarted = new Imports(createStateStore(data), deps);
+    const restarted = await Imports.open(createStateStore(data), deps);
     restarted.start(ALL);
     await untilEnd(restarted);
     const stored = JSON.stringify(await events());
@@ -506,7 +506,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     expect(imports.progress()).toMatchObject({ error: 'the disk is almost full', filesDone: 1 });
 
     storeOneBatch();
-    const restarted = new Imports(createStateStore(data), deps);
+    const restarted = await Imports.open(createStateStore(data), deps);
     void restarted.watch(() => false);
     await untilEnd(restarted, 'failed');
     expect(restarted.progress()).toMatchObject({ sessions: 1, filesDone: 2 });
@@ -514,7 +514,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
     await restarted.close();
 
     storeOneBatch();
-    const afterStop = new Imports(createStateStore(data), deps);
+    const afterStop = await Imports.open(createStateStore(data), deps);
     const isWanted = vi.fn(() => true);
     void afterStop.watch(isWanted);
     await expect.poll(() => isWanted).toHaveBeenCalled();
@@ -526,11 +526,11 @@ it('an import that a full disk has ended continues by itself, unless a person st
 it('an import reads all files again if the history has lost its last commits', async () => {
   await withMachine(async ({ runImport, deps, history, data }) => {
     await runImport();
-    expect(await new Imports(createStateStore(data), deps).find(ALL)).toMatchObject([
+    expect(await (await Imports.open(createStateStore(data), deps)).find(ALL)).toMatchObject([
       { newFiles: 0 },
     ]);
     vi.spyOn(history, 'offset').mockReturnValueOnce(1);
-    const [found] = await new Imports(createStateStore(data), deps).find(ALL);
+    const [found] = await (await Imports.open(createStateStore(data), deps)).find(ALL);
     expect(found?.newFiles).toBe(found?.files);
   });
 });
@@ -572,7 +572,7 @@ it('if the thread dies in a file, the import says so in one line, and reads the 
         return result;
       },
     };
-    const imports = new Imports(createStateStore(data), { ...deps, thread: dying });
+    const imports = await Imports.open(createStateStore(data), { ...deps, thread: dying });
     imports.start(ALL);
     await untilEnd(imports);
     expect(imports.progress()).toMatchObject({

@@ -26,7 +26,6 @@ export interface LargeCall {
   readonly options: ReadOptions;
   /** Whether to read it with `commonSpec`, and not with the adapter of the agent. */
   readonly hasCommonHooks?: boolean;
-  readonly settings: CaptureSettings;
 }
 
 /** A large record for the thread, which checks it and removes its secrets again. */
@@ -34,7 +33,6 @@ export interface LargeRecord {
   readonly agent: string;
   readonly json: string;
   readonly options: Pick<ReadOptions, 'stranger'>;
-  readonly settings: CaptureSettings;
 }
 
 /** Secrets by session, as they travel between threads. */
@@ -48,6 +46,7 @@ export interface CallTasks {
    */
   read(
     call: LargeCall | LargeRecord,
+    settings: CaptureSettings,
     known: Secrets,
   ): Promise<{ readonly read: ReadCall | undefined; readonly found: Secrets }>;
 }
@@ -58,7 +57,7 @@ export function strangerOf(caller: Principal): string | undefined {
 }
 
 /** How {@link LargeCalls.readStep} reads a step. */
-export interface StepReading extends Pick<LargeCall, 'settings' | 'hasCommonHooks'> {
+export interface StepReading extends Pick<LargeCall, 'hasCommonHooks'> {
   /** Reads the step if it is small. It has the same settings. */
   readonly adapter: HookAdapter;
   readonly caller: Principal;
@@ -74,30 +73,29 @@ export class LargeCalls {
   readonly #ofOwner = createThread();
   readonly #ofOthers = createThread();
   readonly #secrets: SessionSecrets;
+  readonly #settings: () => CaptureSettings;
 
-  constructor(secrets: SessionSecrets) {
+  constructor(secrets: SessionSecrets, settings: () => CaptureSettings) {
     this.#secrets = secrets;
+    this.#settings = settings;
+  }
+
+  /** Validates a record and redacts it again. Rejects as {@link read} does. */
+  parse(agent: string, json: string, caller: Principal): Promise<HookRecord> {
+    return this.#readRecord({ agent, json, options: { stranger: strangerOf(caller) } }, caller);
   }
 
   /**
-   * Rejects with AdapterError `invalid-payload` or `invalid-record`, and with another error if the
-   * thread has died. The next call starts another one.
+   * Resolves to undefined if the calling program has no adapter. Rejects if the thread has died, in
+   * which case the next call starts a new one.
+   * @throws {@link AdapterError} `invalid-payload` or `invalid-record`
    */
-  async read(call: LargeCall | LargeRecord, caller: Principal): Promise<ReadCall> {
-    const read = await this.readHookCall(call, caller);
-    if (read === undefined) throw new AdapterError('invalid-payload', '$', 'has no adapter');
-    return read;
-  }
-
-  /** Like {@link read}, but resolves to undefined if a program without an adapter has called. */
-  async readHookCall(
-    call: LargeCall | LargeRecord,
-    caller: Principal,
-  ): Promise<ReadCall | undefined> {
+  async read(call: LargeCall | LargeRecord, caller: Principal): Promise<ReadCall | undefined> {
     const thread = caller.isHook === true ? this.#ofOwner : this.#ofOthers;
     try {
       const { stranger } = call.options;
-      const { read, found } = await thread.call('read', call, this.#secrets.entries(stranger));
+      const known = this.#secrets.entries(stranger);
+      const { read, found } = await thread.call('read', call, this.#settings(), known);
       this.#secrets.addAll(found, stranger);
       return read;
     } catch (error) {
@@ -117,12 +115,18 @@ export class LargeCalls {
     const options = { ...reading.options, time, events, stranger: strangerOf(caller) };
     if (JSON.stringify(step).length <= LARGE_CALL_BYTES) return adapter.read(payload, options);
     const bytes = Buffer.from(JSON.stringify(payload));
-    return (await this.read({ ...reading, agent: adapter.agent, bytes, options }, caller)).record;
+    return await this.#readRecord({ ...reading, agent: adapter.agent, bytes, options }, caller);
   }
 
   /** Ends the threads. Calls that are being read reject. */
   async close(): Promise<void> {
     await Promise.all([this.#ofOwner.close(), this.#ofOthers.close()]);
+  }
+
+  async #readRecord(call: LargeCall | LargeRecord, caller: Principal): Promise<HookRecord> {
+    const read = await this.read(call, caller);
+    if (read === undefined) throw new AdapterError('invalid-payload', '$', 'has no adapter');
+    return read.record;
   }
 }
 

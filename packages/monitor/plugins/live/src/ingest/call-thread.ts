@@ -3,7 +3,7 @@
 // gives them their positions.
 import { type AdapterOptions, commonSpec, defineAdapter, parsePayload } from '@aepkit/adapter-kit';
 import { findCaller, loadAgent } from '@aepkit/agents';
-import { captureOptions } from '@aepkit/hook-client/protocol';
+import { captureOptions, type CaptureSettings } from '@aepkit/hook-client/protocol';
 import { SessionSecrets } from '@aepkit/redaction';
 import { serial } from '@aepkit/utils';
 import { serveTasks } from '@aepkit/utils/threads';
@@ -14,14 +14,18 @@ import { type ReadCall, readPayload } from './read-payload.js';
 
 // The calls of a session must keep their order.
 const inOrder = serial();
-serveTasks<CallTasks>(() => ({ read: (call, known) => inOrder(() => read(call, known)) }));
+serveTasks<CallTasks>(() => ({ read: (...args) => inOrder(() => readCall(...args)) }));
 
-async function read(call: LargeCall | LargeRecord, known: Secrets): ReturnType<CallTasks['read']> {
+async function readCall(
+  call: LargeCall | LargeRecord,
+  settings: CaptureSettings,
+  known: Secrets,
+): ReturnType<CallTasks['read']> {
   const secrets = new SessionSecrets();
   const { stranger } = call.options;
   secrets.addAll(known, stranger);
   // A record has no host, so any name works here.
-  const options = { host: 'localhost', ...captureOptions(call.settings), secrets };
+  const options = { host: 'localhost', ...captureOptions(settings), secrets };
   const read = await ('json' in call ? readRecord(call, options) : readLargeCall(call, options));
   const session = read?.record.session ?? '';
   return { read, found: [[session, secrets.of(session, stranger).values()]] };

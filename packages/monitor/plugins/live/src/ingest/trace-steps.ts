@@ -1,7 +1,6 @@
 import { emitsAs, type Principal } from '@aepkit/access';
 import {
   AdapterError,
-  type AdapterOptions,
   commonSpec,
   defineAdapter,
   deriveIdempotencyKey,
@@ -13,14 +12,14 @@ import {
 } from '@aepkit/adapter-kit';
 import { EnvelopeError } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import type { CaptureSettings } from '@aepkit/hook-client/protocol';
 import type { Hub } from '@aepkit/hub';
 import { defineService } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
-import { createHookIngest, type HookIngest } from '../hooks/ingest.js';
-import type { LargeCalls } from '../hooks/large-calls.js';
+import type { Adapters } from './adapters.js';
+import { HookIngest } from './ingest.js';
+import type { LargeCalls } from './large-calls.js';
 
 /** Senders choose the names of agents. An adapter that was dropped restores its sessions. */
 const MAX_ADAPTERS = 50;
@@ -54,11 +53,7 @@ interface TraceWriterDeps {
   readonly history: History;
   readonly hub: Hub;
   readonly largeCalls: LargeCalls;
-  /** These two return the settings in force. */
-  readonly settings: () => CaptureSettings;
-  readonly adapterOptions: () => AdapterOptions;
-  /** The adapters that take hook calls. */
-  readonly hookAdapters: ReadonlyMap<string, HookAdapter>;
+  readonly adapters: Adapters;
   readonly flushSpools: () => Promise<void>;
 }
 
@@ -75,7 +70,7 @@ export class TraceWriter implements TraceSteps {
       keys: () => this.#adapters.keys(),
     };
     this.#deps = deps;
-    this.#ingest = createHookIngest({ adapters, history, hub });
+    this.#ingest = new HookIngest({ adapters, history, hub });
   }
 
   /** Call it when the settings have changed. */
@@ -119,8 +114,8 @@ export class TraceWriter implements TraceSteps {
 
   /** Hooks report a turn when it starts, and so before its trace. They also tell more. */
   async #isReportedElsewhere(agent: string, session: string): Promise<boolean> {
-    const { history, hookAdapters, flushSpools } = this.#deps;
-    const hookAdapter = hookAdapters.get(agent);
+    const { history, adapters, flushSpools } = this.#deps;
+    const hookAdapter = adapters.byAgent.get(agent);
     if (hookAdapter !== undefined) await flushSpools();
     if (hookAdapter?.knows(session) === true) return true;
     const stored = await history.sessions({ session, limit: Infinity });
@@ -128,12 +123,10 @@ export class TraceWriter implements TraceSteps {
   }
 
   #read(agent: string, step: TranscriptStep, caller: Principal): Promise<HookRecord> {
-    const { largeCalls, settings } = this.#deps;
-    return largeCalls.readStep(step, {
+    return this.#deps.largeCalls.readStep(step, {
       adapter: this.#findAdapter(agent),
       caller,
       options: { idempotencyKey: toKey(agent, step.id, caller) },
-      settings: settings(),
       hasCommonHooks: true,
     });
   }
@@ -142,7 +135,7 @@ export class TraceWriter implements TraceSteps {
     const known = this.#adapters.touch(agent);
     if (known !== undefined) return known;
     const adapter = defineAdapter(commonSpec(agent)).create({
-      ...this.#deps.adapterOptions(),
+      ...this.#deps.adapters.config.options,
       host: TRACE_HOST,
       namedRuns: true,
       maxSessions: MAX_SESSIONS,

@@ -1,12 +1,9 @@
 // The collector's side of `protocol/pause-point.ts` in `@aepkit/hook-client`.
-import { rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Preview } from '@aepkit/preview';
 import { ignoreErrors } from '@aepkit/utils';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
 
 /** A hook of a session at which its agent waits for the collector. */
 export interface PausePointId extends SessionName {
@@ -29,14 +26,6 @@ export interface PausePoints {
   arrive(arrival: PausePointArrival): Promise<PauseResponse>;
   /** Returns the preview of an open request about the pause. */
   findPreview(request: string): Preview | undefined;
-}
-
-/** Creates or removes `ARMED_FILE` or `GUARDED_FILE` in the hook folders. Never throws. */
-export function markFolders(folders: readonly string[], name: string, isSet: boolean): void {
-  for (const file of folders.map((folder) => join(folder, name))) {
-    // Without the file, only a busy collector misses a call.
-    ignoreErrors(() => (isSet ? writeFileSync(file, '') : rmSync(file, { force: true })));
-  }
 }
 
 /** Returns the pause point that a ticket names. Undefined if the ticket is invalid. */

@@ -1,13 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/target-name';
 import { backgroundTimers, delay, own, serial, tryParseJson } from '@aepkit/utils';
 
-import { HOOKS } from './hook-principal.js';
+import { FROM_HOOKS } from './hook-principal.js';
 import type { HookIngest } from './ingest.js';
 import type { HookValues } from './settings.js';
 
@@ -21,9 +20,6 @@ const MAX_TRIES = 50;
 const TRY_MS = 20;
 /** Room that a spool keeps for a full disk: 4 MiB, enough for about a thousand calls. */
 const RESERVE_BYTES = 4 * 1024 ** 2;
-
-/** Only this user can write into the spools. */
-const SPOOL: Ingress = { principal: HOOKS, via: 'adapter' };
 
 /** Dependencies of {@link HookSpools}. */
 export interface HookSpoolsDeps {
@@ -143,7 +139,7 @@ export class HookSpools {
   async #store(spool: string, lines: readonly string[]): Promise<void> {
     const { hookIngest, log, onLost } = this.#deps;
     const records = lines.map(parseLine);
-    const { events, known, rejected } = await hookIngest.takeAll(records, SPOOL);
+    const { events, known, rejected } = await hookIngest.takeAll(records, FROM_HOOKS);
     const taken = rejected.filter(({ error }) => error.code === 'session-taken').length;
     if (taken > 0) {
       onLost(taken, 'its session belongs to another sender: see aep access list senders');

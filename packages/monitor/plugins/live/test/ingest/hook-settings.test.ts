@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { approvalTimes } from '../../src/hooks/setting-values.js';
+import { approvalTimes } from '../../src/ingest/setting-values.js';
 
 const AGENTS = ['claude-code', 'codex'];
 

@@ -1,4 +1,5 @@
 import { OWNER, type Principal } from '@aepkit/access';
+import type { Ingress } from '@aepkit/hub';
 
 /**
  * The owner's own agents. Their calls arrive on the hook socket, with the hook key, in a spool or
@@ -11,3 +12,6 @@ export const HOOKS: Principal = Object.freeze({
   authenticated: true,
   isHook: true,
 });
+
+/** Spools and transcripts count as hook calls, because only the owner can write to them. */
+export const FROM_HOOKS: Ingress = { principal: HOOKS, via: 'adapter' };

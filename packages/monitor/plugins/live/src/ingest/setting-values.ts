@@ -1,10 +1,8 @@
 import { resolve } from 'node:path';
 
-import type { Ceilings } from '@aepkit/adapter-kit';
 import { variableName } from '@aepkit/config';
 import { EndpointError, wrapErrors } from '@aepkit/endpoint';
-import type { Capture } from '@aepkit/envelope';
-import { captureOptions, type CaptureSettings, parseCeilings } from '@aepkit/hook-client/protocol';
+import { captureOptions, type CaptureSettings } from '@aepkit/hook-client/protocol';
 
 import type { HookValues } from './settings.js';
 
@@ -17,11 +15,6 @@ const MAX_WAIT_S = 3600;
 /** Returns the options of adapters. Throws EndpointError `config-unreadable`. */
 export function loadCapture(values: HookValues): ReturnType<typeof captureOptions> {
   return wrapErrors('config-unreadable', 'invalid setting', () => captureOptions(values));
-}
-
-/** Returns the capture levels of the settings, or those with `level` in place of `capture`. */
-export function findLevels(values: HookValues, level: Capture | undefined): Ceilings {
-  return parseCeilings({ ...values, capture: level ?? values.capture });
 }
 
 /** Returns the settings of capture as environment variables, for hook commands. */

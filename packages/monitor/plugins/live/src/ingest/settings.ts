@@ -33,13 +33,6 @@ export const hookSettings = {
     editable: true,
     help: "Whether your agents' hooks start the collector in the background when it isn't running. They never do in CI.",
   }),
-  'keep-importing': boolean({
-    flag: false,
-    default: true,
-    live: true,
-    editable: true,
-    help: 'Whether the collector imports new sessions in the background, so that sessions without hooks appear too.',
-  }),
   hold: list({
     defaultText: '3600',
     help: "How many seconds an agent's request waits for your answer in aepkit, or for one agent: `AGENT=55`. 0 turns it off.",

@@ -3,8 +3,8 @@ import { hasLines, openSpool } from '@aepkit/spool';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { RecordsTaken } from '../../src/hooks/ingest.js';
-import { HookSpools, spoolFolders } from '../../src/hooks/spools.js';
+import type { RecordsTaken } from '../../src/ingest/ingest.js';
+import { HookSpools, spoolFolders } from '../../src/ingest/spools.js';
 
 const TAKEN: RecordsTaken = { events: [], known: 0, rejected: [] };
 

@@ -3,7 +3,7 @@ import { captureOptions } from '@aepkit/hook-client/protocol';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { lowerCommand } from '../../src/session/stored-commands.js';
+import { lowerCommand } from '../../src/ingest/stored-commands.js';
 
 function lower(capture: Capture, data: JsonObject, type = 'control.attention.respond') {
   const options = captureOptions({

@@ -6,7 +6,7 @@ import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { createHookIngest, type HookIngest, type RecordsTaken } from '../../../src/hooks/ingest.js';
+import { HookIngest, type RecordsTaken } from '../../../src/ingest/ingest.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
@@ -34,7 +34,7 @@ function createIngest(
     made.push(...events.map(({ event }) => event));
     return { admissions: await history.append(events) };
   };
-  const hookIngest = createHookIngest({
+  const hookIngest = new HookIngest({
     adapters: adapters(),
     history: {
       has: () => Promise.resolve(false),
@@ -281,7 +281,7 @@ describe('records', () => {
         made.push(...events.map(({ event }) => event));
         return { admissions: await history.append(events) };
       };
-      const hookIngest = createHookIngest({ adapters: adapters(), history, hub: { ingest } });
+      const hookIngest = new HookIngest({ adapters: adapters(), history, hub: { ingest } });
       const { events, rejected } = await hookIngest.takeAll(records(...TURN), ANYBODY);
       expect([events.length, rejected.map(({ index }) => index)]).toEqual([6, [1]]);
       expect(made.map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4, 5]);
@@ -295,7 +295,7 @@ describe('records', () => {
         if ((failures -= 1) >= 0) throw new HubError('unavailable', 'the disk is full');
         return { admissions: await history.append(events) };
       };
-      const hookIngest = createHookIngest({ adapters: adapters(), history, hub: { ingest } });
+      const hookIngest = new HookIngest({ adapters: adapters(), history, hub: { ingest } });
       await expect(hookIngest.takeAll(records(...TURN), ANYBODY)).rejects.toMatchObject({
         code: 'unavailable',
       });

@@ -3,8 +3,8 @@ import { captureOptions } from '@aepkit/hook-client/protocol';
 import { SessionSecrets } from '@aepkit/redaction';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { LARGE_CALL_BYTES, LargeCalls } from '../../src/hooks/large-calls.js';
-import { FROM_TRANSCRIPTS } from '../../src/transcripts/import-file.js';
+import { FROM_HOOKS } from '../../src/ingest/hook-principal.js';
+import { LARGE_CALL_BYTES, LargeCalls } from '../../src/ingest/large-calls.js';
 
 it('a large step of a transcript is redacted in a thread, with the same result', async () => {
   const settings = {
@@ -21,10 +21,10 @@ it('a large step of a transcript is redacted in a thread, with the same result',
   const payload = { session_id: 's', hook_event_name: 'UserPromptSubmit', prompt };
   const expected = adapter.read(payload, { time: 1000 });
   const read = vi.spyOn(adapter, 'read');
-  const calls = new LargeCalls(new SessionSecrets());
+  const calls = new LargeCalls(new SessionSecrets(), () => settings);
   onTestFinished(() => calls.close());
 
-  const reading = { adapter, caller: FROM_TRANSCRIPTS.principal, settings, options: {} };
+  const reading = { adapter, caller: FROM_HOOKS.principal, options: {} };
   expect(await calls.readStep({ time: 1000, payload }, reading)).toEqual(expected);
   expect(JSON.stringify(expected)).not.toContain('731942');
   expect(read).not.toHaveBeenCalled();

@@ -19,10 +19,11 @@ import {
 import { BoundedMap, groupAdjacent, ignoreErrors, ownString } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
-import type { SessionName } from '../session/session-name.js';
+import type { SessionName } from '../shared/session-name.js';
+import type { CallStats } from './call-stats.js';
 import { DuplicateCalls } from './duplicate-calls.js';
 import { HOOKS } from './hook-principal.js';
-import { strangerOf } from './large-calls.js';
+import { type LargeCalls, strangerOf } from './large-calls.js';
 
 /**
  * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
@@ -55,40 +56,6 @@ export interface RecordsTaken {
   rejected: RejectedRecord[];
 }
 
-/**
- * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands
- * are separate processes and overlap, and positions are given in the order of arrival. A call with
- * an idempotency key is stored once, also after a restart.
- *
- * `from` is the sender of the Events. A connection that is named there owns the session from then
- * on: later Events of the session come from it, too.
- */
-export type HookIngest = ReturnType<typeof createHookIngest>;
-
-/** Dependencies of a {@link HookIngest}. */
-export interface HookIngestDeps {
-  /** By name of the agent. */
-  readonly adapters: { get(agent: string): HookAdapter | undefined; keys(): Iterable<string> };
-  readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
-  readonly hub: Pick<Hub, 'ingest'>;
-  /** Stores what other sources have to report before a call is placed. Must not reject. */
-  readonly beforeCall?: (record: HookRecord, from: Ingress) => Promise<void> | undefined;
-  /** Returns what other sources know about a call, or will report. Default: nothing. */
-  readonly consultSources?: (record: HookRecord, from: Ingress) => PlaceOptions;
-  /** Returns the connection that claims the session of a call. Default: none. */
-  readonly findClaimant?: (agent: string, from: Ingress) => PeerConnection | undefined;
-  /** Checks a large record in a thread. Default: all records are checked in this thread. */
-  readonly parseLarge?: (agent: string, json: string, caller: Principal) => Promise<HookRecord>;
-  /** Called for each call that was stored. */
-  readonly onStored?: (record: HookRecord, from: Ingress) => void;
-  /** Called with the new Events of each commit, after `onStored` for its calls. */
-  readonly onEvents?: (name: SessionName, events: readonly WireEvent[]) => void;
-  /** Called for each probe of `aep doctor`. It is not stored. */
-  readonly onProbe?: (record: HookRecord) => void;
-  /** Called for each record that `takeAll` rejects. The agent can be any string. */
-  readonly onRejected?: (agent: string, code: string, caller: Principal) => void;
-}
-
 /** Makes Events at the next positions of a session. */
 export type CreateEvents = (
   adapter: HookAdapter,
@@ -100,90 +67,206 @@ interface IndexedRecord {
   readonly record: HookRecord;
 }
 
-/** Creates a {@link HookIngest}. */
-export function createHookIngest({
-  adapters,
-  history,
-  hub,
-  beforeCall,
-  consultSources,
-  findClaimant,
-  parseLarge,
-  onStored,
-  onEvents,
-  onProbe,
-  onRejected,
-}: HookIngestDeps) {
-  const queues = new Map<string, Promise<unknown>>();
-  const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
-  const copies = new DuplicateCalls();
-  const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
+/** Lets the live sessions take part in storing. Except for `onEvents`, it only sees the owner. */
+interface IngestObserver {
+  /** Stores whatever other sources have to report ahead of a call. Must not reject. */
+  beforeCall?(record: HookRecord): Promise<void>;
+  /** Returns what other sources know about a call, or are going to report. */
+  consultSources?(record: HookRecord): PlaceOptions;
+  /** Returns the connection that claims an agent's sessions. */
+  findClaimant?(agent: string): PeerConnection | undefined;
+  onStored?(record: HookRecord): void;
+  /** Called with the new Events of each commit, after `onStored`. */
+  onEvents?(name: SessionName, events: readonly WireEvent[]): void;
+}
 
-  const findAdapter = (agent: unknown): HookAdapter => {
-    const adapter = adapters.get(agent as string);
+interface HookIngestDeps {
+  readonly adapters: { get(agent: string): HookAdapter | undefined; keys(): Iterable<string> };
+  readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition' | 'findSender'>;
+  readonly hub: Pick<Hub, 'ingest'>;
+  /** Without it, even large records are validated on this thread. */
+  readonly largeCalls?: LargeCalls;
+  readonly stats?: CallStats;
+}
+
+/**
+ * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands
+ * are separate processes and overlap, and positions are given in the order of arrival. A call with
+ * an idempotency key is stored once, also after a restart.
+ *
+ * `from` is the sender of the Events. A connection that is named there owns the session from then
+ * on: later Events of the session come from it, too.
+ */
+export class HookIngest {
+  readonly #deps: HookIngestDeps;
+  readonly #queues = new Map<string, Promise<unknown>>();
+  readonly #knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
+  readonly #copies = new DuplicateCalls();
+  readonly #owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
+  #observer: IngestObserver = {};
+
+  constructor(deps: HookIngestDeps) {
+    this.#deps = deps;
+  }
+
+  /** Call this before the first hook call arrives. */
+  setObserver(observer: IngestObserver): void {
+    this.#observer = observer;
+  }
+
+  /**
+   * Checks the record of a call that was read elsewhere. Rejects with AdapterError
+   * `invalid-record`.
+   */
+  async parse(record: unknown, caller: Principal): Promise<HookRecord> {
+    if (typeof record !== 'object' || record === null) {
+      throw new AdapterError('invalid-record', '$', 'must be an object');
+    }
+    const adapter = this.#findAdapter('agent' in record ? record.agent : undefined);
+    // A record that is nested too deeply has no JSON text. The adapter rejects it at once.
+    const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
+    const { largeCalls } = this.#deps;
+    if (largeCalls === undefined || json.length <= LARGE_RECORD_CHARS) {
+      return adapter.parse(record, { stranger: strangerOf(caller) });
+    }
+    return await largeCalls.parse(adapter.agent, json, caller);
+  }
+
+  /**
+   * Stores the Events of one call and returns them; none for a call that was stored before.
+   * Rejects with errors of adapter and hub.
+   */
+  async take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]> {
+    const { events, rejected } = await this.#takeCalls([{ index: 0, record }], from);
+    if (rejected[0] !== undefined) throw rejected[0].error;
+    return events;
+  }
+
+  /** Takes records that were read in this process, in their order. Rejects as `takeAll` does. */
+  takeRead(records: readonly HookRecord[], from: Ingress): Promise<RecordsTaken> {
+    const calls = records.map((record, index) => ({ index, record }));
+    return this.#takeCalls(calls, from);
+  }
+
+  /**
+   * Takes records from elsewhere, in their order. Rejects after a temporary error. Then all of
+   * them may be sent again: those that were stored are known.
+   */
+  async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
+    const invalid: RejectedRecord[] = [];
+    const calls: IndexedRecord[] = [];
+    const slices = new Slices();
+    for (const [index, value] of records.entries()) {
+      await slices.next();
+      try {
+        calls.push({ index, record: await this.parse(value, from.principal) });
+      } catch (error) {
+        if (!isFinal(error)) throw error;
+        invalid.push({ index, error });
+      }
+    }
+    const taken = await this.#takeCalls(calls, from);
+    const rejected = [...invalid, ...taken.rejected].sort((a, b) => a.index - b.index);
+    for (const { index, error } of rejected) {
+      this.#deps.stats?.onRejected(
+        ownString(records[index], 'agent') ?? '',
+        error.code,
+        from.principal,
+      );
+    }
+    return { ...taken, rejected };
+  }
+
+  /**
+   * Stores Events that do not come from a hook. `create` makes them at the next positions of the
+   * session. If it or the hub fails, none is stored. Without `from`, they get the sender to
+   * which the session belongs.
+   */
+  add(
+    { agent, session }: SessionName,
+    create: CreateEvents,
+    from?: Ingress,
+  ): Promise<readonly WireEvent[]> {
+    const adapter = this.#findAdapter(agent);
+    return this.#inOrder(session, async () => {
+      const events = await this.#store(adapter, create, {
+        session,
+        from: from ?? this.#onBehalfOf(session),
+      });
+      this.#observer.onEvents?.({ agent, session }, events);
+      return events;
+    });
+  }
+
+  #findAdapter(agent: unknown): HookAdapter {
+    const adapter = this.#deps.adapters.get(agent as string);
     if (adapter === undefined) {
       throw new AdapterError(
         'invalid-record',
         '$.agent',
-        `must be one of ${[...adapters.keys()].join(', ')}`,
+        `must be one of ${[...this.#deps.adapters.keys()].join(', ')}`,
       );
     }
     return adapter;
-  };
+  }
 
-  const inOrder = <T>(session: string, take: () => Promise<T>): Promise<T> => {
-    const result = (queues.get(session) ?? Promise.resolve()).then(take, take).finally(() => {
-      if (queues.get(session) === result) queues.delete(session);
+  #inOrder<T>(session: string, take: () => Promise<T>): Promise<T> {
+    const result = (this.#queues.get(session) ?? Promise.resolve()).then(take, take).finally(() => {
+      if (this.#queues.get(session) === result) this.#queues.delete(session);
     });
-    queues.set(session, result);
+    this.#queues.set(session, result);
     return result;
-  };
+  }
 
   /**
    * The hub rejects the Events of another sender. But by then the adapter would have changed the
    * state of the session, and a call without Events would not reach the hub at all.
    */
-  const findTakenError = (session: string, { principal }: Ingress): HubError | undefined => {
-    const sender = history.findSender?.(session) ?? UNKNOWN;
+  #findTakenError(session: string, { principal }: Ingress): HubError | undefined {
+    const sender = this.#deps.history.findSender?.(session) ?? UNKNOWN;
     const isTaken = sender !== UNKNOWN && sender !== emitsAs(principal);
     return isTaken ? sessionTakenError([session]) : undefined;
-  };
+  }
 
   /** Returns the sender of Events that the collector adds on behalf of a session. */
-  const onBehalfOf = (session: string): Ingress => {
-    const stored = history.findSender?.(session) ?? OWNER;
+  #onBehalfOf(session: string): Ingress {
+    const stored = this.#deps.history.findSender?.(session) ?? OWNER;
     const sender = stored === UNKNOWN ? OWNER : stored;
     return { principal: { ...HOOKS, sender }, via: 'adapter' };
-  };
+  }
 
-  const restore = async (adapter: HookAdapter, session: string): Promise<void> => {
+  async #restore(adapter: HookAdapter, session: string): Promise<void> {
     if (adapter.knows(session)) return;
-    const deletedPosition = await history.deletedPosition(session);
-    await adapter.restore(session, readStateEvents(history, adapter, session), deletedPosition);
-  };
+    const deletedPosition = await this.#deps.history.deletedPosition(session);
+    await adapter.restore(
+      session,
+      readStateEvents(this.#deps.history, adapter, session),
+      deletedPosition,
+    );
+  }
 
   /**
    * Makes Events at the next positions of a session and stores them, all or none. Returns those
    * that the history did not have.
    */
-  const store = async (
+  async #store(
     adapter: HookAdapter,
     create: CreateEvents,
     { session, from }: { readonly session: string; readonly from: Ingress },
-  ): Promise<readonly WireEvent[]> => {
+  ): Promise<readonly WireEvent[]> {
     try {
-      await restore(adapter, session);
+      await this.#restore(adapter, session);
       const events = await create(adapter);
       if (events.length === 0) return events;
 
       const agentSession = withSession(adapter.agent, session);
-      if (from.connection !== undefined) owners.set(agentSession, from.connection);
-      const connection = owners.touch(agentSession);
+      if (from.connection !== undefined) this.#owners.set(agentSession, from.connection);
+      const connection = this.#owners.touch(agentSession);
       const sender: Ingress =
         connection === undefined
           ? from
           : { principal: from.principal, via: 'connection', connection };
-      const { admissions } = await hub.ingest(events, sender);
+      const { admissions } = await this.#deps.hub.ingest(events, sender);
 
       const stored = events.filter((_, index) => admissions[index] !== 'duplicate');
       // The history reports an Event as a duplicate if it has it already, or if its session was
@@ -196,25 +279,25 @@ export function createHookIngest({
       adapter.forget(session);
       throw error;
     }
-  };
+  }
 
-  const isKnown = async (adapter: HookAdapter, record: HookRecord): Promise<boolean> => {
+  async #isKnown(adapter: HookAdapter, record: HookRecord): Promise<boolean> {
     if (record.key === undefined) return false;
-    if (knownCalls.has(withSession(record.key, record.session))) return true;
+    if (this.#knownCalls.has(withSession(record.key, record.session))) return true;
     const first = adapter.identify(record);
-    return first !== undefined && (await history.has(first.source, first.id));
-  };
+    return first !== undefined && (await this.#deps.history.has(first.source, first.id));
+  }
 
   /** Returns the records of a session that were not stored before. */
-  const findNewCalls = async (
+  async #findNewCalls(
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
-  ): Promise<readonly IndexedRecord[]> => {
+  ): Promise<readonly IndexedRecord[]> {
     const fresh = new Map<string | IndexedRecord, IndexedRecord>();
     let hasLaterStored = false;
     for (const call of calls.toReversed()) {
       const { record } = call;
-      if (await isKnown(adapter, record)) {
+      if (await this.#isKnown(adapter, record)) {
         hasLaterStored = true;
         continue;
       }
@@ -230,49 +313,52 @@ export function createHookIngest({
       fresh.set(record.key ?? call, call);
     }
     return [...fresh.values()].reverse();
-  };
+  }
 
-  const markKnown = ({ key, session }: HookRecord): void => {
-    if (key !== undefined) knownCalls.set(withSession(key, session), true);
-  };
+  #markKnown({ key, session }: HookRecord): void {
+    if (key !== undefined) this.#knownCalls.set(withSession(key, session), true);
+  }
 
   /**
    * Returns the new calls of a session without their copies, and without unknown hooks at its
    * start: these alone must not open a session.
    */
-  const selectCalls = (adapter: HookAdapter, calls: readonly IndexedRecord[]): IndexedRecord[] => {
+  #selectCalls(adapter: HookAdapter, calls: readonly IndexedRecord[]): IndexedRecord[] {
     const selected: IndexedRecord[] = [];
     for (const call of calls) {
       const isStray = selected.length === 0 && adapter.isStray(call.record);
-      if (isStray || copies.isCopy(call.record)) markKnown(call.record);
+      if (isStray || this.#copies.isCopy(call.record)) this.#markKnown(call.record);
       else selected.push(call);
     }
     return selected;
-  };
+  }
 
   /**
    * Stores calls of one session in one commit. If one of them is rejected, each in its own, so that
    * the others do not suffer.
    */
-  const storeCalls = async (
+  async #storeCalls(
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
     { from, taken }: { readonly from: Ingress; readonly taken: RecordsTaken },
-  ): Promise<void> => {
+  ): Promise<void> {
     const [first] = calls;
     if (first === undefined) return;
     const { session } = first.record;
     try {
       const create = (): WireEvent[] =>
-        calls.flatMap(({ record }) => adapter.place(record, consultSources?.(record, from)));
-      const connection = from.connection ?? findClaimant?.(adapter.agent, from);
+        calls.flatMap(({ record }) =>
+          adapter.place(record, this.#observerFor(from)?.consultSources?.(record)),
+        );
+      const connection = from.connection ?? this.#observerFor(from)?.findClaimant?.(adapter.agent);
       const sender = connection === undefined ? from : { ...from, connection };
-      const events = await store(adapter, create, { session, from: sender });
+      const events = await this.#store(adapter, create, { session, from: sender });
       for (const { record } of calls) {
-        markKnown(record);
-        onStored?.(record, from);
+        this.#markKnown(record);
+        this.#deps.stats?.onStored(record);
+        this.#observerFor(from)?.onStored?.(record);
       }
-      onEvents?.(first.record, events);
+      this.#observer.onEvents?.(first.record, events);
       for (const event of events) taken.events.push(event);
     } catch (error) {
       if (!isFinal(error)) throw error;
@@ -280,121 +366,43 @@ export function createHookIngest({
         taken.rejected.push({ index: first.index, error });
         return;
       }
-      for (const call of calls) await storeCalls(adapter, [call], { from, taken });
+      for (const call of calls) await this.#storeCalls(adapter, [call], { from, taken });
     }
-  };
+  }
 
-  const takeCalls = async (
-    calls: readonly IndexedRecord[],
-    from: Ingress,
-  ): Promise<RecordsTaken> => {
+  async #takeCalls(calls: readonly IndexedRecord[], from: Ingress): Promise<RecordsTaken> {
     const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
     // Calls of one session that follow each other need only one commit.
     for (const group of groupAdjacent(calls, isSameSession)) {
       const { agent, session } = group[0].record;
       if (isProbe(session)) {
-        onProbe?.(group[0].record);
+        this.#deps.stats?.onProbe(group[0].record);
         continue;
       }
-      const adapter = findAdapter(agent);
-      await beforeCall?.(group[0].record, from);
-      await inOrder(session, async () => {
-        const error = findTakenError(session, from);
+      const adapter = this.#findAdapter(agent);
+      await this.#observerFor(from)?.beforeCall?.(group[0].record);
+      await this.#inOrder(session, async () => {
+        const error = this.#findTakenError(session, from);
         if (error !== undefined) {
           for (const { index } of group) taken.rejected.push({ index, error });
           return;
         }
         // Which calls are known depends on the source of the session.
-        await restore(adapter, session);
-        const fresh = await findNewCalls(adapter, group);
+        await this.#restore(adapter, session);
+        const fresh = await this.#findNewCalls(adapter, group);
         taken.known += group.length - fresh.length;
-        for (const part of splitIntoCommits(selectCalls(adapter, fresh))) {
-          await storeCalls(adapter, part, { from, taken });
+        for (const part of splitIntoCommits(this.#selectCalls(adapter, fresh))) {
+          await this.#storeCalls(adapter, part, { from, taken });
         }
       });
     }
     return taken;
-  };
+  }
 
-  const parse = async (record: unknown, caller: Principal): Promise<HookRecord> => {
-    if (typeof record !== 'object' || record === null) {
-      throw new AdapterError('invalid-record', '$', 'must be an object');
-    }
-    const adapter = findAdapter('agent' in record ? record.agent : undefined);
-    // A record that is nested too deeply has no JSON text. The adapter rejects it at once.
-    const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
-    if (parseLarge === undefined || json.length <= LARGE_RECORD_CHARS) {
-      return adapter.parse(record, { stranger: strangerOf(caller) });
-    }
-    return await parseLarge(adapter.agent, json, caller);
-  };
-
-  return {
-    /**
-     * Checks the record of a call that was read elsewhere. Rejects with AdapterError
-     * `invalid-record`.
-     */
-    parse,
-
-    /**
-     * Stores the Events of one call and returns them; none for a call that was stored before.
-     * Rejects with errors of adapter and hub.
-     */
-    async take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]> {
-      const { events, rejected } = await takeCalls([{ index: 0, record }], from);
-      if (rejected[0] !== undefined) throw rejected[0].error;
-      return events;
-    },
-
-    /** Takes records that were read in this process, in their order. Rejects as `takeAll` does. */
-    takeRead(records: readonly HookRecord[], from: Ingress): Promise<RecordsTaken> {
-      const calls = records.map((record, index) => ({ index, record }));
-      return takeCalls(calls, from);
-    },
-
-    /**
-     * Takes records from elsewhere, in their order. Rejects after a temporary error. Then all of
-     * them may be sent again: those that were stored are known.
-     */
-    async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
-      const invalid: RejectedRecord[] = [];
-      const calls: IndexedRecord[] = [];
-      const slices = new Slices();
-      for (const [index, value] of records.entries()) {
-        await slices.next();
-        try {
-          calls.push({ index, record: await parse(value, from.principal) });
-        } catch (error) {
-          if (!isFinal(error)) throw error;
-          invalid.push({ index, error });
-        }
-      }
-      const taken = await takeCalls(calls, from);
-      const rejected = [...invalid, ...taken.rejected].sort((a, b) => a.index - b.index);
-      for (const { index, error } of rejected) {
-        onRejected?.(ownString(records[index], 'agent') ?? '', error.code, from.principal);
-      }
-      return { ...taken, rejected };
-    },
-
-    /**
-     * Stores Events that do not come from a hook. `create` makes them at the next positions of the
-     * session. If it or the hub fails, none is stored. Without `from`, they get the sender to
-     * which the session belongs.
-     */
-    add(
-      { agent, session }: SessionName,
-      create: CreateEvents,
-      from?: Ingress,
-    ): Promise<readonly WireEvent[]> {
-      const adapter = findAdapter(agent);
-      return inOrder(session, async () => {
-        const events = await store(adapter, create, { session, from: from ?? onBehalfOf(session) });
-        onEvents?.({ agent, session }, events);
-        return events;
-      });
-    },
-  };
+  /** The observer reads files and steers processes as the owner, so no one else may name them. */
+  #observerFor({ principal }: Ingress): IngestObserver | undefined {
+    return principal.isHook === true ? this.#observer : undefined;
+  }
 }
 
 /** Returns a key for a map, from a name that is only unique within its session. */
