@@ -9,7 +9,7 @@ import globals from 'globals';
 import tseslint from 'typescript-eslint';
 
 import { agentRule } from './agent-rule.mjs';
-import { cycleRule } from './cycle-rule.mjs';
+import { cycleRule, folderCycleRule } from './cycle-rule.mjs';
 import { inputsRule } from './inputs-rule.mjs';
 import { layerRule } from './layer-rule.mjs';
 
@@ -82,6 +82,7 @@ export const config = defineConfig(
           layers: layerRule,
           'no-agent-names': agentRule,
           'no-cycles': cycleRule,
+          'no-folder-cycles': folderCycleRule,
         },
       },
     },
@@ -134,6 +135,10 @@ export const config = defineConfig(
       'no-console': 'error',
       'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS, CHILD_PROCESS],
     },
+  },
+  {
+    files: ['apps/console/src/**', 'packages/monitor/plugins/live/src/**'],
+    rules: { 'aepkit/no-folder-cycles': 'error' },
   },
   {
     files: ['packages/monitor/installation/src/programs/start.ts'],

@@ -6,12 +6,12 @@ import { Linter } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { cycleRule } from '../src/cycle-rule.mjs';
+import { cycleRule, folderCycleRule } from '../src/cycle-rule.mjs';
 
 const CONFIG = {
   files: ['**/*.ts'],
   languageOptions: { parser: tseslint.parser },
-  plugins: { aepkit: { rules: { 'no-cycles': cycleRule } } },
+  plugins: { aepkit: { rules: { 'no-cycles': cycleRule, 'no-folder-cycles': folderCycleRule } } },
   rules: { 'aepkit/no-cycles': 'error' },
 };
 
@@ -76,3 +76,35 @@ it('the linter notices when a cycle is broken in another file', () => {
 
   expect(lint("import './b.js';")).toEqual([]);
 });
+
+it.each([
+  ['its own folder', { 'src/data/other.ts': "import '../ui/icon.js';" }, ['ui -> data -> ui']],
+  [
+    'it from a subfolder',
+    { 'src/data/x/y.tsx': "import '../../ui/icon.js';" },
+    ['ui -> data -> ui'],
+  ],
+  [
+    'it through a root file',
+    { 'src/data/other.ts': "import '../app.js';", 'src/app.ts': "import './ui/icon.js';" },
+    ['ui -> data -> app.ts -> ui'],
+  ],
+  ['only itself', { 'src/data/other.ts': "import './store.js';" }, []],
+])(
+  'the linter checks for folder cycles when a file imports a folder that imports %s',
+  (_case, files, chains) => {
+    const { folder } = createProject({ 'src/ui/icon.ts': '', 'src/data/store.ts': '', ...files });
+    const config = { ...CONFIG, rules: { 'aepkit/no-folder-cycles': 'error' } };
+    const code = "import './icon.js';\nimport '../data/store.js';";
+
+    const problems = new Linter({ cwd: folder }).verify(
+      code,
+      config,
+      join(folder, 'src/ui/view.ts'),
+    );
+
+    expect(problems).toMatchObject(
+      chains.map((chain) => ({ message: expect.stringContaining(chain) })),
+    );
+  },
+);
