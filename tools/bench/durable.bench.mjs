@@ -7,9 +7,9 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
+import { median, openBench, size } from '@aepkit/bench-kit';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 
-import { median, openBench, size } from './lib/bench.mjs';
 import { eventText } from './lib/events.mjs';
 import { load } from './lib/http-load.mjs';
 import { createHome, startProgram } from './lib/program.mjs';
@@ -118,8 +118,13 @@ for (const [name, side] of Object.entries(sides)) {
   bench.row(`${name}: processor time per Event`, 1e6 / rate(name, 'cpu'), { unit: 'µs', note });
   await side.stop();
 }
-for (const [name, atMost] of Object.entries({ files: 2, PostgreSQL: 5 })) {
+for (const [name, atLeast] of Object.entries({ files: 0.5, PostgreSQL: 0.2 })) {
   if (!(name in sides && 'JetStream' in sides)) continue;
-  bench.row(`${name} against JetStream`, rate('JetStream', 'cpu') / rate(name, 'cpu'), { atMost });
+  bench.compare(`Relay: store an Event in ${name}`, {
+    unit: 'µs of CPU',
+    ours: 1e6 / rate(name, 'cpu'),
+    peers: { 'NATS JetStream': 1e6 / rate('JetStream', 'cpu') },
+    atLeast,
+  });
 }
 bench.done();

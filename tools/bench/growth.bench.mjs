@@ -4,7 +4,8 @@ import { copyFileSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { openBench, size } from './lib/bench.mjs';
+import { openBench, size } from '@aepkit/bench-kit';
+
 import { createHome, startProgram } from './lib/program.mjs';
 import { writeSessions } from './lib/sessions.mjs';
 

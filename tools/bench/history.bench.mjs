@@ -3,7 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { median, openBench, size } from './lib/bench.mjs';
+import { median, openBench, size } from '@aepkit/bench-kit';
+
 import { AEP, createHome, runTimed, startProgram } from './lib/program.mjs';
 import { writeSessions } from './lib/sessions.mjs';
 

@@ -4,7 +4,8 @@
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { median, openBench, size } from './lib/bench.mjs';
+import { median, openBench, size } from '@aepkit/bench-kit';
+
 import { eventText } from './lib/events.mjs';
 import { startServer } from './lib/http-load.mjs';
 

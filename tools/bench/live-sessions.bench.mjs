@@ -6,7 +6,8 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { openBench, size } from './lib/bench.mjs';
+import { openBench, size } from '@aepkit/bench-kit';
+
 import { AEP, createHome, startProgram } from './lib/program.mjs';
 
 const SESSIONS = size(50, 2);

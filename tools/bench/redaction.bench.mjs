@@ -3,14 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { inTurns, openBench, size } from '@aepkit/bench-kit';
 import { createRedactor } from '@aepkit/redaction';
 import { lintSource } from '@secretlint/core';
 import { creator } from '@secretlint/secretlint-rule-preset-recommend';
 
 import { examplesOf } from '../../packages/redaction/test/examples.ts';
-import { inTurns, openBench, size } from './lib/bench.mjs';
 
-const { say, row, done } = openBench('redaction');
+const { say, row, compare, done } = openBench('redaction');
 
 const CLEAN = [
   '2026-11-30T12:30:00.123Z info request 7d3f0f0e-1b1a-4a3c-9a57-6f3d7b8f1c2e done in 12 ms\n',
@@ -76,7 +76,7 @@ async function compareSpeed(name, texts) {
   const sides = [overAll(redactor.text), overAll(findTheirs)];
   const times = await inTurns(size(7, 1), texts.join('').length, sides);
   const [ours, theirs] = times.map(({ cpu }) => 1000 / cpu);
-  row(`redaction, ${name}`, ours, { unit: 'MB/s', note: `secretlint: ${theirs.toFixed(1)} MB/s` });
+  compare(`Redact ${name}`, { unit: 'MB/s', ours, peers: { secretlint: theirs } });
 }
 
 /** What AEP-0003 §9.4a removes from any text. */

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { Access } from '@aepkit/access';
+import { cpuSince, median, openBench, size } from '@aepkit/bench-kit';
 import { sseBinding, sseEncoder } from '@aepkit/binding-sse';
 import { parseEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
@@ -15,7 +16,6 @@ import { createHub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 
-import { cpuSince, median, openBench, size } from './lib/bench.mjs';
 import { eventText } from './lib/events.mjs';
 
 const STORED = size(10_000, 200);
@@ -24,7 +24,7 @@ const HOST = '127.0.0.1';
 const WRITE_BYTES = 65_536;
 const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 
-const { row, done } = openBench('replay');
+const { compare, done } = openBench('replay');
 const events = Array.from({ length: STORED }, (_, seq) =>
   parseEvent(Buffer.from(eventText(seq, { severity: SEVERITIES[seq % 6] }))),
 );
@@ -114,15 +114,18 @@ for (let round = -1; round < ROUNDS; round += 1) {
 }
 for (const [name, title] of [
   ['memory', 'from memory'],
-  ['history', 'from the history'],
+  ['history', 'from SQLite'],
 ]) {
   const ratio = (measure) =>
     median(found[name].map((result, round) => found.bare[round][measure] / result[measure]));
-  const rate = Math.round(STORED / median(found[name].map(({ wall }) => wall)));
+  const rate = (side) => (1000 * STORED) / median(found[side].map(({ wall }) => wall));
   const longest = median(found[name].map((each) => each.longest)).toFixed(1);
-  row(`replay of ${STORED}, ${title}, of writing the same bytes`, ratio('wall'), {
+  compare(`Replay over SSE, ${title}`, {
+    unit: 'Events/s',
+    ours: rate(name),
+    peers: { 'bare node:http': rate('bare') },
     atLeast: 0.5,
-    note: `by processor time ${ratio('cpu').toFixed(2)}×; ${rate} k Events/s; others wait ${longest} ms at most`,
+    note: `by processor time ${ratio('cpu').toFixed(2)}×; others wait ${longest} ms at most`,
   });
 }
 for (const { server, end } of Object.values(sides)) {

@@ -1,17 +1,23 @@
 // Runs all benchmarks, or those whose name contains an argument, and prints a table at the end.
 //
 //   npm run bench -- [NAME…] [--json FILE] [--smoke] [--list]
+//   npm run bench -- --docs
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus, loadavg } from 'node:os';
+import { cpus, loadavg, type } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 
-import { formatTarget, formatValue } from './lib/bench.mjs';
+import { formatTarget, formatValue } from '@aepkit/bench-kit';
+import { format, resolveConfig } from 'prettier';
+
+import { listBenchmarks, renderChart, renderPage } from './lib/report.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
+const PAGE = join(ROOT, 'docs/reference/performance.md');
+const CHART = join(ROOT, 'docs/images/performance.svg');
 const PATTERNS = [
   'tools/bench/*.bench.mjs',
   '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins}/*/bench/*.bench.mjs',
@@ -21,6 +27,7 @@ const { values: options, positionals: words } = parseArgs({
   args: process.argv.slice(2).filter((arg) => arg !== '--'),
   allowPositionals: true,
   options: {
+    docs: { type: 'boolean', default: false },
     json: { type: 'string', default: join(import.meta.dirname, 'results.json') },
     list: { type: 'boolean', default: false },
     smoke: { type: 'boolean', default: false },
@@ -36,8 +43,8 @@ function describeBenchmark(path) {
   const folder = join(file, '../..');
   const own = basename(file, '.bench.mjs');
   const name = path.startsWith('tools') ? own : `${basename(folder)}/${own}`;
-  // Only benchmarks that use lib/bench.mjs have rows and tiny sizes. The others only print text.
-  const hasRows = readFileSync(file, 'utf8').includes('/lib/bench.mjs');
+  // Only benchmarks that use bench-kit have rows and tiny sizes. The others only print text.
+  const hasRows = readFileSync(file, 'utf8').includes('@aepkit/bench-kit');
   return { file, folder, name, hasRows };
 }
 
@@ -126,8 +133,27 @@ function printSummary(rows) {
   console.log(`\n${parts.join(', ')}${warning}`);
 }
 
+function findDocumented(benchmarks) {
+  return listBenchmarks(readFileSync(PAGE, 'utf8')).map((wanted) => {
+    const found = benchmarks.find(({ name }) => name === wanted);
+    if (found === undefined) throw new Error(`${PAGE} names an unknown benchmark: ${wanted}`);
+    return found;
+  });
+}
+
+async function writeDocs(results) {
+  const page = renderPage(readFileSync(PAGE, 'utf8'), results);
+  writeFileSync(PAGE, await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
+  writeFileSync(CHART, renderChart(results.rows));
+}
+
+if (options.docs && (options.smoke || words.length > 0)) {
+  console.error('--docs needs one complete run, so it takes no names and no --smoke');
+  process.exit(2);
+}
+
 const all = globSync(PATTERNS, { cwd: ROOT }).sort().map(describeBenchmark);
-const wanted = all.filter(isWanted);
+const wanted = options.docs ? findDocumented(all) : all.filter(isWanted);
 if (wanted.length === 0) {
   console.error(`no benchmark is named like ${words.join(', ')}; there are:`);
   for (const { name } of all) console.error(`  ${name}`);
@@ -143,7 +169,12 @@ const { failed, rows } = await runAll(wanted);
 printTable(rows);
 printSummary(rows);
 
-const machine = { node: process.version, processors: cpus().length };
+const machine = {
+  node: process.version,
+  system: type(),
+  processors: cpus().length,
+  model: cpus()[0]?.model,
+};
 const results = { started, ...machine, smoke: options.smoke, failed, rows };
 writeFileSync(options.json, `${JSON.stringify(results, null, 2)}\n`);
 console.log(`written to ${relative(process.cwd(), options.json)}`);
@@ -152,3 +183,4 @@ if (failed.length > 0) {
   console.error(`failed: ${failed.join(', ')}`);
   process.exit(1);
 }
+if (options.docs) await writeDocs(results);

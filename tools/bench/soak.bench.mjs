@@ -15,7 +15,8 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { args, median, openBench, size } from './lib/bench.mjs';
+import { args, median, openBench, size } from '@aepkit/bench-kit';
+
 import { eventText } from './lib/events.mjs';
 
 const SOAK_MS = size(Number(args[0] ?? 1) * 60_000, 400);

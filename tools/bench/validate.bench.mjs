@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { inTurns, openBench, size } from '@aepkit/bench-kit';
 import { eventSchema, parseEvent, validateEvent } from '@aepkit/envelope';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import standaloneCode from 'ajv/dist/standalone/index.js';
@@ -10,7 +11,6 @@ import { Type } from 'typebox';
 import { Compile } from 'typebox/compile';
 import { z } from 'zod';
 
-import { inTurns, openBench, size } from './lib/bench.mjs';
 import { eventText } from './lib/events.mjs';
 
 const EVENTS = size(1000, 20);
@@ -22,7 +22,7 @@ const URI = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s]*$/;
 const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 const CAPTURES = ['none', 'metadata', 'redacted', 'full'];
 
-const { say, row, done } = openBench('validate');
+const { compare, done } = openBench('validate');
 const texts = Array.from({ length: EVENTS }, (_, seq) =>
   eventText(seq, { session: `0f4c9d2e-5b1a-4c55-9d0e-3f7f6a1b2c3${seq % 8}` }),
 );
@@ -112,23 +112,17 @@ const rounds = await inTurns(ROUNDS, EVENTS, Object.values(sides));
 if (seen !== EVENTS * (ROUNDS + 1) * rounds.length) {
   throw new Error('a library rejects a valid Event');
 }
-const [ours, ...others] = rounds;
-say(`validateEvent: ${ours.wall.toFixed(0)} ns per Event`);
-for (const [at, name] of Object.keys(sides).slice(1).entries()) {
-  row(`validateEvent, speed against ${name}`, others[at].wall / ours.wall, {
-    note: `${others[at].wall.toFixed(0)} ns`,
-  });
-}
+const [ours, ...others] = Object.keys(sides).map((name, index) => [name, rounds[index].wall]);
+compare('Validate an Event', { unit: 'ns', ours: ours[1], peers: Object.fromEntries(others) });
 
 const [parse, strict, both] = await inTurns(ROUNDS, EVENTS, [
   over(texts, (json) => JSON.parse(json)),
   over(texts, (json) => parseEvent(json)),
   over(texts, (json) => ajv(JSON.parse(json))),
 ]);
-row('parseEvent, cost against JSON.parse', strict.wall / parse.wall, {
-  note: `${strict.wall.toFixed(0)} against ${parse.wall.toFixed(0)} ns`,
-});
-row('parseEvent, speed against JSON.parse and ajv standalone', both.wall / strict.wall, {
-  note: 'which let a repeated member and half a surrogate pair pass',
+compare('Parse and validate an Event', {
+  unit: 'ns',
+  ours: strict.wall,
+  peers: { 'JSON.parse and ajv': both.wall, 'bare JSON.parse': parse.wall },
 });
 done();

@@ -5,7 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { median, openBench } from '../bench/lib/bench.mjs';
+import { median, openBench } from '@aepkit/bench-kit';
+
 import { AGENTS } from './lib/agents/index.mjs';
 import { install } from './lib/install.mjs';
 import { findProcesses } from './lib/processes.mjs';

@@ -9,11 +9,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { startCollector } from '@aepkit/collector';
 import { historyFile } from '@aepkit/storage/data-folder';
 import { openData } from '@aepkit/storage/maintenance';
-
-import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('questions');
 const AEP = fileURLToPath(new URL('../bin/aep.js', import.meta.url));

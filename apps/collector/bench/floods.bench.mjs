@@ -10,9 +10,8 @@ import { fileURLToPath } from 'node:url';
 
 import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
 import { loadAgent } from '@aepkit/agents';
+import { median, openBench, size } from '@aepkit/bench-kit';
 import { buildWire, launchNode } from '@aepkit/testkit';
-
-import { median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('floods');
 const CALLS = size(30_000, 10);

@@ -7,9 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
+import { openBench, size } from '@aepkit/bench-kit';
 import { buildWire, launchNode } from '@aepkit/testkit';
-
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('otlp');
 const SESSIONS = 20;

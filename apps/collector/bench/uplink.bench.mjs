@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 
 import { OWNER } from '@aepkit/access';
 import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
+import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
 import { openData } from '@aepkit/storage/maintenance';
@@ -15,7 +16,6 @@ import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
 import { UplinkUploader } from '../../../packages/monitor/plugins/uplink/dist/uploader.js';
-import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('uplink');
 const KILLS = Number(args[0] ?? size(40, 0));

@@ -8,12 +8,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { startCollector } from '@aepkit/collector';
 import { pageAddress } from '@aepkit/plugin-core';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 
-import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { consoleFolder } from '../dist/files.js';
 
 const { row, say, done } = openBench('page');

@@ -1,8 +1,9 @@
 // Prints ratios and asserts nothing. Run after a build: node bench/attr-match.bench.mjs
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
+import { openBench, size } from '@aepkit/bench-kit';
+
 import { compileFilter, FilterIndex } from '../dist/index.js';
 
-const { say, row, done } = openBench('attr-match');
+const { say, row, compare, done } = openBench('attr-match');
 
 const AGENTS = 20;
 const SEVERITIES = ['debug', 'info', 'info', 'info', 'notice', 'warning', 'error'];
@@ -122,7 +123,11 @@ for (const count of size([100, 1000, 10_000], [100])) {
     `  ${String(count).padStart(6)}: ${(indexed.found / events.length).toFixed(2)} matches per event, scan ${rate(scanned.ns)}, ` +
       `index ${rate(indexed.ns)}, built in ${built.toFixed(1)} ms`,
   );
-  row(`index, speed against a scan of closures, ${count} subscriptions`, scanned.ns / indexed.ns);
+  compare(`Match an Event against ${count.toLocaleString('en')} filters`, {
+    unit: 'ns',
+    ours: indexed.ns,
+    peers: { 'a linear scan': scanned.ns },
+  });
 }
 
 /**

@@ -2,12 +2,12 @@
 // Run: node bench/reader.bench.mjs   (after `tsc -p tsconfig.build.json`)
 import { Readable } from 'node:stream';
 
+import { openBench, size } from '@aepkit/bench-kit';
 import split2 from 'split2';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { JsonlReader, readJsonl } from '../dist/reader.js';
 
-const { say, row, done } = openBench('jsonl-reader');
+const { say, compare, done } = openBench('jsonl-reader');
 
 const COUNT = size(20_000, 200);
 const ROUNDS = size(7, 1);
@@ -71,7 +71,7 @@ const ways = {
 
 for (const [name, wide] of [
   ['ASCII', ''],
-  ['an ellipsis in each line', '…'],
+  ['non-ASCII', '…'],
 ]) {
   const input = chunks(wide);
   const best = {};
@@ -91,13 +91,14 @@ for (const [name, wide] of [
       `  ${way.padEnd(26)} ${Math.round(COUNT / ms)} lines/ms, ${against('split2 + JSON.parse')} of split2, ${against('bare split + JSON.parse')} of bare`,
     );
   }
-  row(
-    `readJsonl, speed against split2 and JSON.parse, ${name}`,
-    best['split2 + JSON.parse'] / best.readJsonl,
-  );
-  row(
-    `JsonlReader, speed against a bare split and JSON.parse, ${name}`,
-    best['bare split + JSON.parse'] / best['JsonlReader.push'],
-  );
+  const rate = (way) => (1000 * COUNT) / best[way];
+  compare(`Read JSON Lines, ${name}`, {
+    unit: 'Events/s',
+    ours: rate('readJsonl'),
+    peers: {
+      split2: rate('split2 + JSON.parse'),
+      'bare JSON.parse': rate('bare split + JSON.parse'),
+    },
+  });
 }
 done();

@@ -4,9 +4,9 @@ import { closeSync, mkdtempSync, openSync, rmSync, statSync, unlinkSync, writeSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { openBench, size } from '@aepkit/bench-kit';
 import { wireEvent } from '@aepkit/envelope';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { JsonlLog, JsonlWriter } from '../dist/writer.js';
 
 const { say, row, done } = openBench('jsonl-writer');

@@ -9,12 +9,12 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 
 import { Access } from '@aepkit/access';
+import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { wireEvent } from '@aepkit/envelope';
 import { createHub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 
-import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { sseBinding, sseEncoder } from '../dist/index.js';
 
 const READER = 'reader';
@@ -45,7 +45,7 @@ if (process.argv[2] === READER) {
     });
   }
 } else {
-  const { say, row, done: finish } = openBench('sse-fanout');
+  const { say, compare, done: finish } = openBench('sse-fanout');
   const consumers = Number(args[0] ?? size(100, 5));
   const batch = Number(args[1] ?? 20);
   const rounds = Number(args[2] ?? size(400, 10));
@@ -171,13 +171,12 @@ if (process.argv[2] === READER) {
   say(`limit  ${Math.round(a.rate)} deliveries/s, ${a.cpu.toFixed(2)} µs CPU each`);
   say(`ours   ${Math.round(b.rate)} deliveries/s, ${b.cpu.toFixed(2)} µs CPU each`);
   const ratio = (measure) => median(runs.ours.map((ours, run) => measure(ours, runs.limit[run])));
-  row(
-    `SSE fan-out, ${consumers} consumers, batches of ${batch}`,
-    ratio((ours, limit) => ours.rate / limit.rate),
-    {
-      atLeast: 0.85,
-      note: `by processor time ${ratio((ours, limit) => limit.cpu / ours.cpu).toFixed(2)}×`,
-    },
-  );
+  compare(`SSE fan-out to ${consumers} consumers`, {
+    unit: 'deliveries/s',
+    ours: b.rate,
+    peers: { 'bare node:http': a.rate },
+    atLeast: 0.85,
+    note: `by processor time ${ratio((ours, limit) => limit.cpu / ours.cpu).toFixed(2)}×`,
+  });
   finish();
 }

@@ -9,12 +9,12 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 
 import { Access } from '@aepkit/access';
+import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { wireEvent } from '@aepkit/envelope';
 import { createHub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { WebSocketServer } from 'ws';
 
-import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { attachWebSocket, webSocketBinding } from '../dist/index.js';
 import { wsEncoder } from '../dist/server-frames.js';
 
@@ -66,7 +66,7 @@ if (process.argv[2] === READER) {
     });
   }
 } else {
-  const { say, row, done: finish } = openBench('ws-fanout');
+  const { say, compare, done: finish } = openBench('ws-fanout');
   const consumers = Number(args[0] ?? size(100, 5));
   const batch = Number(args[1] ?? 20);
   const rounds = Number(args[2] ?? size(100, 10));
@@ -188,7 +188,7 @@ if (process.argv[2] === READER) {
     return result;
   };
 
-  const compare = async (title, readers, filters, runs, target) => {
+  const runCase = async (title, readers, filters, runs, target) => {
     let seq = 0;
     const batches = Array.from({ length: rounds }, () =>
       Array.from({ length: batch }, () => event(seq, `t${seq++ % Math.max(1, filters)}`)),
@@ -210,30 +210,19 @@ if (process.argv[2] === READER) {
       say(`${side.padEnd(6)} ${Math.round(rate)} deliveries/s, ${cpu.toFixed(2)} µs CPU each`);
     }
     const ratio = (of) => median(results.ours.map((ours, run) => of(ours, results.plain[run])));
-    row(
-      title,
-      ratio((ours, plain) => ours.rate / plain.rate),
-      {
-        ...target,
-        note: `by processor time ${ratio((ours, plain) => plain.cpu / ours.cpu).toFixed(2)}×`,
-      },
-    );
+    compare(title, {
+      unit: 'deliveries/s',
+      ours: middle('ours').rate,
+      peers: { 'a ws send loop': middle('plain').rate },
+      ...target,
+      note: `by processor time ${ratio((ours, plain) => plain.cpu / ours.cpu).toFixed(2)}×`,
+    });
   };
 
-  await compare(
-    `WS fan-out, ${consumers} consumers, batches of ${batch}`,
-    consumers,
-    0,
-    size(5, 1),
-    { atLeast: 2 },
-  );
+  await runCase(`WebSocket fan-out to ${consumers} consumers`, consumers, 0, size(5, 1), {
+    atLeast: 2,
+  });
   const many = size(200, 10);
-  await compare(
-    `WS selective, ${many} subscriptions, a tenth matches, batches of ${batch}`,
-    many,
-    10,
-    size(3, 1),
-    {},
-  );
+  await runCase(`WebSocket fan-out to a tenth of ${many} consumers`, many, 10, size(3, 1), {});
   finish();
 }

@@ -1,8 +1,8 @@
 // Run after a build: node bench/envelope.bench.mjs
 // Prints ratios of one run. Each number is the best of many short rounds, and both sides alternate.
+import { openBench, size } from '@aepkit/bench-kit';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { eventSchema, parseEvent, validateEvent } from '../dist/index.js';
 import { isRfc3339 } from '../dist/internal.js';
 

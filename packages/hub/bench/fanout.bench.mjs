@@ -1,9 +1,9 @@
 // Cost of fan-out in one process: node bench/fanout.bench.mjs (build first). Prints ratios and
 // asserts nothing.
+import { cpuSince, median, openBench, size as sized } from '@aepkit/bench-kit';
 import { wireEvent } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 
-import { cpuSince, median, openBench, size as sized } from '../../../tools/bench/lib/bench.mjs';
 import { createHub, memoryLog } from '../dist/index.js';
 
 const { row, done } = openBench('hub-fanout');

@@ -1,9 +1,9 @@
 // The log on a real PostgreSQL server: replays among many sessions, commands among many emitters,
 // and how long appends wait during retention and after a silent failover.
+import { median, openBench, size } from '@aepkit/bench-kit';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { blackholeProxy, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 
-import { median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { openPostgresLog } from '../dist/index.js';
 
 const SESSIONS = size(50_000, 200);

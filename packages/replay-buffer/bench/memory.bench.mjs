@@ -1,8 +1,8 @@
 // Memory that a stored Event needs, compared with what the buffer counts for it.
 // Run: node --expose-gc bench/memory.bench.mjs   (after `tsc -p tsconfig.build.json`)
+import { openBench, size } from '@aepkit/bench-kit';
 import { createId, parseEvent } from '@aepkit/envelope';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { ReplayBuffer } from '../dist/index.js';
 
 const { say, row, done } = openBench('memory');

@@ -1,8 +1,8 @@
 // Cost of order, duplicate checks, limits and compact storage, compared with an array of the
 // received Events. Run: node bench/replay-buffer.bench.mjs (after `tsc -p tsconfig.build.json`)
+import { openBench, size } from '@aepkit/bench-kit';
 import { parseEvent } from '@aepkit/envelope';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { ReplayBuffer } from '../dist/index.js';
 
 const { say, row, done } = openBench('replay-buffer');

@@ -1,6 +1,7 @@
 // Prints ratios and checks nothing. Run after a build: node bench/subscription-model.bench.mjs
 // [--json] [--smoke]
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
+import { openBench, size } from '@aepkit/bench-kit';
+
 import {
   compileFilter,
   memoryStream,

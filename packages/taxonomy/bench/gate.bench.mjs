@@ -1,7 +1,7 @@
 // Prints how much faster gate is than parsing and writing the text. Asserts nothing.
+import { openBench, size } from '@aepkit/bench-kit';
 import { parseEvent } from '@aepkit/envelope';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { gate } from '../dist/index.js';
 
 const { say, row, done } = openBench('gate');

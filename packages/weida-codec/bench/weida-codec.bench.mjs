@@ -2,10 +2,10 @@
 // cborg and cbor-x, which check less, and with copying the bytes. Compares filters with splitting
 // both sides at their dots. Prints ratios. Run after a build: node bench/weida-codec.bench.mjs
 // [--json] [--smoke]
+import { openBench, size } from '@aepkit/bench-kit';
 import { Decoder, Encoder } from 'cbor-x';
 import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
 
-import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { encodeHeader } from '../dist/encode-frame.js';
 import { decodeHeader, TopicFilter, TopicFilterIndex } from '../dist/index.js';
 
@@ -91,14 +91,16 @@ for (const [kind, [header, frame, map]] of Object.entries(HEADERS)) {
         .filter(([name]) => name.startsWith('cbor'))
         .map(([, ns]) => ns),
     );
-  show(`decode ${kind}`, decode);
-  show(`encode ${kind}`, encode);
-  bench.row(`decode ${kind}: speed against the fastest library`, fastest(decode) / decode.ours, {
-    atLeast: 1,
-  });
-  bench.row(`decode ${kind}: time against a bare copy`, decode.ours / decode['bare copy']);
-  bench.row(`encode ${kind}: speed against the fastest library`, fastest(encode) / encode.ours);
-  bench.row(`encode ${kind}: time against a bare copy`, encode.ours / encode['bare copy']);
+  for (const [verb, times] of Object.entries({ Decode: decode, Encode: encode })) {
+    const task = `${verb} a weida ${kind.toUpperCase()} header`;
+    show(task, times);
+    bench.compare(task, {
+      unit: 'ns',
+      ours: times.ours,
+      peers: { 'best of cbor-x, cborg': fastest(times) },
+    });
+    bench.row(`${task}: time against a bare copy`, times.ours / times['bare copy']);
+  }
 }
 
 /** Matches a filter by splitting the topic at its dots. */

@@ -8,9 +8,9 @@ import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
+import { cpuSince, median, openBench, size } from '@aepkit/bench-kit';
 import { isAvailable } from '@aepkit/quic';
 
-import { cpuSince, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { connect, createIdentity, serve, unixAddress } from '../dist/index.js';
 
 const MIB = 1_048_576;

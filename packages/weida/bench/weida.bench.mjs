@@ -8,7 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
-import { args, median, openBench, size, smoke } from '../../../tools/bench/lib/bench.mjs';
+import { args, median, openBench, size, smoke } from '@aepkit/bench-kit';
+
 import { LIBRARIES } from './peers/libraries.mjs';
 
 const SUBSCRIBERS = size(256, 2);
@@ -77,7 +78,6 @@ const CASES = [
     title: 'requests of 1 KiB, one at a time',
     count: CALLS,
     warmUp: 12,
-    atLeast: 1,
     run: (side) => side.request(),
   },
   {
@@ -86,14 +86,12 @@ const CASES = [
     warmUp: 1,
     rounds: 3,
     pauseMs: 400,
-    atLeast: 1,
     run: (side) => side.publish(BURST),
   },
   {
-    title: 'fan-out to 256, one publication until all have it',
+    title: 'fan-out to 256, one publication',
     count: SUBSCRIBERS,
     rounds: 21,
-    atLeast: 1,
     run: (side) => side.publish(1),
   },
   { title: 'pushes of 64 bytes', count: CALLS, run: (side) => side.push() },
@@ -144,13 +142,13 @@ async function compare() {
     bench.say(
       `µs per message: ${names.map((name, index) => `${name} ${times[index].toFixed(1)}`).join(', ')}`,
     );
-    bench.row(`${each.title}: speed against bare sockets`, bare / ours, { note });
-    if (peers.length > 0) {
-      bench.row(`${each.title}: speed against the slower library`, Math.max(...others) / ours, {
-        atLeast: each.atLeast,
-        note,
-      });
-    }
+    const libraries = Object.fromEntries(peers.map((name, index) => [name, others[index]]));
+    bench.compare(`weida: ${each.title}`, {
+      unit: 'µs',
+      ours,
+      peers: { ...libraries, 'bare sockets': bare },
+      note,
+    });
   }
   bench.done();
   process.stdout.write('', () => process.exit());

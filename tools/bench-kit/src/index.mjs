@@ -15,42 +15,46 @@ export const args = process.argv.slice(2).filter((arg) => arg !== '--smoke' && a
 /** Returns `full`, or `tiny` in a smoke run. */
 export const size = (full, tiny) => (smoke ? tiny : full);
 
-/**
- * Creates a benchmark report. `say` prints text. `row` records a size, or the ratio of two
- * measurements from this run; `atLeast` and `atMost` are its target. `done` prints
- * the rows if `--json` is set.
- */
+/** Starts a benchmark's report. Call `done` at the end, which prints the rows under `--json`. */
 export function openBench(name) {
   const rows = [];
-  const print = (text) => (json ? process.stderr : process.stdout).write(`${text}\n`);
-  return {
-    say: print,
-    row(title, measured, { unit = '×', atLeast, atMost, note } = {}) {
-      // With tiny sizes, the clock may measure no time at all.
-      if (!smoke && !Number.isFinite(measured)) throw new Error(`${title}: no figure`);
-      const value = Number.isFinite(measured) ? measured : 0;
-      const row = {
-        bench: name,
-        row: title,
-        value: Number(value.toPrecision(4)),
-        unit,
-        atLeast,
-        atMost,
-        met: meetsTarget(value, { atLeast, atMost }),
-        note,
-        load: Number(loadavg()[0].toFixed(1)),
-      };
-      rows.push(row);
-      print(formatRow(row));
-    },
-    done() {
-      if (json) {
-        process.stdout.write(
-          `${JSON.stringify({ bench: name, node: process.version, smoke, rows })}\n`,
-        );
-      }
-    },
-  };
+  const say = (text) => (json ? process.stderr : process.stdout).write(`${text}\n`);
+
+  /** Records a figure, by default a ratio. `atLeast` or `atMost` is its target. */
+  function row(title, measured, { unit = '×', ...details } = {}) {
+    // With tiny sizes, the clock may measure no time at all.
+    if (!smoke && !Number.isFinite(measured)) throw new Error(`${title}: no figure`);
+    const value = Number.isFinite(measured) ? measured : 0;
+    rows.push({
+      bench: name,
+      row: title,
+      value: Number(value.toPrecision(4)),
+      unit,
+      ...details,
+      met: meetsTarget(value, details),
+      load: Number(loadavg()[0].toFixed(1)),
+    });
+    say(formatRow(rows.at(-1)));
+  }
+
+  /** Records our speed relative to each of `peers`, which maps names to results in `unit`. */
+  function compare(task, { unit, ours, peers, ...details }) {
+    for (const [peer, theirs] of Object.entries(peers)) {
+      const comparison = { task, peer, unit, ours, theirs };
+      row(`${task}: speed against ${peer}`, relativeSpeed(comparison), { ...details, comparison });
+    }
+  }
+
+  function done() {
+    if (json) console.log(JSON.stringify({ bench: name, node: process.version, smoke, rows }));
+  }
+
+  return { say, row, compare, done };
+}
+
+/** Above 1 if we're faster. A unit that ends in `/s` is a rate, and any other is a time. */
+export function relativeSpeed({ unit, ours, theirs }) {
+  return unit.endsWith('/s') ? ours / theirs : theirs / ours;
 }
 
 /** Returns whether a value meets its target, or `undefined` without a target. */

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { args, openBench, size } from '@aepkit/bench-kit';
 import { parseEvent } from '@aepkit/envelope';
 
-import { args, openBench, size } from '../../../../tools/bench/lib/bench.mjs';
 import { openHistory } from '../dist/index.js';
 import { makeTexts } from './events.mjs';
 

@@ -1,0 +1,117 @@
+// Turns the rows of one run into the tables and the chart of docs/reference/performance.md.
+import { formatValue } from '@aepkit/bench-kit';
+
+/** A generated block names its kind and its benchmarks: `<!-- comparisons: ingest replay -->`. */
+const BLOCK = /(<!-- (comparisons|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
+
+const CHART_WIDTH = 860;
+const ROW_HEIGHT = 22;
+const HEADER_HEIGHT = 40;
+const PEER_COLUMN_X = 340;
+const AXIS_X = 665;
+const LONGEST_BAR = 135;
+const CHART_STYLE = `
+  text { font: 12px system-ui, sans-serif; fill: #1f2328; dominant-baseline: central }
+  .muted { fill: #59636e }
+  .faster { fill: #0969da }
+  .slower { fill: #bc4c00 }
+  line { stroke: #d1d9e0 }`;
+
+const splitNames = (text) => text.match(/\S+/g) ?? [];
+const round = (value, digits) => value.toLocaleString('en', { maximumSignificantDigits: digits });
+const formatFactor = (speed) => `${round(Math.max(speed, 1 / speed), 2)}×`;
+const escapeXml = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+const isComparison = (row) => row.comparison !== undefined;
+
+/** Returns the names of the benchmarks that a page shows, in its order. */
+export function listBenchmarks(page) {
+  return [...new Set([...page.matchAll(BLOCK)].flatMap((block) => splitNames(block[3])))];
+}
+
+/** Returns the page with each generated block filled in from `results`. */
+export function renderPage(page, results) {
+  return page.replace(BLOCK, (_block, start, kind, names, end) => {
+    const rows = splitNames(names).flatMap((name) =>
+      results.rows.filter(({ bench }) => bench === name),
+    );
+    const renderers = {
+      machine: () => describeRun(results),
+      comparisons: () => renderComparisons(rows.filter(isComparison)),
+      figures: () => renderFigures(rows.filter((row) => !isComparison(row))),
+    };
+    return [start, renderers[kind](), end].join('\n\n');
+  });
+}
+
+function describeRun({ started, processors, model, system, node }) {
+  const machine = `${processors} cores (${model}), ${system} and Node.js ${node}`;
+  return `Measured on ${started.slice(0, 10)} with ${machine}.`;
+}
+
+function describeSpeed(speed) {
+  const factor = formatFactor(speed);
+  if (factor === '1×') return 'about the same';
+  return `${factor} ${speed > 1 ? 'faster' : 'slower'}`;
+}
+
+function renderComparisons(rows) {
+  const body = rows.map(({ value, comparison: { task, peer, unit, ours, theirs } }) => [
+    task,
+    `${round(ours, 3)} ${unit}`,
+    peer,
+    round(theirs, 3),
+    describeSpeed(value),
+  ]);
+  return renderTable(['Task', 'aepkit', 'Compared with', 'Its result', 'aepkit is'], body);
+}
+
+function renderFigures(rows) {
+  const body = rows.map((row) => [row.row, formatValue(row)]);
+  return renderTable(['Measurement', 'Result'], body);
+}
+
+function renderTable(head, body) {
+  return [head, head.map(() => '-'), ...body].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+/** Returns an SVG chart with a bar for every comparison, on a logarithmic scale. */
+export function renderChart(rows) {
+  const comparisons = rows.filter(isComparison);
+  const height = HEADER_HEIGHT + (comparisons.length + 0.5) * ROW_HEIGHT;
+  const scale =
+    LONGEST_BAR / Math.max(1, ...comparisons.map((row) => Math.abs(Math.log(row.value))));
+  const bars = comparisons.map((row, index) => {
+    const y = HEADER_HEIGHT + (index + 0.5) * ROW_HEIGHT;
+    return `<g transform="translate(0 ${y})">${renderBar(row, comparisons[index - 1], scale)}</g>`;
+  });
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" viewBox="0 0 ${CHART_WIDTH} ${height}">
+<style>${CHART_STYLE}</style>
+<rect width="100%" height="100%" rx="8" fill="#fff"/>
+<g font-weight="600" transform="translate(0 22)">
+<text x="16">Task</text>
+<text x="${PEER_COLUMN_X}">Compared with</text>
+<text x="${AXIS_X - 8}" text-anchor="end" class="slower">aepkit is slower</text>
+<text x="${AXIS_X + 8}" class="faster">aepkit is faster (log scale)</text>
+</g>
+<line x1="${AXIS_X}" x2="${AXIS_X}" y1="12" y2="${height - 12}"/>
+${bars.join('\n')}
+</svg>
+`;
+}
+
+function renderBar({ value, bench, comparison: { task, peer } }, previous, scale) {
+  const length = Math.round(Math.abs(Math.log(value)) * scale);
+  const side =
+    value >= 1
+      ? { name: 'faster', barX: AXIS_X, labelX: AXIS_X + length + 6, anchor: 'start' }
+      : { name: 'slower', barX: AXIS_X - length, labelX: AXIS_X - length - 6, anchor: 'end' };
+  const top = -ROW_HEIGHT / 2;
+  const divider = `<line x1="16" x2="${CHART_WIDTH - 16}" y1="${top}" y2="${top}"/>`;
+  return [
+    bench === previous?.bench ? '' : divider,
+    task === previous?.comparison.task ? '' : `<text x="16">${escapeXml(task)}</text>`,
+    `<text x="${PEER_COLUMN_X}" class="muted">${escapeXml(peer)}</text>`,
+    `<rect x="${side.barX}" y="-6" width="${length}" height="12" class="${side.name}"/>`,
+    `<text x="${side.labelX}" text-anchor="${side.anchor}">${formatFactor(value)}</text>`,
+  ].join('');
+}

@@ -1,0 +1,34 @@
+import { relativeSpeed } from '@aepkit/bench-kit';
+import { expect, it } from 'vitest';
+
+import { listBenchmarks, renderChart, renderPage } from '../lib/report.mjs';
+
+const PAGE = 'Intro\n<!-- comparisons: parse -->\nstale\n<!-- end -->\nOutro';
+
+function toRow(figures) {
+  const comparison = { task: 'Parse <b>', peer: 'peer', ...figures };
+  return { bench: 'parse', value: relativeSpeed(comparison), comparison };
+}
+
+it.each([
+  [{ unit: 'Events/s', ours: 400, theirs: 100 }, '4× faster'],
+  [{ unit: 'ns', ours: 400, theirs: 100 }, '4× slower'],
+  [{ unit: 'ns', ours: 101, theirs: 100 }, 'about the same'],
+])('the page describes %j as %s', (figures, verdict) => {
+  expect(renderPage(PAGE, { rows: [toRow(figures)] })).toContain(`| ${verdict} |`);
+});
+
+it('a block is replaced with the rows of the benchmarks that it names', () => {
+  const row = toRow({ unit: 'ns', ours: 1, theirs: 2 });
+  const page = renderPage(PAGE, { rows: [row, { ...row, bench: 'other' }] });
+
+  expect(page.match(/Intro|stale|Parse|Outro/g)).toEqual(['Intro', 'Parse', 'Outro']);
+  expect(listBenchmarks(page)).toEqual(['parse']);
+});
+
+it('the chart shows a loss as a loss, and escapes its labels', () => {
+  const chart = renderChart([toRow({ unit: 'ns', ours: 400, theirs: 100 })]);
+
+  expect(chart).toMatch(/<rect [^>]*class="slower"/);
+  expect(chart).toContain('Parse &lt;b>');
+});
