@@ -18,7 +18,7 @@ export const app: App = {
     (await import('@aepkit/console')).renderSessionHtml(...args),
   findPageFolder: async () => (await import('@aepkit/console')).consoleFolder(),
   openBrowser: async (address) => (await import('@aepkit/collector')).openBrowser(address),
-  // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
+  // scripts/collect-codes.mjs gathers these from the packages' documentation at build time.
   errorCodes: () => load('../dist/codes.json') as ReturnType<App['errorCodes']>,
   isOpenCommand,
   mayRun: (words) => isAllowlisted(words) || findAgent() === undefined,

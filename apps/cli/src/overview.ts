@@ -1,6 +1,5 @@
 // The first page of help. It fits 80 columns, and loads no command.
 
-/** The description of `aep`. */
 export const DESCRIPTION = 'Work with the Agent Event Protocol, and monitor your coding agents.';
 
 /** Returns the text of `aep --help`. */

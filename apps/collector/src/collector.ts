@@ -38,7 +38,7 @@ import { webPushPlugin } from '@aepkit/plugin-web-push';
 import { weidaPlugin } from '@aepkit/plugin-weida';
 import { historyStore } from '@aepkit/storage';
 
-/** The collector: an endpoint that stores Events on disk, and accepts hook calls of agents. */
+/** The collector: an endpoint that stores Events on disk and accepts agents' hook calls. */
 export const COLLECTOR = {
   role: 'collector',
   store: historyStore,
@@ -54,7 +54,7 @@ export const COLLECTOR = {
     historyApiPlugin,
     retentionPlugin,
     ignoredPlugin,
-    // Plugins stop in reverse order. So these two still send the last Events of those below.
+    // Plugins stop in reverse order, so these two can still forward the final Events of later ones.
     uplinkPlugin,
     otlpExportPlugin,
     redactPlugin,
@@ -67,7 +67,7 @@ export const COLLECTOR = {
     upstreamPlugin,
     followPlugin,
   ],
-  // Not `redact`: hook calls depend on its settings to keep the user's secrets out of the history.
+  // `redact` isn't optional: hook calls rely on its settings to keep secrets out of the history.
   optional: [
     'follow',
     'identity',
@@ -83,43 +83,43 @@ export const COLLECTOR = {
   ],
 } as const;
 
-/** The values of all settings of a collector. */
+/** A collector's resolved settings. */
 export type CollectorValues = DefinitionValues<typeof COLLECTOR>;
 
-/** Settings for {@link startCollector}. */
+/** Overrides for any of the collector's settings. */
 export type CollectorSettings = GivenValues<typeof COLLECTOR>;
 
 /** A running collector. */
 export interface Collector extends Endpoint {
-  /** Folder of the history. */
+  /** The folder that holds the history. */
   readonly data: string;
 }
 
-/** Program that runs the collector. The page Settings needs it. */
+/** Describes the program that hosts the collector, for the Settings page. */
 export interface CollectorProgram {
-  /** Sources of its settings. The page Settings writes to their file. */
+  /** Where its settings come from. The Settings page writes to the file named here. */
   readonly sources: SettingSources;
-  /** File with the whole hook command, for `installHooks` in `@aepkit/agents/hooks`. */
+  /** Path to the bundled hook command, for `installHooks` in `@aepkit/agents/hooks`. */
   readonly hookCommand: string;
-  /** File that runs `aep`, so that hooks can start the collector. */
+  /** Path to the `aep` entry point, which hooks use to start the collector. */
   readonly main: string;
 }
 
-/** Options of {@link startCollector}. */
 export interface CollectorOptions {
-  /** Default: nothing is logged. */
+  /** Nothing is logged without one. */
   readonly log?: Log | undefined;
   /** Without it, the page can neither connect agents nor change settings. */
   readonly program?: CollectorProgram | undefined;
-  /** Folder of the page to serve, such as `consoleFolder()` of `@aepkit/console`. Default: none. */
+  /** The built page to serve, such as `consoleFolder()` from `@aepkit/console`. */
   readonly page?: string | undefined;
 }
 
 /**
  * Starts a collector.
  *
- * @param settings those that differ from their defaults
- * @throws ConfigError, EndpointError, AccessConfigError
+ * @throws ConfigError if a setting is invalid.
+ * @throws AccessConfigError if the address requires a token or TLS.
+ * @throws EndpointError if the address, the store or a plugin is unusable.
  *
  * @example
  * ```ts
@@ -147,11 +147,10 @@ export function withPage(
   return { ...definition, plugins: [...definition.plugins, createPagePlugin(folder)] };
 }
 
-/** Returns the collector with a first plugin that tells the others about the program. */
+/** Prepends a plugin that describes the host program to the other plugins. */
 export function withProgram({ sources, hookCommand, main }: CollectorProgram): EndpointDefinition {
-  // Flags and variables of this run are not part of the command with which hooks start the next.
-  // It always names the settings file. Otherwise XDG_CONFIG_HOME of an agent could choose another
-  // file, and so load a plugin from its project.
+  // Hooks restart the collector without this run's flags and variables, but always with its
+  // settings file. Otherwise an agent could set XDG_CONFIG_HOME to load a plugin from its project.
   const file = configPath(sources);
   const flags = file === undefined ? [] : ['--config', resolve(file)];
   const installation = new Installation(main);

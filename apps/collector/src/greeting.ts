@@ -1,4 +1,4 @@
-// What the collector tells whoever has started it. Every command in it has to work for them.
+// The startup message. Every command in it has to work for whoever started the collector.
 import { firstEventCommand } from '@aepkit/api/client';
 import { tunnelCommand } from '@aepkit/installation';
 

@@ -1,6 +1,6 @@
-// Opens the page in the browser of the user. Its address has a code that lets one browser answer
-// agents. Libraries for this pass the address as an argument, which other users of the machine can
-// see. A file would not do either, because agents can read files.
+// The page's address contains a pairing code that lets a browser answer agents. Libraries that open
+// a browser pass the address as an argument, where other users on the machine can see it. A
+// temporary file is no better, because agents can read files.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -10,13 +10,12 @@ import type { AddressInfo, Socket } from 'node:net';
 import { findProgram, startProgram } from '@aepkit/installation/programs';
 import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
 
-/** Longest wait for the browser, in milliseconds. */
 const MAX_WAIT_MS = 60_000;
 
 /**
- * Opens an address, if this machine has a browser. On Linux, `BROWSER` can name the program.
- * `BROWSER=none` opens nothing. Resolves when the browser has the address, or has failed. Never
- * rejects.
+ * Opens an address if this machine has a browser. On Linux, `BROWSER` picks the program, and
+ * `BROWSER=none` disables this everywhere. Resolves once the browser has the address or has failed,
+ * and never rejects.
  */
 export async function openBrowser(address: string): Promise<void> {
   const { BROWSER = '', DISPLAY = '', WAYLAND_DISPLAY = '', SSH_CONNECTION } = process.env;
@@ -26,9 +25,9 @@ export async function openBrowser(address: string): Promise<void> {
     else if (DISPLAY + WAYLAND_DISPLAY !== '') await openByRedirect('xdg-open', address);
     return;
   }
-  // The browser would open on the screen of the other machine.
+  // Over SSH, the browser would open on the remote machine's screen.
   if (SSH_CONNECTION !== undefined) return;
-  // The address has no quotes: they are percent-encoded.
+  // Any quotes in the address are already percent-encoded.
   const text = `"${address}"`;
   if (process.platform === 'darwin') await run('osascript', ['-'], `open location ${text}`);
   if (process.platform === 'win32') {
@@ -37,9 +36,9 @@ export async function openBrowser(address: string): Promise<void> {
 }
 
 /**
- * On Linux, a browser only takes an address as an argument. So it gets a secret one that leads to
- * `address` once, and only for a process of this user. Other users can see that argument, but fail
- * this check. Agents in a sandbox would pass it, but see no processes outside.
+ * Linux browsers only accept an address as an argument, so we pass a single-use URL that redirects
+ * to `address` only for this user's processes. Other users can see the URL but fail that check,
+ * while sandboxed agents would pass it but can't see outside processes.
  */
 async function openByRedirect(program: string, address: string): Promise<void> {
   const path = `/${randomUUID()}`;
@@ -56,14 +55,14 @@ async function openByRedirect(program: string, address: string): Promise<void> {
   try {
     await once(server.listen(0, '127.0.0.1').unref(), 'listening');
   } catch {
-    // The terminal has the address, too.
+    // The user can still copy the address from the terminal.
     return;
   }
 
   const { port } = server.address() as AddressInfo;
-  // The program may end before the browser asks, or run as long as the browser does.
-  void run(program, [`http://127.0.0.1:${port}${path}`]).then((hasWorked) => {
-    if (!hasWorked) done.resolve(undefined);
+  // The launcher may exit before the browser connects, or keep running as long as the browser.
+  void run(program, [`http://127.0.0.1:${port}${path}`]).then((succeeded) => {
+    if (!succeeded) done.resolve(undefined);
   });
   await within(systemTimers, MAX_WAIT_MS, done.promise);
   server.close().closeAllConnections();
@@ -75,19 +74,19 @@ function findUser({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): num
   const toHex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
   const ends = `0100007F:${toHex(remotePort)} 0100007F:${toHex(localPort)}`;
   const table = ignoreErrors(() => readFileSync('/proc/net/tcp', 'utf8')) ?? '';
-  // 01 is an open connection. Linux lists root as the user of every connection that closes.
+  // State 01 is ESTABLISHED. Linux reports root as the owner of any closing connection.
   const row = table.split('\n').find((line) => line.includes(`: ${ends} 01 `));
   return row === undefined ? undefined : Number(row.trim().split(/ +/)[7]);
 }
 
-/** Returns whether a program has ended without an error. It can outlive the collector. */
+/** Resolves to whether the program exited successfully. It may outlive the collector. */
 async function run(program: string, args: readonly string[], input = ''): Promise<boolean> {
   // A project can set `BROWSER`, so even an absolute path is checked.
   const file = findProgram(program);
   if (file === undefined) return false;
   const child = startProgram(file, args, {
     stdio: ['pipe', 'ignore', 'ignore'],
-    // Ctrl-C must not close a browser that this has started.
+    // Ctrl-C shouldn't close the browser.
     detached: process.platform === 'linux',
   });
   child.unref();

@@ -23,14 +23,15 @@ export const RELAY = {
   optional: ['identity', 'redact', 'subscriptions', 'upstream', 'weida'],
 } as const;
 
-/** Settings for {@link startRelay}. */
+/** Overrides for any of the relay's settings. */
 export type RelaySettings = GivenValues<typeof RELAY>;
 
 /**
  * Starts a relay.
  *
- * @param settings those that differ from their defaults
- * @throws ConfigError, EndpointError, AccessConfigError
+ * @throws ConfigError if a setting is invalid.
+ * @throws AccessConfigError if the address requires a token or TLS.
+ * @throws EndpointError if the address, the store or a plugin is unusable.
  *
  * @example
  * ```ts

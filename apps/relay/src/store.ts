@@ -11,7 +11,7 @@ const settings = {
     help: 'Keeps Events across restarts: in a folder, or in a PostgreSQL database that several relays can share, such as `postgres://aepkit@db.example/aepkit`. Without it, they stay in memory.',
   }),
   'store-password-file': string({
-    help: 'File with the password of that database. Without it, the variable `PGPASSWORD` counts.',
+    help: 'File containing the database password. Falls back to `PGPASSWORD`.',
   }),
   'store-days': integer({
     default: 7,
@@ -24,35 +24,35 @@ const settings = {
     default: 512,
     min: 1,
     unit: 'MB',
-    help: 'Size of the files in a folder, beyond which the oldest is deleted.',
+    help: 'Size limit for a folder store. The oldest files are deleted first.',
   }),
   synchronous: choice({
     values: ['normal', 'full'],
     default: 'normal',
-    help: 'Crash that stored Events survive: of the program (`normal`), or of the machine (`full`).',
+    help: 'Durability: `normal` survives a process crash, `full` a power failure.',
   }),
   buffer: integer({
     default: 10_000,
     min: 1,
     unit: 'Events',
-    help: 'How much of each session a client can catch up on after a break.',
+    help: 'How far back a reconnecting client can resume in each session.',
   }),
   'buffer-bytes': integer({
     default: 268_435_456,
     min: 1_048_576,
     max: 1_099_511_627_776,
     unit: 'bytes',
-    help: 'Memory for all stored Events together.',
+    help: 'Total memory for buffered Events.',
   }),
   sessions: integer({
     default: 1000,
     min: 1,
     max: 10_000_000,
-    help: 'Maximum number of stored sessions. A new one replaces the one that was silent for longest.',
+    help: 'Maximum number of stored sessions. The least recently active is evicted first.',
   }),
   'owner-token': string({
     env: 'AEP_OWNER_TOKEN_FILE',
-    help: 'File for a token that the relay creates at each start. It lets you, the owner, send commands to agents.',
+    help: 'Where to write the owner token, which is regenerated at each start and lets you send commands to agents.',
   }),
 };
 

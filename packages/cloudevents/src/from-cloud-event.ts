@@ -17,16 +17,16 @@ import {
   writeObject,
 } from './members.js';
 
-/** The name in an Event, by the name in a CloudEvent. */
+/** Maps CloudEvent attribute names back to Event attribute names. */
 const RESTORED = new Map([...RENAMED].map(([name, renamed]) => [renamed, name]));
 const REMOVED = ['specversion', 'datacontenttype'];
 const POSITIONS = ['seq', 'epoch'];
 
 /**
- * A JSON value that cannot carry an Event (G-O-05).
+ * Thrown for JSON that can't carry an Event (G-O-05).
  *
- * - `not-a-cloudevent`: it is not an object with a `type`.
- * - `unsupported-version`: `specversion` is not `1.0`.
+ * - `not-a-cloudevent`: it isn't an object with a `type`.
+ * - `unsupported-version`: `specversion` isn't `1.0`.
  * - `binary-data`: it has `data_base64`.
  */
 export class CloudEventError extends CodedError<
@@ -36,11 +36,11 @@ export class CloudEventError extends CodedError<
 }
 
 /**
- * Returns the Event in the JSON text of a CloudEvent (AEP-0005 §2). Returns undefined for a foreign
- * CloudEvent, whose type does not start with `dev.aep.`.
+ * Converts a CloudEvent's JSON text to an Event (AEP-0005 §2). Returns undefined for an unrelated
+ * CloudEvent, whose type doesn't start with `dev.aep.`.
  *
- * @throws {@link CloudEventError}
- * @throws EnvelopeError if the text is not JSON, exceeds a limit, or gives an invalid Event
+ * @throws {@link CloudEventError} if the JSON isn't a supported CloudEvent.
+ * @throws EnvelopeError if the text isn't JSON, exceeds a limit or maps to an invalid Event.
  */
 export function fromCloudEvent(
   text: string,
@@ -91,7 +91,7 @@ function checkForm(cloudEvent: JsonValue): void {
   }
 }
 
-/** A large position comes as a decimal string (G-O-02). */
+/** Large positions arrive as decimal strings (G-O-02). */
 function restoreValue(name: string, json: string): string {
   return POSITIONS.includes(name) && /^"(?:0|[1-9]\d*)"$/.test(json) ? json.slice(1, -1) : json;
 }

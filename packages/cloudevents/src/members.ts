@@ -1,13 +1,13 @@
-// Both directions move the JSON text of each member, so that large numbers keep their digits.
+// Both directions copy each member's JSON text, so that large numbers keep their precision.
 import { JsonEditor } from '@aepkit/utils';
 
-/** Start of the type of every CloudEvent that carries an Event (AEP-0005 §1, B3). */
+/** The type prefix of CloudEvents that carry an Event (AEP-0005 §1, B3). */
 export const TYPE_ROOT = 'dev.aep.';
 
 /** Members that have the same name on both sides (B2, B5). */
 export const COPIED: readonly string[] = ['id', 'source', 'subject', 'time', 'data', 'traceparent'];
 
-/** The name in a CloudEvent, by the name in an Event (B4). */
+/** Maps Event attribute names to CloudEvent attribute names (B4). */
 export const RENAMED: ReadonlyMap<string, string> = new Map([
   ['aep', 'aepversion'],
   ['agent', 'aepagentid'],
@@ -21,7 +21,6 @@ export const RENAMED: ReadonlyMap<string, string> = new Map([
   ['capture', 'aepcapture'],
 ]);
 
-/** Options of both directions. */
 export interface MappingOptions {
   /** Called with the name of each extension attribute that the other format can't represent. */
   readonly onDropped?: ((name: string) => void) | undefined;
@@ -38,7 +37,7 @@ export function readMembers(json: string, open: '{' | '['): [name: string, json:
   return members;
 }
 
-/** Returns the JSON text of an object, from the JSON text of each member. */
+/** Assembles a JSON object from members that are already serialized. */
 export function writeObject(members: ReadonlyMap<string, string>): string {
   const pairs = [...members].map(([name, json]) => `${JSON.stringify(name)}:${json}`);
   return `{${pairs.join(',')}}`;

@@ -12,7 +12,7 @@ import {
 /** An extension attribute with such a name could forge a mapped one (G-O-01). */
 const RESERVED = new Set(['specversion', 'datacontenttype', 'dataschema', ...RENAMED.values()]);
 
-/** An integer of CloudEvents has 32 bits, with a sign. */
+/** CloudEvents integers are signed 32-bit values. */
 const MIN_INTEGER = -(2 ** 31);
 const MAX_INTEGER = 2 ** 31 - 1;
 

@@ -10,7 +10,7 @@ import { ConfigError } from './errors.js';
 import { resolveSettings, resolveSome } from './resolve.js';
 import type { Settings } from './setting.js';
 
-/** New values by key, with the types that the settings file has. Null removes a setting. */
+/** New values by key, typed as in the settings file. `null` removes a setting. */
 export type SettingChanges = Readonly<
   Record<string, string | number | boolean | readonly string[] | null>
 >;
@@ -21,10 +21,11 @@ const LIST = String.raw`\[(?:${STRING}|#.*\r?\n|[\s,])*\]`;
 const VALUE = String.raw`(?:${STRING}|${LIST}|[^"'#\s]+)`;
 
 /**
- * Returns the text of a settings file with new values. Comments, order and all other lines are
- * preserved.
- * @throws {@link ConfigError} for a file or a value that is not valid, and if a value cannot be
- *   replaced without touching others.
+ * Returns a settings file's text with the changes applied, preserving comments, order and all other
+ * lines.
+ *
+ * @throws {@link ConfigError} if the file or a value is invalid, or if a value can't be replaced
+ * without affecting others.
  */
 export function changeSettings(
   settings: Settings,
@@ -32,7 +33,7 @@ export function changeSettings(
   changes: SettingChanges,
 ): string {
   const entries = Object.entries(changes);
-  // Throws for a change of an unknown key, and if the file was invalid before the change.
+  // Reject unknown keys, and a file that's already invalid.
   const options = Object.fromEntries(entries.map(([key, value]) => [key, value ?? undefined]));
   resolveSettings(settings, { options });
   resolveSome(settings, { file });
@@ -41,7 +42,7 @@ export function changeSettings(
   for (const [key, value] of entries) text = changeLine(text, key, value);
   resolveSome(settings, { file: { text, name: file.name } });
 
-  // The patterns do not know all of TOML, so this checks that nothing else has changed.
+  // The patterns cover only part of TOML, so verify that nothing else changed.
   const wanted = Object.entries({ ...parse(file.text), ...changes }).filter(
     ([, value]) => value !== null,
   );
@@ -54,7 +55,7 @@ export function changeSettings(
   );
 }
 
-/** A comment after the value stays, unless the whole line is removed. */
+/** Keeps a trailing comment, unless the whole line is removed. */
 function changeLine(text: string, key: string, value: SettingChanges[string]): string {
   const assignment = String.raw`^[ \t]*(?:${key}|"${key}"|'${key}')[ \t]*=[ \t]*${VALUE}`;
   const lineEnd = String.raw`[ \t]*(?:#.*)?(?:\r?\n|$)`;
@@ -68,10 +69,11 @@ function changeLine(text: string, key: string, value: SettingChanges[string]): s
 }
 
 /**
- * Writes new values into a settings file, as {@link changeSettings} does. It follows a symbolic
- * link. The file is made private if it's new or gains a secret.
- * @param check gets the new text before it is written. If it rejects, the file stays as it is
- * @throws {@link ConfigError}, also `unwritable-file`
+ * Applies {@link changeSettings} to a file, following symbolic links. The file is made private if
+ * it's new or gains a secret.
+ *
+ * @param check receives the new text before it's written, and can reject to cancel the change
+ * @throws {@link ConfigError} as `changeSettings` does, or with `unwritable-file`.
  */
 export async function saveSettings(
   settings: Settings,

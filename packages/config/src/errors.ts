@@ -1,12 +1,13 @@
 /**
  * Why settings were rejected.
  *
- * - `unreadable-file`: the settings file cannot be read.
- * - `invalid-file`: the text of the file is not TOML.
- * - `unknown-key`: no setting has this name; `suggestion` is the most similar name.
+ * - `unreadable-file`: the settings file can't be read.
+ * - `invalid-file`: the file isn't valid TOML.
+ * - `unknown-key`: no setting has this name; `suggestion` is the closest match.
  * - `invalid-value`: the value has the wrong type or is out of range.
- * - `unwritable-file`: the settings file cannot be changed.
- * - `setting-fixed`: a change would have no effect, because a flag or a variable beats the file.
+ * - `unwritable-file`: the settings file can't be changed.
+ * - `setting-fixed`: the change would have no effect, because a flag or variable overrides the
+ *   file.
  */
 export type ConfigErrorCode =
   | 'unreadable-file'
@@ -23,7 +24,7 @@ export type ConfigOrigin = 'flag' | 'environment' | 'file' | 'default';
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly code: ConfigErrorCode;
-  /** Name of the setting. Empty if the error concerns the whole file. */
+  /** The setting's name, or empty if the error concerns the whole file. */
   readonly key: string;
   /**
    * Undefined if the origin is unknown, because a program rejected the value after all sources were

@@ -3,11 +3,10 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 
 import { realPath } from '@aepkit/utils/files';
 
-/** Platform, variables and home of a user. */
+/** Everything that determines a user's default folders. */
 export interface UserEnvironment {
   readonly platform: NodeJS.Platform;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Home folder of the user. */
   readonly home: string;
 }
 
@@ -15,7 +14,7 @@ function userEnvironment(): UserEnvironment {
   return { platform: process.platform, env: process.env, home: homedir() };
 }
 
-/** Returns the folder for data that aepkit keeps, such as the history. */
+/** Returns the default folder for persistent data, such as the history. */
 export function dataFolder({ platform, env, home }: UserEnvironment = userEnvironment()): string {
   if (platform === 'win32') {
     return join(env.LOCALAPPDATA ?? join(home, 'AppData', 'Local'), 'aepkit');
@@ -36,8 +35,8 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
 }
 
 /**
- * Returns the folders that agents should not read: those with the history, the settings, the hook
- * key, waiting hook calls, and the copies of the agents' own settings with their API keys.
+ * Returns the folders that agents shouldn't read. They hold the history, the settings, the hook
+ * key, spooled hook calls, and backups of agents' settings, which can include API keys.
  */
 export function privateFolders(data: string): readonly string[] {
   const folders = [data, dirname(settingsFile()), hookFolder(data), stateFolder(), spoolFolder()];
@@ -48,44 +47,42 @@ export function privateFolders(data: string): readonly string[] {
 }
 
 /**
- * Returns the folder with the launcher that agents run for each hook, and the socket of the
- * collector. With another data folder, it is inside that one. The default path is the same on every
- * platform, because the agent settings of a project name the launcher, and people share these
- * settings.
+ * Returns the folder that holds the hook launcher and the collector's socket. The default is the
+ * same on every platform, because teams share project settings that refer to the launcher.
  *
- * @param data the data folder, if it is not the default one
+ * @param data a custom data folder, which then contains the hook folder
  */
 export function hookFolder(
   data?: string,
   environment: UserEnvironment = userEnvironment(),
 ): string {
-  const isDefault = given(data) === undefined || isSamePath(data ?? '', dataFolder(environment));
+  const isDefault = nonEmpty(data) === undefined || isSamePath(data ?? '', dataFolder(environment));
   return isDefault
     ? join(environment.home, '.local', 'share', 'aepkit', 'hook')
     : resolve(data ?? '', 'hook');
 }
 
 /**
- * Returns the folder for what aepkit remembers between runs, such as positions and copies of agent
- * settings. `AEP_STATE` names another one.
+ * Returns the folder for state between runs, such as resume positions and backups of agents'
+ * settings. `AEP_STATE` overrides it.
  */
 export function stateFolder(
   { env, home }: Omit<UserEnvironment, 'platform'> = userEnvironment(),
 ): string {
-  return given(env.AEP_STATE) ?? xdgStateFolder(env, home);
+  return nonEmpty(env.AEP_STATE) ?? xdgStateFolder(env, home);
 }
 
 /**
- * Returns the folder for hook calls that wait for a collector, or undefined if `AEP_SPOOL` is
- * `off`. `AEP_SPOOL` can also name another folder. Only Linux has a standard folder for state.
- * Other systems keep such files with the data of a program. `AEP_STATE` does not move the spool.
+ * Returns the folder where hook calls wait for a collector. `AEP_SPOOL` overrides it, and the value
+ * `off` gives undefined; `AEP_STATE` has no effect. Only Linux has a standard state folder, so
+ * other systems use the data folder.
  */
 export function spoolFolder(environment: UserEnvironment = userEnvironment()): string | undefined {
   const { platform, env, home } = environment;
   if (env.AEP_SPOOL === 'off') return undefined;
   const isLinux = platform !== 'win32' && platform !== 'darwin';
   return (
-    given(env.AEP_SPOOL) ??
+    nonEmpty(env.AEP_SPOOL) ??
     join(isLinux ? xdgStateFolder(env, home) : dataFolder(environment), 'spool')
   );
 }
@@ -95,7 +92,7 @@ function xdgStateFolder(env: UserEnvironment['env'], home: string): string {
 }
 
 /** An empty variable counts as unset. */
-function given(value: string | undefined): string | undefined {
+function nonEmpty(value: string | undefined): string | undefined {
   return value === '' ? undefined : value;
 }
 
@@ -105,8 +102,8 @@ function baseFolder(path: string | undefined): string | undefined {
 }
 
 /**
- * Returns the form in which paths are compared. An accent can be one character or two. The usual
- * file systems of macOS and Windows ignore case, and Windows accepts both slashes.
+ * Normalizes a path for comparison: accents can be composed or decomposed, macOS and Windows
+ * usually ignore case, and Windows accepts either slash.
  */
 function toComparable(path: string): string {
   const composed = path.normalize('NFC');
@@ -114,26 +111,23 @@ function toComparable(path: string): string {
   return process.platform === 'darwin' ? composed.toLowerCase() : composed;
 }
 
-/** Returns whether two paths have the same name on this system. Symlinks aren't followed. */
+/** Compares two paths by this system's naming rules, without following symlinks. */
 export function isSamePath(one: string, other: string): boolean {
   return toComparable(one) === toComparable(other);
 }
 
-/** Returns whether a path is a folder, or lies below it. It compares as {@link isSamePath} does. */
+/** Returns whether `path` is `folder` or inside it, comparing as {@link isSamePath} does. */
 export function isInFolder(path: string, folder: string): boolean {
   const inner = toComparable(path);
   const outer = toComparable(folder);
   return inner === outer || inner.startsWith(outer.endsWith('/') ? outer : `${outer}/`);
 }
 
-/**
- * Returns a path with `~` for the home folder. Sessions have their folder in this form, except at
- * the capture level `full`.
- */
+/** Abbreviates the home folder as `~`, as sessions do below the `full` capture level. */
 export function withTilde(path: string): string {
   const home = homedir();
   if (!isInFolder(path, home)) return path;
-  // Two forms of the home folder can differ in length, but not in their number of parts.
+  // Equivalent spellings of the home folder can differ in length, so count segments instead.
   const partStart = process.platform === 'win32' ? /(?=[\\/])/ : /(?=\/)/;
   const depth = home.replace(/[\\/]$/, '').split(partStart).length;
   return `~${path
@@ -148,10 +142,10 @@ export function expandPath(path: string): string {
 }
 
 /**
- * Returns the names that sessions can have for a folder, at most 36, because a history compares
- * bytes. They differ in links, the form of accents, the case of the drive letter, and `~`.
+ * Returns every spelling (at most 36) under which a folder may be stored, since the history
+ * compares bytes. They vary in symlinks, Unicode normalization, drive letter case and `~`.
  *
- * @param path absolute, relative, or with `~` for the home folder
+ * @param path absolute, relative or starting with `~`
  */
 export function folderNames(path: string): readonly string[] {
   const folder = expandPath(path);
@@ -163,7 +157,7 @@ export function folderNames(path: string): readonly string[] {
   return [...new Set(names)];
 }
 
-/** Returns a path without links as sessions store it, with `~` for the home folder. */
+/** Converts a resolved path to the form that sessions store, with `~` for the home folder. */
 export function toStoredPath(real: string): string {
   return withTilde(throughHome(real));
 }

@@ -1,5 +1,5 @@
-// Entry `@aepkit/config/redaction`. Endpoints and hook commands must read these settings alike, and
-// a hook command can't afford to load a plugin.
+// Endpoints and hook commands must interpret these settings identically. They live here because a
+// hook command can't afford to load a plugin.
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 
@@ -9,9 +9,9 @@ export interface RedactionValues {
   readonly 'redact-env': readonly string[];
   /** File with one secret on each line. */
   readonly 'redact-file': string | undefined;
-  /** Prefixes of the user's own kinds of tokens. */
+  /** Prefixes of custom token formats. */
   readonly 'redact-prefix': readonly string[];
-  /** Home folders other than that of this user. */
+  /** Home folders to redact besides the current user's. */
   readonly 'redact-home': readonly string[];
   /** Whether personal data is removed. */
   readonly 'redact-pii': boolean;

@@ -1,7 +1,7 @@
 import type { Resolved } from './resolve.js';
 import { type Setting, type Settings, variableName } from './setting.js';
 
-/** Returns the documentation of settings as a table in Markdown. */
+/** Renders a Markdown reference table for the settings. */
 export function settingsTable(settings: Settings): string {
   const rows = Object.entries(settings).map(([key, setting]) => {
     const range = setting.range === undefined ? '' : ` ${withUnit(setting.range, setting)}.`;
@@ -22,14 +22,14 @@ export function settingsTable(settings: Settings): string {
 }
 
 /**
- * Returns a flag as a usage text shows it, such as `--port <n>`. A switch that is off by default
- * needs no value.
+ * Formats a flag for usage text, such as `--port <n>`. A switch that defaults to off takes no
+ * value.
  */
 export function flagUsage(key: string, setting: Setting): string {
   return setting.default === false ? `--${key}` : `--${key} <${setting.placeholder}>`;
 }
 
-/** Returns the help text of a flag, with its default. */
+/** Returns a flag's help text, including its default. */
 export function flagHelp(setting: Setting): string {
   const shown =
     typeof setting.default === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
@@ -59,8 +59,8 @@ export function describeSettings<T extends Settings>(
 }
 
 /**
- * Forms of an address with a secret. Programs reject such an address, but they log their settings
- * before that. `URL` cannot find them all: it rejects a password that contains `/` or `#`.
+ * Patterns for URLs that embed a secret. Such URLs are rejected, but only after the settings have
+ * been logged. `URL` would miss some, since it can't parse a password containing `/` or `#`.
  */
 const CREDENTIALS = [/:\/\/.*:.*@/, /^https?:\/\/[^/]*@/i, /\b(?:password|access_token)=/];
 

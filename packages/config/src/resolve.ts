@@ -20,16 +20,15 @@ export interface Sources {
    */
   readonly flags?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Text of the settings file (TOML), and its name for messages. */
+  /** The settings file's TOML text, and its name for error messages. */
   readonly file?: { readonly text: string; readonly name: string } | undefined;
   /**
-   * Settings of other programs that share the file and the environment. They aren't reported as
-   * unknown. Default: none.
+   * Settings of other programs that share the file and environment, so aren't reported as unknown.
    */
   readonly foreign?: Settings;
 }
 
-/** Values in force. */
+/** The effective values, and where each came from. */
 export interface Resolved<T extends Settings> {
   readonly values: Values<T>;
   readonly origins: { readonly [K in keyof T]: ConfigOrigin };
@@ -38,10 +37,10 @@ export interface Resolved<T extends Settings> {
 }
 
 const PREFIX = 'AEP_';
-/** Characters of a misspelt name that are compared. */
+/** Only this many characters of a misspelled name are compared. */
 const MAX_LENGTH = 64;
 
-/** Places of values, from the strongest to the weakest. */
+/** In order of precedence. */
 const ORIGINS = ['flag', 'environment', 'file'] as const;
 
 /**
@@ -56,7 +55,7 @@ export function resolveSettings<const T extends Settings>(
   sources: Sources = {},
 ): Resolved<T> {
   checkKeys(settings, sources);
-  const warnings = findMisspelt(sources.env ?? {}, { ...sources.foreign, ...settings });
+  const warnings = findTypos(sources.env ?? {}, { ...sources.foreign, ...settings });
   return { ...resolveSome(settings, sources), warnings };
 }
 
@@ -114,9 +113,9 @@ function readVariables(
   return Object.fromEntries(entries);
 }
 
-function findMisspelt(env: NonNullable<Sources['env']>, settings: Settings): string[] {
-  // `AEP_STATE` is not a setting, but `stateFolder` reads it. Without this entry, it would count as
-  // a misspelt `AEP_STORE`.
+function findTypos(env: NonNullable<Sources['env']>, settings: Settings): string[] {
+  // `AEP_STATE` isn't a setting, but `stateFolder` reads it, so don't flag it as a typo of
+  // `AEP_STORE`.
   const names = Object.entries(settings).map(([key, setting]) => variableName(key, setting));
   const known = ['STATE', ...names.map((name) => name.slice(PREFIX.length))];
   return Object.keys(env).flatMap((name) => {
@@ -180,7 +179,7 @@ interface Place {
   readonly file: Sources['file'];
 }
 
-/** A file has types of its own. Flags and variables are strings. */
+/** TOML values are already typed, while flags and variables need parsing. */
 function readValue(given: unknown, { key, setting, origin, file }: Place): unknown {
   const value = origin === 'file' || typeof given !== 'string' ? given : setting.parseText(given);
   if (setting.isValid(value)) return value;
@@ -193,9 +192,9 @@ function readValue(given: unknown, { key, setting, origin, file }: Place): unkno
   throw new ConfigError('invalid-value', key, origin, `${name} must be ${setting.expected}`);
 }
 
-/** Returns the most similar name, if `given` looks like a typing error. */
+/** Returns the closest name if `given` looks like a typo. */
 function nearest(given: string, names: readonly string[]): string | undefined {
   const wanted = given.slice(0, MAX_LENGTH);
-  // A typing error changes up to a third of the characters, or two in a short name.
+  // Allow up to a third of the characters to differ, or two in a short name.
   return closestMatch(wanted, names, { maxDistance: Math.max(2, Math.floor(wanted.length / 3)) });
 }

@@ -1,59 +1,69 @@
-// The types of settings. Each function adds the rules of its type to a row of a table of settings.
+// Constructors for each type of setting, which add parsing and validation to its description.
 
 /** The properties that every setting can have. */
 export interface Row {
-  /** One or two sentences for people. */
+  /** A sentence or two for `--help` and the reference. */
   readonly help: string;
-  /** Environment variable. Default: `AEP_` and the key, such as `AEP_LOG_LEVEL`. */
+  /**
+   * The environment variable's name.
+   * @defaultValue `AEP_` plus the key, such as `AEP_LOG_LEVEL`
+   */
   readonly env?: string;
   /**
-   * Whether the setting has a command-line flag. Default: true. A secret has none, because other
-   * users can see command lines. A flag lasts for one run, so a setting that must last longer, such
-   * as `autostart`, has none either.
+   * Set to `false` to omit the command-line flag. Do that for secrets, since other users can see
+   * command lines, and for settings that must outlast one run, such as `autostart`.
+   * @defaultValue true
    */
   readonly flag?: false;
-  /** Whether to hide the value everywhere. Default: false. */
+  /**
+   * Hides the value wherever settings are shown.
+   * @defaultValue false
+   */
   readonly secret?: true;
   /**
    * For a secret, the key of the `editable` URL setting that it's sent to. The page can only change
-   * that URL's origin together with the secret. Default: none.
+   * that URL's origin together with the secret.
    */
   readonly sentTo?: string;
-  /** Whether a change of the settings file takes effect without a restart. Default: false. */
+  /**
+   * Applies changes to the settings file without a restart.
+   * @defaultValue false
+   */
   readonly live?: true;
   /**
-   * Whether the owner can change the setting on the page. Requires `live`. Never use it for a
-   * setting that names code to run or a file to read. Default: false.
+   * Lets the owner change the setting on the page, and requires `live`. Never use it for a setting
+   * that names code to run or a file to read.
+   * @defaultValue false
    */
   readonly editable?: true;
   /** A description of the default, if it depends on the machine. */
   readonly defaultText?: string;
-  /** Unit of a number. */
+  /** Shown after numbers, such as `ms`. */
   readonly unit?: string;
 }
 
-/** A setting with values of the type `T`. */
+/** A setting whose value has type `T`. */
 export interface Setting<
   T = string | number | boolean | readonly string[] | undefined,
 > extends Row {
   readonly default: T;
-  /** Name of the value in a usage text. */
+  /** Stands for the value in usage text. */
   readonly placeholder: string;
-  /** End of the sentence "… must be". */
+  /** Completes the error message "… must be". */
   readonly expected: string;
-  /** Limits of a number, such as `0 to 65535`. */
+  /** The allowed range, such as `0 to 65535`. */
   readonly range?: string;
-  /** The words of a {@link choice}. */
+  /** The allowed values of a {@link choice}. */
   readonly choices?: readonly string[];
-  /** Reads the string of a flag or a variable. */
+  /** Parses the text of a flag or environment variable. */
   readonly parseText: (text: string) => unknown;
   readonly isValid: (value: unknown) => boolean;
 }
 
-/** Settings by key. The key is the name in the file and of the flag. */
+/** Settings by key, which is both the name in the file and the flag's name. */
 export type Settings = Readonly<Record<string, Setting>>;
 
-/** Values of settings, by key. */
+/** The value types of a {@link Settings} table. */
 export type Values<T extends Settings> = { readonly [K in keyof T]: T[K]['default'] };
 
 /** Returns the environment variable of a setting, such as `AEP_LOG_LEVEL` for `log-level`. */
@@ -92,7 +102,7 @@ const SWITCHES: Readonly<Record<string, boolean>> = {
   off: false,
 };
 
-/** True or false. */
+/** A switch. Flags and variables also accept `1`/`0`, `yes`/`no` and `on`/`off`. */
 export function boolean(row: Row & { default: boolean }): Setting<boolean> {
   return {
     ...row,
@@ -103,7 +113,7 @@ export function boolean(row: Row & { default: boolean }): Setting<boolean> {
   };
 }
 
-/** One of several words. */
+/** One of a fixed set of strings. */
 export function choice<const T extends string>({
   values,
   ...row

@@ -4,14 +4,14 @@ import { ConfigError } from './errors.js';
 import { type Resolved, resolveSettings, resolveSome, type Sources } from './resolve.js';
 import type { Settings } from './setting.js';
 
-/** Where the settings of a program come from. */
+/** Where a program's settings come from. */
 export interface SettingSources extends Omit<Sources, 'file'> {
-  /** Path of the settings file. Default: the one in `AEP_CONFIG`. */
-  readonly config?: string | undefined;
   /**
-   * Path of the settings file to use if no other is named. It does not have to exist. Default:
-   * none.
+   * Path to the settings file.
+   * @defaultValue the value of `AEP_CONFIG`
    */
+  readonly config?: string | undefined;
+  /** A fallback settings file, which doesn't have to exist. */
   readonly userConfig?: string | undefined;
 }
 
@@ -21,9 +21,9 @@ export function configPath({ config, userConfig, env = {} }: SettingSources): st
 }
 
 /**
- * Reads the settings file, if there is one, and returns the value of every setting of a program.
+ * Resolves every setting, reading the settings file if there is one.
  *
- * @throws {@link ConfigError}
+ * @throws {@link ConfigError} for an unreadable file, an unknown key or an invalid value.
  */
 export function loadSettings<const T extends Settings>(
   settings: T,
@@ -33,10 +33,9 @@ export function loadSettings<const T extends Settings>(
 }
 
 /**
- * Like {@link loadSettings}, for a caller that knows only some settings of the program. It ignores
- * all other keys.
+ * Like {@link loadSettings}, but ignores keys that aren't in `settings`.
  *
- * @throws {@link ConfigError}
+ * @throws {@link ConfigError} for an unreadable file or an invalid value.
  */
 export function loadSomeSettings<const T extends Settings>(
   settings: T,
@@ -50,9 +49,7 @@ function readFile(sources: SettingSources): Sources['file'] {
   return name === undefined ? undefined : { name, text: readText(name, sources) };
 }
 
-/**
- * If the file of `userConfig` is missing, it counts as empty. Any other missing file is an error.
- */
+/** Only the `userConfig` file may be missing, in which case it counts as empty. */
 function readText(name: string, { userConfig }: SettingSources): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));

@@ -8,9 +8,9 @@ export const endpointSettings = {
     default: '127.0.0.1',
     help: 'Address to listen on. An address that other machines can reach needs a token and TLS.',
   }),
-  port: integer({ default: 8787, max: 65_535, help: 'Port to listen on. 0 takes a free port.' }),
+  port: integer({ default: 8787, max: 65_535, help: 'Port to listen on. 0 picks a free port.' }),
   'token-file': string({
-    help: 'File with access tokens, as `aep access` writes it. Without this setting, a collector uses `tokens` in its data folder.',
+    help: 'Access token file, as written by `aep access`. A collector defaults to `tokens` in its data folder.',
   }),
   token: string({
     secret: true,
@@ -24,11 +24,11 @@ export const endpointSettings = {
   }),
   'tls-cert': string({ help: 'PEM file with the certificate chain, for HTTPS.' }),
   'tls-key': string({ help: 'PEM file with the private key, for HTTPS.' }),
-  'tls-proxy': boolean({ default: false, help: 'Says that a proxy in front handles TLS.' }),
+  'tls-proxy': boolean({ default: false, help: 'Set this if a reverse proxy terminates TLS.' }),
   'public-url': list({
     live: true,
     editable: true,
-    help: 'URLs under which clients reach this program, for example through a tunnel. With one, every caller needs a token or a key. If one has a path, the proxy must remove it.',
+    help: "External URLs of this server, such as a tunnel's. Setting one makes a token or browser key mandatory. The proxy must strip any path prefix.",
   }),
   'allowed-origin': list({
     help: 'Origins of web pages that may send requests, such as `https://dash.example`.',
@@ -60,43 +60,43 @@ export const endpointSettings = {
     min: 1,
     max: 1_000_000,
     unit: 'Events',
-    help: 'Maximum length of one request.',
+    help: 'Maximum number of Events per request.',
   }),
   'max-connections': integer({
     default: 10_000,
     min: 1,
     max: 1_000_000,
-    help: 'Maximum number of open streams and sockets, of emitters and readers alike. One token gets three quarters of what the others leave. The owner has the same number again.',
+    help: "Maximum number of open streams and sockets. A single token can use three quarters of the capacity that others aren't using, and the owner has a separate allowance of the same size.",
   }),
   'rate-limit': integer({
     default: 0,
-    help: 'Events or requests per second for each token that has no rate of its own. 0 means no limit.',
+    help: 'Default limit per token, in Events or requests per second. 0 means no limit.',
   }),
   'max-memory-mb': integer({
     default: 0,
     unit: 'MB',
-    help: 'Rejects new Events while the program uses more memory. 0 is 90 % of the limit of its container or machine.',
+    help: "Rejects new Events while memory use is above this. 0 means 90% of the container's or machine's memory.",
   }),
   'queue-bytes': integer({
     default: 4_194_304,
     min: 65_536,
     max: 268_435_456,
     unit: 'bytes',
-    help: 'Data that can wait for one slow client. Beyond it, the client loses `debug` and `info` Events first, then its connection.',
+    help: "Queue size per slow client. When it's full, `debug` and `info` Events are dropped first, and then the client is disconnected.",
   }),
   'shutdown-ms': integer({
     default: 5000,
     max: 600_000,
     unit: 'ms',
-    help: 'Longest wait for clients when the program stops.',
+    help: 'How long to wait for clients during shutdown.',
   }),
   'log-level': choice({
     values: ['silent', 'error', 'warn', 'info', 'debug'],
     default: 'info',
-    help: 'Which messages are logged to standard error.',
+    help: 'Minimum level of messages logged to standard error.',
   }),
   plugins: list({
-    help: 'Further plugins to load: names of packages, or paths. A plugin runs with all your rights.',
+    help: 'Additional plugins, as package names or paths. Plugins run with your full permissions.',
   }),
   'disable-plugins': list({
     help: 'Built-in plugins to turn off, such as `upstream`. Their settings must then be unset.',
@@ -106,15 +106,15 @@ export const endpointSettings = {
 /** Settings for where an endpoint stores Events on disk. */
 export const dataSettings = {
   data: folder(dataFolder, {
-    help: 'Folder for the history. If it is missing, it is created for its owner only.',
+    help: "Folder for the history. Created with owner-only permissions if it doesn't exist.",
   }),
   store: string({
-    help: 'PostgreSQL database for the history, such as `postgres://aepkit@db.example/aepkit`. Several collectors of a team can share it.',
+    help: 'PostgreSQL database for the history, such as `postgres://aepkit@db.example/aepkit`. Several collectors can share it.',
   }),
   'min-free-mb': integer({
     default: 200,
     unit: 'MB',
-    help: 'Rejects new Events while the disk of the data folder has less free space.',
+    help: 'Rejects new Events while free disk space in the data folder is below this.',
   }),
 };
 

@@ -5,11 +5,11 @@ import { IdentityError } from './errors.js';
 
 /** An operator's claims about an agent in an identity document (AEP-0003 §8.3). */
 export interface IdentityClaims {
-  /** `agent` of its Events. */
+  /** Matches the `agent` attribute of its Events. */
   readonly agent: string;
-  /** Who runs the agent, and has signed the document. */
+  /** The operator who runs the agent and signed the document. */
   readonly operator: string;
-  /** URLs of the agent. */
+  /** URLs where the agent can be reached. */
   readonly endpoints: readonly string[];
   /** The command types that the agent accepts. */
   readonly accepts: readonly string[];
@@ -17,7 +17,11 @@ export interface IdentityClaims {
   readonly valid_until: string;
 }
 
-/** Returns the claims of a document. Missing lists are empty. Throws `invalid-card`. */
+/**
+ * Validates a document's claims, treating missing lists as empty.
+ *
+ * @throws {@link IdentityError} `invalid-card`
+ */
 export function readClaims(document: unknown): IdentityClaims {
   const validUntil = readString(document, 'valid_until');
   if (!isRfc3339(validUntil)) throw invalidClaim('valid_until', 'a time in RFC 3339');

@@ -1,14 +1,14 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Code of an {@link IdentityError}.
+ * Why an identity document or key was rejected.
  *
- * - `invalid-card`: the identity document is not a JWS, or a claim is missing or malformed.
- * - `unknown-operator`: there is no trusted key for the operator of the identity document.
- * - `bad-signature`: no key of its operator has signed the identity document, or it was changed.
- * - `card-expired`: `valid_until` of the identity document has passed. Sign a new one.
+ * - `invalid-card`: the identity document isn't a JWS, or a claim is missing or malformed.
+ * - `unknown-operator`: there's no trusted key for the identity document's operator.
+ * - `bad-signature`: the identity document was altered, or wasn't signed with its operator's key.
+ * - `card-expired`: the identity document's `valid_until` has passed. Sign a new one.
  * - `card-mismatch`: the identity document is for another agent, or for other commands.
- * - `invalid-key`: a key is not a JSON Web Key with `alg` and `operator`, or is private where a
+ * - `invalid-key`: a key isn't a JSON Web Key with `alg` and `operator`, or is private where a
  *   public one is needed. Create one with `aep identity keygen`.
  */
 export type IdentityErrorCode =

@@ -3,7 +3,7 @@ import { type CryptoKey, exportJWK, generateKeyPair, importJWK, type JWK } from 
 
 import { IdentityError } from './errors.js';
 
-/** With a shared secret, each endpoint that can verify a document could also sign one. */
+/** Asymmetric only: with a shared secret, any endpoint that verifies a document could forge one. */
 const ALGORITHMS: readonly string[] = ['EdDSA', 'Ed25519', 'ES256', 'ES384', 'PS256', 'RS256'];
 
 /** A JSON Web Key (RFC 7517) plus the operator that it belongs to. */
@@ -42,7 +42,7 @@ export async function createKeyPair(operator: string): Promise<KeyPair> {
  * @throws {@link IdentityError} `invalid-key`
  */
 export function parseKeys(text: string): [OperatorKey, ...OperatorKey[]] {
-  // The error of `JSON.parse` would quote the text, which may be a private key.
+  // A `JSON.parse` error would quote the text, which may be a private key.
   const parse = (json: string): unknown => ignoreErrors((): unknown => JSON.parse(json));
   const whole = parse(text);
   const lines = text.split('\n').filter((line) => line.trim() !== '');
@@ -51,7 +51,11 @@ export function parseKeys(text: string): [OperatorKey, ...OperatorKey[]] {
   throw new IdentityError('invalid-key', 'expected a JSON Web Key on each line, or a key set');
 }
 
-/** Checks a key, which usually comes from a file. Rejects with `invalid-key`. */
+/**
+ * Validates and imports a key.
+ *
+ * @throws {@link IdentityError} `invalid-key`
+ */
 export async function importKey(jwk: unknown, type: 'private' | 'public'): Promise<ImportedKey> {
   const alg = ownString(jwk, 'alg') ?? '';
   const operator = own(jwk, 'operator');

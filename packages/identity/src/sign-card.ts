@@ -4,8 +4,8 @@ import { type IdentityClaims, readClaims } from './claims.js';
 import { importKey, type OperatorKey } from './keys.js';
 
 /**
- * Returns an identity document as a compact JWS, for `identity.card` of a `hello` (AEP-0003 §8.3).
- * The operator is that of the key. `endpoints` and `accepts` are empty by default.
+ * Signs an identity document as a compact JWS, for `identity.card` in a `hello` (AEP-0003 §8.3).
+ * The operator comes from the key, and omitted lists are empty.
  *
  * @throws {@link IdentityError} `invalid-key`, `invalid-card`
  */

@@ -16,14 +16,17 @@ import { type ImportedKey, importKey, type OperatorKey } from './keys.js';
 
 /** Maximum length of a document as a compact JWS. */
 const MAX_CARD_CHARS = 16_384;
-/** Signatures of a detached document that are tried. */
+/** Further detached signatures are ignored. */
 const MAX_SIGNATURES = 4;
 
 /** What the document's holder claims about itself, as in its `hello`. */
 export interface Expected {
-  /** The document must be for this agent. Default: any. */
+  /** If set, the document must be for this agent. */
   readonly agent?: string | undefined;
-  /** The document must list these types of commands. Default: none. */
+  /**
+   * Command types that the document must list.
+   * @defaultValue `[]`
+   */
   readonly accepts?: readonly string[] | undefined;
 }
 
@@ -100,7 +103,7 @@ async function checkSignature(
   }
   for (const jws of signed) {
     for (const { key, alg } of ownKeys) {
-      // The key decides the algorithm, and never the document.
+      // Take the algorithm from the trusted key, never from the document.
       const result = await compactVerify(jws, key, { algorithms: [alg] }).catch(() => undefined);
       if (result !== undefined) return;
     }

@@ -1,7 +1,7 @@
 import { findRunningAgent, type RunningAgent } from '@aepkit/agents/running-agent';
 import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
 
-/** Returns the agent that has chosen this command line. */
+/** Returns the agent that ran this command, if any. */
 export function findAgent(): RunningAgent | undefined {
   // Hooks start the collector this way, with no flag but the user's settings file.
   const isAutostart =

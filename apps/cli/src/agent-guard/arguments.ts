@@ -1,5 +1,5 @@
-// `aep` may run outside the agent's sandbox, and its rules for files don't apply to it. So `aep`
-// must not reach a file or socket for the agent, or carry the user's token to its server.
+// `aep` may run outside the agent's sandbox and file rules. It therefore must not open a file or
+// socket on the agent's behalf, or send the user's token to a server that the agent picked.
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
@@ -13,7 +13,7 @@ import type { ArgumentKind } from './allowlist.js';
 const HTTP = /^https?:\/\//i;
 const WEIDA = /^weida(?:\+\w+)?:\/\//i;
 
-/** Returns what is wrong with an argument of an agent, as the object of "only a person may". */
+/** Returns why an agent can't pass this argument, phrased to follow "only a person may". */
 export function checkArgument(
   context: MonitorContext,
   kind: ArgumentKind,
@@ -37,7 +37,7 @@ export function checkArgument(
   }
 }
 
-/** Like {@link checkArgument}, for the collector that a history command would ask. */
+/** Like {@link checkArgument}, for the collector that a history command would query. */
 export async function checkCollector(
   context: MonitorContext,
   url: string | undefined = context.variable('AEP_URL'),
@@ -45,7 +45,7 @@ export async function checkCollector(
   const problem = 'read a collector other than the local one, as with --url or AEP_URL';
   const owner = await context.local.findOwner(url);
   if (owner === undefined) return url === undefined ? undefined : problem;
-  // In a data folder of its own, the agent can write any address.
+  // If the agent controls the data folder, it can put any address there.
   const isLocal =
     isLoopback(URL.parse(owner.url)?.hostname ?? '') ||
     isUsersPlace(context, context.settings().data);
@@ -76,7 +76,7 @@ function checkPath(context: MonitorContext, path: string): string | undefined {
   return isInWorkspace(context, path) ? undefined : 'use a file outside this project';
 }
 
-/** A socket knows its caller by the user, so that of the collector would show everything. */
+/** A Unix socket authenticates by user id, so the collector's would grant the agent full access. */
 function checkSocket(context: MonitorContext, address: string): string | undefined {
   if (address.startsWith('weida://')) return undefined;
   const encoded = /^weida\+unix:\/\/([^/?#]+)/.exec(address)?.[1];

@@ -11,6 +11,6 @@ export function admitHook(): boolean {
     `aep: run-by-agent: only a person may run aep hook, and ${agent.title} has started this command (${agent.evidence}). ` +
       "If it's in your agent's settings, replace it by running: aep agents connect\n",
   );
-  // Not an error code: if this is a handwritten hook, some agents would block their call.
+  // Don't exit with an error: if this is a handwritten hook, some agents would block the tool call.
   return false;
 }

@@ -16,7 +16,7 @@ import { checkArgument, checkCollector } from './arguments.js';
 /** Allowed flags whose value is checked like an argument. */
 const FLAG_KINDS: Readonly<Record<string, ArgumentKind | undefined>> = { url: 'url', keys: 'file' };
 
-/** Commands that make their changes without the collector, which therefore cannot log them. */
+/** These commands bypass the collector, so they have to write to the audit log themselves. */
 const LOGGED_COMMANDS = [
   ...['setup', 'uninstall', 'agents connect', 'agents disconnect', 'mcp scope'],
   ...['access create-token', 'access revoke token', 'history restore', 'history repair'],
@@ -32,7 +32,11 @@ const ALTERNATIVES = new Map([
   ],
 ]);
 
-/** Call it before a command runs. Throws CliError if an agent runs it, and may not. */
+/**
+ * Runs before each command.
+ *
+ * @throws {@link CliError} if an agent started a command that it may not use.
+ */
 export async function rejectAgent(
   context: MonitorContext,
   command: CommandUnknownOpts,
@@ -44,7 +48,7 @@ export async function rejectAgent(
   const problem = rule === undefined ? `run aep ${name}` : await checkRule(context, command, rule);
   if (problem === undefined) return;
 
-  // The arguments are left out: the agent has chosen them, and they may be secret.
+  // Leave out the arguments, which are untrusted and may contain secrets.
   await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
   throw new CliError(
     `run-by-agent: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
@@ -53,7 +57,7 @@ export async function rejectAgent(
   );
 }
 
-/** Call it after a command has run. It adds a change to the audit log. */
+/** Runs after each command, and records any change in the audit log. */
 export async function logChange(
   context: MonitorContext,
   command: CommandUnknownOpts,
@@ -63,10 +67,10 @@ export async function logChange(
   const { data, dryRun } = command.opts() as { data?: string; dryRun?: true };
   if (!LOGGED_COMMANDS.includes(name) || dryRun === true) return;
   if (name === 'mcp scope' && command.args.length === 0) return;
-  // If it has deleted the history, no file of aepkit may be left.
+  // Don't leave an audit log behind after the data has been deleted.
   const hasHistory = () => existsSync(historyFile(context.settings().data));
   if (name === 'uninstall' && ignoreErrors(hasHistory) !== true) return;
-  // No flag of these commands takes a secret.
+  // None of these commands takes a secret as an argument.
   const text = `Ran aep ${args.join(' ')}`;
   await log(context, data, { outcome: 'done', by: 'your terminal or a script', text });
 }
@@ -86,7 +90,7 @@ async function checkRule(
     if (problem !== undefined) return problem;
   }
 
-  // A server leaves the flags that it doesn't know among its arguments, for plugins.
+  // Server commands keep unknown flags in their arguments, for plugins to parse.
   for (const [index, value] of command.args.entries()) {
     const kind = kinds[index] ?? kinds.at(-1);
     if (kind === undefined) return `pass ${value.replace(/=.*/s, '')} to aep ${fullName(command)}`;

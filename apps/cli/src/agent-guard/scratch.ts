@@ -12,7 +12,7 @@ import { scratchRoot } from '@aepkit/monitor-commands';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { errorCode, makeFolder, orMissing, realPath } from '@aepkit/utils/files';
 
-/** File in a scratch folder with the path of its link. */
+/** Each scratch folder records the path of its link in this file. */
 const LINK_FILE = 'linked-from';
 
 /** Returns whether {@link openScratch} would have to replace somebody's files. */

@@ -35,16 +35,16 @@ import { isOccupied, openScratch } from './scratch.js';
 /** Otherwise an agent's server could read the user's whole history, and pass it on. */
 export const NOT_AS_OWNER = { 'upstream-as-owner': false };
 
-/** A setting that doesn't have its default. */
+/** A setting that was set explicitly. */
 interface Choice {
   readonly key: string;
   readonly value: unknown;
   readonly isFromFile: boolean;
-  /** Such as `AEP_PORT`. */
+  /** Where it was set, such as `AEP_PORT`. */
   readonly place: string;
 }
 
-/** Returns what is wrong with the settings of an agent, as the object of "only a person may". */
+/** Returns why an agent can't use these settings, phrased to follow "only a person may". */
 export async function checkSettings(
   context: MonitorContext,
   use: NonNullable<Rule['settings']>,
@@ -66,11 +66,11 @@ export async function checkSettings(
   if (isInWorkspace(context, data)) {
     return (
       checkChoices(context, choices, SCRATCH_SETTINGS) ??
-      (await checkScratch(context, data, ofAgent(context, choices)))
+      (await checkScratch(context, data, chosenByAgent(context, choices)))
     );
   }
   return (
-    checkPlaces(context, data, ofAgent(context, choices)) ??
+    checkPlaces(context, data, chosenByAgent(context, choices)) ??
     checkChoices(context, choices, COLLECTOR_SETTINGS) ??
     checkPlugins(choices) ??
     checkCommand(choices)
@@ -78,8 +78,8 @@ export async function checkSettings(
 }
 
 /**
- * Returns the settings of a scratch collector: one that an agent starts on a folder of its own.
- * It gets no secret, store or channel of the user. Undefined for any other collector.
+ * Returns the settings for a scratch collector, which an agent starts on a folder of its own, or
+ * undefined for any other collector. It gets none of the user's secrets, stores or channels.
  */
 export async function findScratchSources(
   context: MonitorContext,
@@ -91,7 +91,7 @@ export async function findScratchSources(
   if (!isInWorkspace(context, named)) return undefined;
   const data = await openScratch(named);
 
-  const kept = ofAgent(context, listChoices(collector, flags));
+  const kept = chosenByAgent(context, listChoices(collector, flags));
   const chosen = Object.fromEntries(kept.map(({ key, value }) => [key, value]));
   const apart = { ...NOT_AS_OWNER, spool: 'off', 'disable-plugins': ['tailscale'] };
   return { flags: { data }, options: { port: 0, ...chosen, ...apart, data } };
@@ -122,7 +122,7 @@ function checkChoices(
   choices: readonly Choice[],
   allowed: string,
 ): string | undefined {
-  for (const { key, value, place } of ofAgent(context, choices)) {
+  for (const { key, value, place } of chosenByAgent(context, choices)) {
     if (!isListed(allowed, key)) return `use ${place}`;
     if (key !== 'weida') continue;
     for (const address of value as readonly string[]) {
@@ -134,28 +134,31 @@ function checkChoices(
   return undefined;
 }
 
-/** Leaves out what the user has written. `AEP_CONFIG` and `XDG_CONFIG_HOME` can lead elsewhere. */
-function ofAgent(context: MonitorContext, choices: readonly Choice[]): readonly Choice[] {
+/**
+ * Drops the settings from the user's own file. `AEP_CONFIG` and `XDG_CONFIG_HOME` can point to a
+ * file that the agent wrote, so its location is verified first.
+ */
+function chosenByAgent(context: MonitorContext, choices: readonly Choice[]): readonly Choice[] {
   const file = context.settingsFile;
   const isUsers =
     file === context.sources.userConfig && isHiddenInHome(file) && isUsersPlace(context, file);
   return isUsers ? choices.filter(({ isFromFile }) => !isFromFile) : choices;
 }
 
-/** Not even the user's own: the agent may be working on that plugin. */
+/** Even the user's own plugins are refused, since the agent may be editing one. */
 function checkPlugins(choices: readonly Choice[]): string | undefined {
   const found = choices.find(({ key, value }) => key === 'plugins' && String(value) !== '');
   return found && `use ${found.place}`;
 }
 
-/** With a home folder of its choice, the agent has written the user's settings itself. */
+/** An agent that overrides the home folder may have written the "user's" settings itself. */
 function checkCommand(choices: readonly Choice[]): string | undefined {
   const isRealHome = isSamePath(ignoreErrors(() => userInfo().homedir) ?? '', homedir());
   const found = isRealHome ? undefined : choices.find(({ key }) => key === 'notify-command');
   return found && `use ${found.place}`;
 }
 
-/** The user's collector keeps obeying both places, long after this check. */
+/** The collector keeps trusting its data folder and settings file long after this check. */
 function checkPlaces(
   context: MonitorContext,
   data: string,
