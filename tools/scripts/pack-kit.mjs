@@ -23,9 +23,10 @@ import { KIT } from '../eslint-config/src/layers.mjs';
 const ROOT = join(import.meta.dirname, '../..');
 
 const { packages } = await getPackages(ROOT);
-const published = new Map(
+/** Includes some that we don't publish, so that a project can still embed the collector. */
+const packable = new Map(
   packages
-    .filter(({ packageJson }) => !packageJson.private)
+    .filter(({ packageJson }) => packageJson.files !== undefined)
     .map((each) => [each.packageJson.name, each]),
 );
 
@@ -33,14 +34,14 @@ function withDependencies(names) {
   const wanted = new Set(names.map((name) => name.replace(/^(?:@aepkit\/)?/, '@aepkit/')));
   // The loop also visits the names that it adds.
   for (const name of wanted) {
-    if (!published.has(name)) {
+    if (!packable.has(name)) {
       throw new Error(`there is no package ${name}. docs/kit/packages.md lists them`);
     }
-    for (const needed of Object.keys(published.get(name).packageJson.dependencies ?? {})) {
-      if (published.has(needed)) wanted.add(needed);
+    for (const needed of Object.keys(packable.get(name).packageJson.dependencies ?? {})) {
+      if (packable.has(needed)) wanted.add(needed);
     }
   }
-  return [...wanted].map((name) => published.get(name));
+  return [...wanted].map((name) => packable.get(name));
 }
 
 /**
@@ -51,7 +52,7 @@ function toManifest({ scripts: _scripts, devDependencies: _development, ...manif
   const dependencies = { ...manifest.dependencies };
   const peerDependencies = { ...manifest.peerDependencies };
   for (const name of Object.keys({ ...dependencies, ...peerDependencies })) {
-    if (!published.has(name)) continue;
+    if (!packable.has(name)) continue;
     Reflect.deleteProperty(dependencies, name);
     peerDependencies[name] = '*';
   }

@@ -10,7 +10,7 @@ type Strings = Readonly<Record<string, string>>;
 export interface Manifest {
   readonly name: string;
   readonly version: string;
-  readonly private?: boolean;
+  readonly files?: readonly string[];
   readonly license?: string;
   readonly packageManager?: string;
   readonly exports?: Readonly<Record<string, string | Strings>>;
@@ -76,14 +76,14 @@ function describePackage(folder: string, layers: Layers): Published {
   return { name: manifest.name, short, folder, manifest, entries, browserEntries, pure };
 }
 
-/** Returns every published package of the workspace, sorted by name. */
+/** Returns every package that we publish or that `pack:kit` can pack, sorted by name. */
 export async function findPublishedPackages(): Promise<Published[]> {
   const { packages } = await getPackages(ROOT);
   const url = pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs'));
   const layers = (await import(url.href)) as Layers;
   return packages
     .map(({ dir }) => describePackage(dir, layers))
-    .filter(({ manifest }) => manifest.private !== true)
+    .filter(({ manifest }) => manifest.files !== undefined)
     .toSorted((a, b) => a.name.localeCompare(b.name));
 }
 

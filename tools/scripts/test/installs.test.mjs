@@ -3,9 +3,18 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';
 
+import { MONITOR } from '../../eslint-config/src/layers.mjs';
 import { findInstalls, PAGE, renderPage } from '../installs.mjs';
 
-const PROGRAMS = ['@aepkit/collector', '@aepkit/relay'];
+/** The monitor's packages that plugin and adapter authors import. */
+const FOR_AUTHORS = [
+  'adapter-kit',
+  'api',
+  'plugin-core',
+  'plugin-live',
+  'plugin-notify',
+  'storage',
+];
 const SERVER_PARTS = ['@aepkit/hub', '@aepkit/access', '@aepkit/plugin', 'hono'];
 
 const installs = await findInstalls();
@@ -31,13 +40,19 @@ it.each(['@aepkit/redaction', '@aepkit/weida'])('%s does not install the envelop
 
 it('only programs choose a version of Hono, and libraries have it as a peer', () => {
   const choosers = manifests.filter(({ dependencies }) => dependencies?.hono !== undefined);
-  expect(toNames(choosers)).toEqual(PROGRAMS);
+  expect(toNames(choosers)).toEqual(['@aepkit/relay']);
 });
 
 it('no package has an internal entry', () => {
   const hasInternal = ({ exports = {} }) =>
     Object.keys(exports).some((entry) => entry.includes('internal'));
   expect(toNames(manifests.filter(hasInternal))).toEqual([]);
+});
+
+it('a monitor package is published only if plugin or adapter authors need it', () => {
+  const needed = FOR_AUTHORS.flatMap((name) => installedWith(`@aepkit/${name}`));
+  const monitor = MONITOR.flatMap(({ packages }) => packages.map((name) => `@aepkit/${name}`));
+  expect(monitor.filter((name) => installs.has(name) !== needed.includes(name))).toEqual([]);
 });
 
 it('the command installs nothing but itself', () => {

@@ -21,7 +21,7 @@ export const readSource = (file) => readFileSync(join(ROOT, file), 'utf8').repla
 export async function listSources() {
   const { packages } = await getPackages(ROOT);
   const folders = packages
-    .filter(({ packageJson }) => packageJson.private !== true)
+    .filter(({ packageJson }) => packageJson.files !== undefined)
     .map(({ relativeDir }) => relativeDir.replaceAll('\\', '/'));
   const patterns = [
     '{CONTRIBUTING,SECURITY}.md',
