@@ -1,5 +1,5 @@
-// `npm run release`: runs `changeset publish`, or `changeset pack` for a dry run. CONTRIBUTING.md
-// has the steps of a release.
+// `npm run release`: runs `changeset publish`, or `changeset pack` for a dry run.
+// docs/contributing/releasing.md has the steps of a release.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

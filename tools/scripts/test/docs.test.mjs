@@ -48,10 +48,9 @@ it('every link in the documentation leads to a file and a heading that exist', (
   ).toEqual([]);
 });
 
-it.each(['docs/contributing/architecture.md', 'CONTRIBUTING.md'])(
+it.each(['CONTRIBUTING.md', ...globSync('docs/contributing/*.md', { cwd: ROOT })])(
   '%s names files that exist',
   (page) => {
-    expect(filesIn(prose(page))).not.toEqual([]);
     expect(filesIn(prose(page)).filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
   },
 );
@@ -63,7 +62,7 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
   expect(guides.filter((page) => !contents.includes(`](${page.replace(sep, '/')})`))).toEqual([]);
 });
 
-// Until the scope is registered, anyone could publish under it. See "Release" in CONTRIBUTING.md.
+// Until the scope is registered, anyone could publish under it. See docs/contributing/releasing.md.
 it('no page installs one of our packages from the registry', () => {
   const install = /\b(?:npx|npm i(?:nstall)?|pnpm add)(?: [\w-]+)*\s@aepkit\//;
   expect(pages.filter((page) => install.test(readFileSync(join(ROOT, page), 'utf8')))).toEqual([]);

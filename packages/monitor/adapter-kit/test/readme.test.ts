@@ -11,8 +11,10 @@ const read = (name: string): string => readFileSync(new URL(name, import.meta.ur
 const published = (name: string): string =>
   `\`\`\`ts\n${read(name).replace("'../src/index.js'", "'@aepkit/adapter-kit'").trim()}\n\`\`\``;
 
-it('CONTRIBUTING shows a whole adapter, which makes a valid session of real hooks', () => {
-  expect(read('../../../../CONTRIBUTING.md')).toContain(published('./new-adapter.ts'));
+it('the guide shows a whole adapter, which makes a valid session of real hooks', () => {
+  expect(read('../../../../docs/contributing/adapters.md')).toContain(
+    published('./new-adapter.ts'),
+  );
   const adapter = newAdapter.create({ host: 'box' });
   const tool = {
     tool_name: 'run_shell_command',
