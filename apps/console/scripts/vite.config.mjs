@@ -94,7 +94,7 @@ function toDemoPage(html) {
 
 /**
  * Writes icons for the tab that show the number of waiting requests. The highest number must equal
- * `MAX_ICON` in src/shell/notify.ts.
+ * `MAX_ICON` in src/app/notify.ts.
  */
 function writeIcons({ dir }) {
   const icon = readFileSync('src/public/assets/icon.svg', 'utf8');

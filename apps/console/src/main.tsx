@@ -1,5 +1,5 @@
+import { startPage } from './app/start.js';
 import { connectToCollector } from './data/collector.js';
-import { startPage } from './shell/start.js';
 
 const { source, ready } = connectToCollector();
 // With a top-level `await`, the bundler would split this script in two.

@@ -2,8 +2,8 @@ import { StreamValidator } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 
 import { createPastSessions } from '../src/demo/samples/past.js';
+import type { Script } from '../src/demo/samples/script.js';
 import { createTodaysSessions } from '../src/demo/samples/today.js';
-import type { Script } from '../src/demo/script.js';
 
 it.for<[string, (script: Script) => void]>([
   ['allows', (script) => script.decide({ option: 'allow' })],

@@ -1,6 +1,8 @@
+// @vitest-environment happy-dom
 import { expect, it } from 'vitest';
 
-import { sentence, visible, withQuery } from '../src/ui/format.js';
+import { sentence, visible } from '../src/lib/format.js';
+import { withQuery } from '../src/lib/route.js';
 
 it('visible shows characters that could hide what a command does', () => {
   expect(visible('a\u202eb\u0007\r\nc\td')).toBe('a\\u202eb\\u0007\\u000d\nc\td');

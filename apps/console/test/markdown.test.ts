@@ -3,7 +3,7 @@ import { renderToString } from 'preact-render-to-string';
 import { expect, it } from 'vitest';
 
 import { Markdown } from '../src/markdown/markdown.js';
-import { loadGrammars } from '../src/markdown/syntax.js';
+import { loadGrammars } from '../src/syntax/syntax.js';
 import { OnCard } from '../src/ui/marked-text.js';
 import { toPlainLine } from '../src/ui/text.js';
 

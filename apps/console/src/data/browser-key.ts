@@ -4,8 +4,8 @@ import { ApiError, createClient } from '@aepkit/api/client';
 import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
 
-import { ROOT } from '../shell/route.js';
-import { sentence, withQuery } from '../ui/format.js';
+import { sentence } from '../lib/format.js';
+import { ROOT, withQuery } from '../lib/route.js';
 import { aep } from './aep-command.js';
 
 /** The private key is non-extractable: scripts can sign with it, but can't read it. */

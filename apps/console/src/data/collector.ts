@@ -1,6 +1,6 @@
 import { createClient, type FetchInit } from '@aepkit/api/client';
 
-import { ROOT } from '../shell/route.js';
+import { ROOT } from '../lib/route.js';
 import { accessToken, forgetToken, hasBrowserKey, loadBrowserKey } from './browser-key.js';
 import { preferences } from './preferences.js';
 import type { Source } from './source.js';

@@ -3,14 +3,14 @@ import { isPlainSession } from '@aepkit/activity';
 import type {
   Changes,
   KnownAgent,
-  SessionRequest as ApiRequest,
   Session,
   SessionList,
+  SessionRequest as ApiRequest,
 } from '@aepkit/api';
 import type { ApiError, Input } from '@aepkit/api/client';
 import { computed, effect, signal, untracked } from '@preact/signals';
 
-import { MINUTE_MS, visible } from '../ui/format.js';
+import { MINUTE_MS, visible } from '../lib/format.js';
 import { noticeSenders } from './senders.js';
 import { api, asErrorResponse, getSource, isPaired } from './source.js';
 

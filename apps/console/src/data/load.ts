@@ -4,7 +4,7 @@ import type { Input, Output } from '@aepkit/api/client';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 
-import { useLatest } from '../ui/hooks.js';
+import { useLatest } from '../lib/hooks.js';
 import { connection } from './live.js';
 import { api, asErrorResponse } from './source.js';
 

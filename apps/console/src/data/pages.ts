@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
-import { useLatest } from '../ui/hooks.js';
+import { useLatest } from '../lib/hooks.js';
 import { connection, deletions, sessions } from './live.js';
 import { type Loaded, useResource } from './load.js';
 

@@ -5,7 +5,7 @@ import { ApiError, type Client } from '@aepkit/api/client';
 import { CodedError } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 
-import { sentence } from '../ui/format.js';
+import { sentence } from '../lib/format.js';
 import { aep } from './aep-command.js';
 
 type Api = Client<Routes, Response>;

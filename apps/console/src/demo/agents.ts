@@ -5,11 +5,11 @@ import { wireOwnEvent } from '@aepkit/envelope/internal';
 import type { MemoryHistory } from '@aepkit/history/memory';
 import { RouteError } from '@aepkit/utils/http';
 
-import { MINUTE_MS } from '../ui/format.js';
+import { MINUTE_MS } from '../lib/format.js';
 import { AGENTS, createLimits } from './samples/agents.js';
 import { createPastSessions } from './samples/past.js';
+import type { Decision, Script } from './samples/script.js';
 import { createTodaysSessions } from './samples/today.js';
-import type { Decision, Script } from './script.js';
 
 const TICK_MS = 250;
 /** Results that are older than this count as seen. */

@@ -1,10 +1,10 @@
 // The demo's entry point, which runs the real page against an in-memory source.
 import { options } from 'preact';
 
+import { startPage } from '../app/start.js';
 import type { Source } from '../data/source.js';
+import { toLocation } from '../lib/route.js';
 import { extraBanner } from '../shell/banners.js';
-import { toLocation } from '../shell/route.js';
-import { startPage } from '../shell/start.js';
 import { LinkButton } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';

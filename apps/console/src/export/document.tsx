@@ -4,18 +4,12 @@ import { type Client, countMissingLines, SHELL_EDITS_NOTE } from '@aepkit/api/cl
 import { formatCount } from '@aepkit/utils';
 import { renderToString } from 'preact-render-to-string';
 
+import { Commits, FileDiffs, FileTitle } from '../content/changes.js';
+import { FoldLine, isStep, Message, StepError, StepLine } from '../content/conversation.js';
+import { formatClock, formatDate, visible } from '../lib/format.js';
 import { HasScript } from '../markdown/code-block.js';
 import { Markdown } from '../markdown/markdown.js';
-import { loadGrammars } from '../markdown/syntax.js';
-import { formatClock, formatDate, visible } from '../ui/format.js';
-import { Commits, FileDiffs, FileTitle } from '../views/session/changes/parts.js';
-import {
-  FoldLine,
-  isStep,
-  Message,
-  StepError,
-  StepLine,
-} from '../views/session/conversation/parts.js';
+import { loadGrammars } from '../syntax/syntax.js';
 import { type Content, loadContent, type Selection } from './load.js';
 import styles from './styles.css?inline';
 

@@ -17,7 +17,7 @@ import {
   rank,
   StartDialog,
   useDraft,
-} from './parts.js';
+} from './start-dialog.js';
 
 /**
  * The dialog for handing a session off to another agent. `agent` is preselected if it's available.

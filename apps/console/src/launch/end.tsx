@@ -2,12 +2,12 @@ import type { Session } from '@aepkit/api';
 
 import { agentName, findOfflineReason } from '../data/live.js';
 import { api } from '../data/source.js';
+import { visible } from '../lib/format.js';
 import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { visible } from '../ui/format.js';
-import { close } from './parts.js';
+import { close } from './start-dialog.js';
 
 export function End({ session: { sessionId, agent, name, state } }: { session: Session }) {
   const { run, isBusy, alert } = useAction();

@@ -3,8 +3,8 @@ import type { Session } from '@aepkit/api';
 
 import { launchDialog, launchOptions, newSession, startableAgents } from '../data/launch.js';
 import { findOfflineReason } from '../data/live.js';
+import { isPhone } from '../lib/hooks.js';
 import { Button } from '../ui/button.js';
-import { isPhone } from '../ui/hooks.js';
 import * as icons from '../ui/icons.js';
 import { lazy } from '../ui/lazy.js';
 

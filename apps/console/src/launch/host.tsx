@@ -12,18 +12,18 @@ import {
 } from '../data/launch.js';
 import { agentName, findOfflineReason } from '../data/live.js';
 import { api } from '../data/source.js';
-import { address } from '../shell/route.js';
+import { splitPath, visible } from '../lib/format.js';
+import { address } from '../lib/route.js';
 import { useAction } from '../ui/action.js';
 import { Button } from '../ui/button.js';
-import { splitPath, visible } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
 import { Continue } from './continue.js';
 import { End } from './end.js';
 import { forgetLaunch, launches } from './launches.js';
 import { NewSession } from './new-session.js';
-import { Report } from './parts.js';
 import { Reopen, Resume } from './resume.js';
+import { Report } from './start-dialog.js';
 
 export function Host() {
   const dialog = launchDialog.value;

@@ -6,8 +6,8 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { loadLaunchOptions } from '../data/launch.js';
 import { api, asErrorResponse } from '../data/source.js';
+import { useLatest } from '../lib/hooks.js';
 import { useAction } from '../ui/action.js';
-import { useLatest } from '../ui/hooks.js';
 
 const POLL_INTERVAL_MS = 500;
 /** Outlasts the collector's own ten-minute timeout. */

@@ -7,13 +7,20 @@ import { launchOptions, startableAgents } from '../data/launch.js';
 import { agentName } from '../data/live.js';
 import { findProject } from '../data/projects.js';
 import { api } from '../data/source.js';
-import { readQuery } from '../shell/route.js';
-import { visible } from '../ui/format.js';
+import { visible } from '../lib/format.js';
+import { readQuery } from '../lib/route.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
 import { projectName } from '../ui/labels.js';
 import { useStarter } from './launches.js';
-import { AgentChoice, openStarted, PromptField, rank, StartDialog, useDraft } from './parts.js';
+import {
+  AgentChoice,
+  openStarted,
+  PromptField,
+  rank,
+  StartDialog,
+  useDraft,
+} from './start-dialog.js';
 
 type Worktree = LaunchOptions['worktrees'][number];
 

@@ -11,7 +11,7 @@ import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Await } from '../ui/states.js';
 import { createLaunchId, follow, useStarter } from './launches.js';
-import { About, close, openStarted, PromptField, StartDialog, useDraft } from './parts.js';
+import { About, close, openStarted, PromptField, StartDialog, useDraft } from './start-dialog.js';
 
 function resume(sessionId: number, body: { id: string; prompt?: string }): Promise<Launch> {
   return api.call('POST /api/sessions/{sessionId}/launch', { sessionId, body });

@@ -9,10 +9,10 @@ import { isOffered, launchOptions, showLaunchDialog, startableAgents } from '../
 import { limits } from '../data/limits.js';
 import { agentName, findOfflineReason, minute } from '../data/live.js';
 import { useLoad } from '../data/load.js';
-import { readQuery, sessionHref, setQuery } from '../shell/route.js';
+import { visible } from '../lib/format.js';
+import { isPhone, useLatest } from '../lib/hooks.js';
+import { readQuery, sessionHref, setQuery } from '../lib/route.js';
 import { Button, LinkButton } from '../ui/button.js';
-import { visible } from '../ui/format.js';
-import { isPhone, useLatest } from '../ui/hooks.js';
 import * as icons from '../ui/icons.js';
 import { Agent } from '../ui/labels.js';
 import { MenuItem } from '../ui/menu.js';

@@ -1,11 +1,11 @@
 import { createContext } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 
+import type { Token } from '../syntax/highlight.js';
+import { useTokenizer } from '../syntax/syntax.js';
 import { CopyButton } from '../ui/button.js';
 import { MarkedText, OnCard } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
-import type { Token } from './highlight.js';
-import { useTokenizer } from './syntax.js';
 
 /** False in an exported file, where a button would do nothing. */
 export const HasScript = createContext(true);

@@ -5,8 +5,8 @@ import { signal } from '@preact/signals';
 
 import { changePreferences, preferences } from '../data/preferences.js';
 import { api, errorText } from '../data/source.js';
+import { ROOT } from '../lib/route.js';
 import { extraBanner } from '../shell/banners.js';
-import { ROOT } from '../shell/route.js';
 import { useAction } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';

@@ -1,7 +1,7 @@
 import type { Session } from '@aepkit/api';
 
+import { visible } from '../lib/format.js';
 import { Dialog } from '../ui/dialog.js';
-import { visible } from '../ui/format.js';
 import { toPlainLine } from '../ui/text.js';
 import { ReplyBox } from './reply-box.js';
 

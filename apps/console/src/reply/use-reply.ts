@@ -7,9 +7,9 @@ import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { now } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
-import { ROOT } from '../shell/route.js';
-import { randomId } from '../ui/format.js';
-import { useLatest } from '../ui/hooks.js';
+import { useLatest } from '../lib/hooks.js';
+import { ROOT } from '../lib/route.js';
+import { randomId } from '../lib/utils.js';
 
 /** No Event says that a terminal has a draft now, so the box asks this often, in milliseconds. */
 const RELOAD_MS = 5000;

@@ -2,7 +2,7 @@
 import type { TargetedEvent } from 'preact';
 import { useCallback, useLayoutEffect, useRef } from 'preact/hooks';
 
-import { useListener } from '../ui/hooks.js';
+import { useListener } from '../lib/hooks.js';
 
 const GUARD_MS = 500;
 

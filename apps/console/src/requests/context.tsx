@@ -5,7 +5,7 @@ import type { Call } from '@aepkit/api';
 import { agentName, type SessionRequest } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { isPaired } from '../data/source.js';
-import { visible } from '../ui/format.js';
+import { visible } from '../lib/format.js';
 import { toPlainLine } from '../ui/text.js';
 import { TestResult } from '../ui/work.js';
 

@@ -5,9 +5,9 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { Payload } from '../data/source.js';
+import { visible } from '../lib/format.js';
 import { takeFocus, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
-import { visible } from '../ui/format.js';
 import { MarkedText } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
 import { Actions, Primary } from './actions.js';

@@ -9,8 +9,8 @@ import { formatCount } from '@aepkit/utils';
 
 import { agentName, type SessionRequest, sessions } from '../data/live.js';
 import { isPaired } from '../data/source.js';
-import { sessionHref } from '../shell/route.js';
-import { formatCost, visible } from '../ui/format.js';
+import { formatCost, visible } from '../lib/format.js';
+import { sessionHref } from '../lib/route.js';
 import { useRecentWork } from './context.js';
 import { readItems } from './fields.js';
 import { Options } from './options.js';

@@ -4,9 +4,9 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { agentName } from '../data/live.js';
+import { visible } from '../lib/format.js';
 import { takeFocus, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
-import { visible } from '../ui/format.js';
 import { MarkedText } from '../ui/marked-text.js';
 import { Actions, Primary, useCard } from './actions.js';
 import type { Item } from './fields.js';

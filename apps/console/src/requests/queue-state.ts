@@ -4,10 +4,10 @@ import { ownString } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { minute, type SessionRequest, openRequests, sent, settled } from '../data/live.js';
+import { minute, openRequests, sent, type SessionRequest, settled } from '../data/live.js';
 import { api, type Payload } from '../data/source.js';
-import { address, go } from '../shell/route.js';
-import { randomId } from '../ui/format.js';
+import { address, go } from '../lib/route.js';
+import { randomId } from '../lib/utils.js';
 import { describeResult } from './wording.js';
 
 /** How long an answered card shows its result. */

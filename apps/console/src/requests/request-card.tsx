@@ -4,10 +4,10 @@ import './request.css';
 import type { Session } from '@aepkit/api';
 
 import { now } from '../data/live.js';
-import { sessionHref } from '../shell/route.js';
+import { formatAge, visible } from '../lib/format.js';
+import { sessionHref } from '../lib/route.js';
 import { Button, LinkButton } from '../ui/button.js';
 import { Modal } from '../ui/dialog.js';
-import { formatAge, visible } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
 import { Agent, ProjectLabel } from '../ui/labels.js';
 import { StateMark } from '../ui/marks.js';

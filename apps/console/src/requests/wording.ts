@@ -4,7 +4,7 @@ import type { Request } from '@aepkit/api';
 
 import { now, type SessionRequest } from '../data/live.js';
 import { team } from '../data/senders.js';
-import { formatAge } from '../ui/format.js';
+import { formatAge } from '../lib/format.js';
 
 export { describeWant } from '@aepkit/activity';
 

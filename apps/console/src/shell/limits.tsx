@@ -4,7 +4,8 @@ import type { AgentLimits } from '@aepkit/api';
 
 import { limits } from '../data/limits.js';
 import { minute } from '../data/live.js';
-import { classes, formatAgo } from '../ui/format.js';
+import { formatAgo } from '../lib/format.js';
+import { classes } from '../lib/utils.js';
 import { Agent } from '../ui/labels.js';
 import { Meter } from '../ui/marks.js';
 

@@ -1,9 +1,9 @@
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
+import { visible } from '../lib/format.js';
 import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { visible } from '../ui/format.js';
 import { describeStop, useSteering, waitsForCall } from './use-steering.js';
 
 /** Confirms a stop from a row, a shortcut or a phone, where it's easy to trigger by accident. */

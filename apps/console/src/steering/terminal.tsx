@@ -4,11 +4,11 @@ import { useState } from 'preact/hooks';
 import { findOfflineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
+import { visible } from '../lib/format.js';
 import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Button, CopyButton } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { visible } from '../ui/format.js';
 import * as icons from '../ui/icons.js';
 
 /**

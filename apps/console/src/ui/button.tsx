@@ -1,9 +1,9 @@
 import type { ButtonHTMLAttributes, ComponentChildren, Ref } from 'preact';
 
+import { copy } from '../lib/clipboard.js';
+import { useFlash } from '../lib/hooks.js';
+import { classes } from '../lib/utils.js';
 import { announce } from './announce.js';
-import { copy } from './clipboard.js';
-import { classes } from './format.js';
-import { useFlash } from './hooks.js';
 import { Icon } from './icon.js';
 
 interface Look {

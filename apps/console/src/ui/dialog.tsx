@@ -3,8 +3,8 @@ import './overlay.css';
 import type { ComponentChildren, TargetedMouseEvent } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
+import { classes } from '../lib/utils.js';
 import { Button } from './button.js';
-import { classes } from './format.js';
 import * as icons from './icons.js';
 
 interface ModalProps {

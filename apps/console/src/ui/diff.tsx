@@ -6,9 +6,9 @@ import type { Line } from '@aepkit/preview/lines';
 import { type ComponentChildren, Fragment } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 
-import type { Token } from '../markdown/highlight.js';
-import { type Tokenize, useTokenizer } from '../markdown/syntax.js';
-import { splitPath } from './format.js';
+import { splitPath } from '../lib/format.js';
+import type { Token } from '../syntax/highlight.js';
+import { type Tokenize, useTokenizer } from '../syntax/syntax.js';
 import { MarkedText, OnCard } from './marked-text.js';
 import { Text } from './text.js';
 

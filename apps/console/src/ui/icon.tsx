@@ -1,6 +1,6 @@
 import { h, type VNode } from 'preact';
 
-import { classes } from './format.js';
+import { classes } from '../lib/utils.js';
 
 const drawn = new Map<string, readonly VNode[]>();
 

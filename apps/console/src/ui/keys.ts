@@ -3,7 +3,7 @@
 // - `data-list`: a list that's a single tab stop, apart from the controls of its current row.
 // - `data-keys`: a card or dialog in which Ctrl Enter presses the element with `data-primary`.
 import { preferences } from '../data/preferences.js';
-import { useListener } from './hooks.js';
+import { useListener } from '../lib/hooks.js';
 
 /** Actions by `KeyboardEvent.key`. The prefix `Mod+` means Ctrl, or ⌘ on a Mac. */
 export type Keys = Readonly<Record<string, (() => void) | undefined>>;

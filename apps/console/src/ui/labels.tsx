@@ -1,7 +1,7 @@
 // Labels for projects and agents, using the names and colors that the collector provides.
 import { agentName } from '../data/live.js';
 import { findProject } from '../data/projects.js';
-import { splitPath, visible } from './format.js';
+import { splitPath, visible } from '../lib/format.js';
 import { AgentMark } from './marks.js';
 
 export function projectName(path: string): string {

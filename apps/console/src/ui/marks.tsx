@@ -3,8 +3,8 @@ import { findListState, LIST_STATE_NAMES } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import type { VNode } from 'preact';
 
+import { classes } from '../lib/utils.js';
 import AGENT_MARKS from './agent-marks.json' with { type: 'json' };
-import { classes } from './format.js';
 
 export const STATE_NAMES = {
   ...LIST_STATE_NAMES,

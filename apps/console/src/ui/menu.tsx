@@ -3,9 +3,9 @@ import './overlay.css';
 import { type ComponentChildren, type ComponentProps, createContext } from 'preact';
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { useListener } from '../lib/hooks.js';
+import { clamp, classes } from '../lib/utils.js';
 import { Button } from './button.js';
-import { clamp, classes } from './format.js';
-import { useListener } from './hooks.js';
 import { Icon } from './icon.js';
 import * as icons from './icons.js';
 

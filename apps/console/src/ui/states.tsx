@@ -4,8 +4,8 @@ import { useErrorBoundary } from 'preact/hooks';
 
 import type { Loaded } from '../data/load.js';
 import { errorText } from '../data/source.js';
+import { classes } from '../lib/utils.js';
 import { Button } from './button.js';
-import { classes } from './format.js';
 import { Icon } from './icon.js';
 
 interface EmptyProps {

@@ -4,8 +4,8 @@ import { formatCount } from '@aepkit/utils';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
+import { visible } from '../lib/format.js';
 import { Button } from './button.js';
-import { visible } from './format.js';
 
 /** Page sizes for long output. Characters are capped too, since one line can be a megabyte long. */
 const FIRST_PAGE = { lines: 30, chars: 4000 };

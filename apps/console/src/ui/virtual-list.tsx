@@ -4,8 +4,8 @@ import './virtual-list.css';
 import type { ComponentChildren, RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { clamp } from './format.js';
-import { useLatest, useListener } from './hooks.js';
+import { useLatest, useListener } from '../lib/hooks.js';
+import { clamp } from '../lib/utils.js';
 
 /** Extra rows rendered on each side of the viewport, so that short scrolls don't re-render. */
 const OVERSCAN = 16;

@@ -2,7 +2,8 @@
 import type { Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
-import { classes, formatNumber } from './format.js';
+import { formatNumber } from '../lib/format.js';
+import { classes } from '../lib/utils.js';
 import { Icon } from './icon.js';
 import * as icons from './icons.js';
 

@@ -11,7 +11,7 @@ import { agents } from '../../src/data/live.js';
 import { CarryOn, Launcher, NewSessionButton } from '../../src/launch/entry.js';
 import { launches } from '../../src/launch/launches.js';
 import { HandoffBanner } from '../../src/launch/session-actions.js';
-import { address, go } from '../../src/shell/route.js';
+import { address, go } from '../../src/lib/route.js';
 import { buildAgent, buildSession, NOW } from './support/builders.js';
 import {
   alertText,

@@ -4,9 +4,9 @@ import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
 import { now } from '../../src/data/live.js';
-import { go } from '../../src/shell/route.js';
+import { go } from '../../src/lib/route.js';
+import { type RowLabel, settingHref, SETTINGS_TABS } from '../../src/shell/settings-tabs.js';
 import { Settings } from '../../src/views/settings/settings.js';
-import { type RowLabel, settingHref, SETTINGS_TABS } from '../../src/views/settings/tabs.js';
 import { settingStates } from '../../src/views/settings/values.js';
 import { buildSetting, NOW } from './support/builders.js';
 import {

@@ -5,7 +5,7 @@ import { screen, within } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
 import { now } from '../../src/data/live.js';
-import { isPhone } from '../../src/ui/hooks.js';
+import { isPhone } from '../../src/lib/hooks.js';
 import { RowActions } from '../../src/views/now/row-actions.js';
 import { PhaseLine } from '../../src/views/session/conversation/phase-line.js';
 import { Header } from '../../src/views/session/header.js';

@@ -1,5 +1,5 @@
 // Tool calls for the sample sessions. Paths are relative to the project.
-import type { Call } from '../script.js';
+import type { Call } from './script.js';
 
 export function read(...files: readonly string[]): Call[] {
   return files.map((file) => ({ tool: 'Read', input: { file_path: file }, seconds: 0.2 }));

@@ -1,7 +1,7 @@
 // A month of finished sessions, for Sessions, search and Insights.
-import { type Call, Script } from '../script.js';
 import { CLAUDE, CODEX, OPENCODE } from './agents.js';
 import { commit, edit, failing, grep, read, run, tests } from './calls.js';
+import { type Call, Script } from './script.js';
 
 /** Each project's slow command, its duration in seconds, and its recurring error. */
 const COMMANDS = {

@@ -1,5 +1,4 @@
 // The sessions on Now: two requests, three results, and two agents at work.
-import { Script } from '../script.js';
 import { CLAUDE, CODEX, OPENCODE } from './agents.js';
 import {
   commit,
@@ -13,6 +12,7 @@ import {
   tasks,
   tests,
 } from './calls.js';
+import { Script } from './script.js';
 
 export function createTodaysSessions(): Script[] {
   return [coupons(), replicas(), rounding(), links(), backfill(), rateLimit(), offline()];

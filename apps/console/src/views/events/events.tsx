@@ -10,20 +10,20 @@ import { useId, useRef, useState } from 'preact/hooks';
 import { aep } from '../../data/aep-command.js';
 import { minute } from '../../data/live.js';
 import { isPaired } from '../../data/source.js';
-import { CodeBlock } from '../../markdown/code-block.js';
-import { PageHeader } from '../../shell/page.js';
-import { IS_DEMO, readQuery, ROOT, setQuery } from '../../shell/route.js';
-import { Button, CopyButton } from '../../ui/button.js';
 import {
-  classes,
   formatDate,
   formatNumber,
   formatSeconds,
   sentence,
   startOfDay,
   visible,
-} from '../../ui/format.js';
-import { useInUse } from '../../ui/hooks.js';
+} from '../../lib/format.js';
+import { useInUse } from '../../lib/hooks.js';
+import { IS_DEMO, readQuery, ROOT, setQuery } from '../../lib/route.js';
+import { classes } from '../../lib/utils.js';
+import { CodeBlock } from '../../markdown/code-block.js';
+import { PageHeader } from '../../shell/page.js';
+import { Button, CopyButton } from '../../ui/button.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent } from '../../ui/labels.js';

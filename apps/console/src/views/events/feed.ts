@@ -6,8 +6,8 @@ import { useMemo } from 'preact/hooks';
 import { deletions, sessions } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { api } from '../../data/source.js';
-import { formatNumber } from '../../ui/format.js';
-import { useHeld } from '../../ui/hooks.js';
+import { formatNumber } from '../../lib/format.js';
+import { useHeld } from '../../lib/hooks.js';
 
 const MAX_ENTRIES = 1000;
 /** The initial load looks for this many matches among the last {@link MAX_SEARCHED} Events. */

@@ -2,8 +2,9 @@
 import { useState } from 'preact/hooks';
 
 import { minute } from '../../data/live.js';
-import { go } from '../../shell/route.js';
-import { clamp, classes, formatDate } from '../../ui/format.js';
+import { formatDate } from '../../lib/format.js';
+import { go } from '../../lib/route.js';
+import { clamp, classes } from '../../lib/utils.js';
 
 /** Longer periods are grouped into bars of one or more weeks. */
 const MAX_BARS = 92;

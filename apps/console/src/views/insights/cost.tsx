@@ -3,9 +3,10 @@ import type { Cost, CostFinding, Insights } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
 import { findProject } from '../../data/projects.js';
-import { readChoice, setQuery } from '../../shell/route.js';
+import { formatCost, visible } from '../../lib/format.js';
+import { readChoice, setQuery } from '../../lib/route.js';
+import { classes } from '../../lib/utils.js';
 import { Segmented } from '../../ui/button.js';
-import { classes, formatCost, visible } from '../../ui/format.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
 import { Chart } from './chart.js';

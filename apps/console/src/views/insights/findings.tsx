@@ -3,8 +3,6 @@ import type { FailureFinding, Insights } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
 import { minute } from '../../data/live.js';
-import { address, readQuery, sessionHref, setQuery } from '../../shell/route.js';
-import { Dialog } from '../../ui/dialog.js';
 import {
   formatAgo,
   formatCallDuration,
@@ -14,8 +12,9 @@ import {
   HOUR_MS,
   nameTool,
   visible,
-  withQuery,
-} from '../../ui/format.js';
+} from '../../lib/format.js';
+import { address, readQuery, sessionHref, setQuery, withQuery } from '../../lib/route.js';
+import { Dialog } from '../../ui/dialog.js';
 import { ProjectLabel, projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
 import { Section, Table, toSessions, useMoreRows } from './section.js';

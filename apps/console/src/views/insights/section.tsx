@@ -4,9 +4,9 @@ import type { ComponentChildren } from 'preact';
 import { useId } from 'preact/hooks';
 
 import { useLoad } from '../../data/load.js';
-import { readQuery, setQuery } from '../../shell/route.js';
+import { type QueryChanges, readQuery, setQuery, withQuery } from '../../lib/route.js';
+import { classes } from '../../lib/utils.js';
 import { Button } from '../../ui/button.js';
-import { classes, type QueryChanges, withQuery } from '../../ui/format.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { readFilter, ZONE } from '../sessions/filter.js';

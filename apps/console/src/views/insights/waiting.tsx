@@ -5,7 +5,6 @@ import { agentName, findOfflineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
-import { Button } from '../../ui/button.js';
 import {
   formatDuration,
   formatNumber,
@@ -13,7 +12,8 @@ import {
   MINUTE_MS,
   nameTool,
   visible,
-} from '../../ui/format.js';
+} from '../../lib/format.js';
+import { Button } from '../../ui/button.js';
 import { Agent } from '../../ui/labels.js';
 import { readFilter } from '../sessions/filter.js';
 import { ChangeDialog } from '../settings/change-dialog.js';

@@ -5,7 +5,7 @@ import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api, isPaired } from '../../data/source.js';
 import { NewSessionButton } from '../../launch/entry.js';
-import { go } from '../../shell/route.js';
+import { go } from '../../lib/route.js';
 import { Empty } from '../../ui/states.js';
 
 /** A newcomer may have sent a few Events by hand before opening the page. */

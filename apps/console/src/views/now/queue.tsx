@@ -5,11 +5,12 @@ import { shortenPaths } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { connection, now, type SessionRequest, sessions } from '../../data/live.js';
+import { formatAge, visible } from '../../lib/format.js';
+import { isPhone } from '../../lib/hooks.js';
+import { classes } from '../../lib/utils.js';
 import { reviewWanted, type Slot } from '../../requests/queue-state.js';
 import { describeDeadline, describeWant } from '../../requests/wording.js';
 import { Button } from '../../ui/button.js';
-import { classes, formatAge, visible } from '../../ui/format.js';
-import { isPhone } from '../../ui/hooks.js';
 import { lazy } from '../../ui/lazy.js';
 import { toPlainLine } from '../../ui/text.js';
 import { Row } from './session-row.js';

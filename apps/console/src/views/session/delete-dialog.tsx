@@ -2,11 +2,11 @@ import type { Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
 import { api } from '../../data/source.js';
+import { visible } from '../../lib/format.js';
 import { useAction } from '../../ui/action.js';
 import { announce } from '../../ui/announce.js';
 import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
-import { visible } from '../../ui/format.js';
 
 interface DeleteDialogProps {
   readonly sessions: readonly Session[];

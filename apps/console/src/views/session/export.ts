@@ -1,7 +1,7 @@
 import type { Session } from '@aepkit/api';
 
 import { api } from '../../data/source.js';
-import { download } from '../../ui/clipboard.js';
+import { download } from '../../lib/clipboard.js';
 
 export async function fetchMarkdown({ sessionId }: Session): Promise<string> {
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });

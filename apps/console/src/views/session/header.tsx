@@ -10,8 +10,11 @@ import {
   ResumeButton,
   useCarryOn,
 } from '../../launch/session-actions.js';
+import { copy } from '../../lib/clipboard.js';
+import { visible } from '../../lib/format.js';
+import { isNarrow, isPhone, useFlash } from '../../lib/hooks.js';
+import { goBack, withQuery } from '../../lib/route.js';
 import { usePageTitle } from '../../shell/page.js';
-import { goBack } from '../../shell/route.js';
 import { StopDialog } from '../../steering/stop-dialog.js';
 import { useTerminal } from '../../steering/terminal.js';
 import {
@@ -23,19 +26,16 @@ import {
 import { takeFocus, useAction, withValues } from '../../ui/action.js';
 import { announce } from '../../ui/announce.js';
 import { Button, Key } from '../../ui/button.js';
-import { copy } from '../../ui/clipboard.js';
 import { Dialog } from '../../ui/dialog.js';
-import { visible, withQuery } from '../../ui/format.js';
-import { isNarrow, isPhone, useFlash } from '../../ui/hooks.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { useKeys } from '../../ui/keys.js';
 import { ProjectLabel } from '../../ui/labels.js';
 import { Menu, MenuItem } from '../../ui/menu.js';
 import { DeleteDialog } from './delete-dialog.js';
-import { Details } from './details.js';
 import { exportAsHtml, fetchMarkdown } from './export.js';
-import type { TabProps } from './shared.js';
+import { Details } from './shared/details.js';
+import type { TabProps } from './shared/tab.js';
 
 type DialogName = 'stop' | 'rename' | 'delete' | 'details';
 type Terminal = ReturnType<typeof useTerminal>;

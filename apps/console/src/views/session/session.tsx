@@ -8,8 +8,8 @@ import { deletions, isOtherProgram, isPlain, now, sessions } from '../../data/li
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
 import { HandoffBanner } from '../../launch/session-actions.js';
+import { go, readQuery, sessionHref } from '../../lib/route.js';
 import { PageHeader, Tabs } from '../../shell/page.js';
-import { go, readQuery, sessionHref } from '../../shell/route.js';
 import { LinkButton } from '../../ui/button.js';
 import { useKeys } from '../../ui/keys.js';
 import { lazy } from '../../ui/lazy.js';

@@ -3,8 +3,8 @@ import type { SessionFilter } from '@aepkit/api';
 import { LIST_STATES } from '@aepkit/api/client';
 
 import { minute } from '../../data/live.js';
-import { address, readNumber, readQuery } from '../../shell/route.js';
-import { startOfDay } from '../../ui/format.js';
+import { startOfDay } from '../../lib/format.js';
+import { address, readNumber, readQuery } from '../../lib/route.js';
 
 export const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 

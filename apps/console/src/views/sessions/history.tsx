@@ -8,24 +8,17 @@ import { minute, sessions as liveSessions } from '../../data/live.js';
 import { usePages } from '../../data/pages.js';
 import { findProject } from '../../data/projects.js';
 import { api, isPaired } from '../../data/source.js';
-import { address, readChoice, setQuery } from '../../shell/route.js';
+import { formatCost, formatDate, formatNumber, startOfDay, visible } from '../../lib/format.js';
+import { isNarrow, useInUse } from '../../lib/hooks.js';
+import { address, readChoice, setQuery, withQuery } from '../../lib/route.js';
+import { settingHref } from '../../shell/settings-tabs.js';
 import { Button, LinkButton } from '../../ui/button.js';
-import {
-  formatCost,
-  formatDate,
-  formatNumber,
-  startOfDay,
-  visible,
-  withQuery,
-} from '../../ui/format.js';
-import { isNarrow, useInUse } from '../../ui/hooks.js';
 import { ProjectLabel } from '../../ui/labels.js';
 import { Await, Empty, Failure } from '../../ui/states.js';
 import { VirtualList } from '../../ui/virtual-list.js';
-import { settingHref } from '../settings/tabs.js';
 import { isFiltered, NO_FILTERS, readList } from './filter.js';
 import { findColumns, Line } from './line.js';
-import { usePlace } from './place.js';
+import { usePlace } from './scroll-restoration.js';
 import type { Selection } from './selection.js';
 
 const PAGE_SESSIONS = 200;

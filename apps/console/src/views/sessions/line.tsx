@@ -4,8 +4,8 @@ import type { ComponentChildren } from 'preact';
 
 import { minute } from '../../data/live.js';
 import { team } from '../../data/senders.js';
-import { sessionHref } from '../../shell/route.js';
-import { formatClock, formatCost, formatWhen, visible } from '../../ui/format.js';
+import { formatClock, formatCost, formatWhen, visible } from '../../lib/format.js';
+import { sessionHref } from '../../lib/route.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';

@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { findOfflineReason } from '../../data/live.js';
 import { preferences } from '../../data/preferences.js';
 import { isPaired } from '../../data/source.js';
-import { address } from '../../shell/route.js';
+import { address } from '../../lib/route.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';

@@ -4,11 +4,11 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 
 import { findOfflineReason } from '../../data/live.js';
-import { readQuery } from '../../shell/route.js';
+import { useFlash } from '../../lib/hooks.js';
+import { readQuery } from '../../lib/route.js';
+import { classes } from '../../lib/utils.js';
 import { useAction } from '../../ui/action.js';
 import { Segmented } from '../../ui/button.js';
-import { classes } from '../../ui/format.js';
-import { useFlash } from '../../ui/hooks.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { findSetting, saveSettings } from './values.js';

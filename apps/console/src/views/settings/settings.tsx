@@ -4,9 +4,10 @@ import './settings.css';
 import { aep } from '../../data/aep-command.js';
 import { useResource } from '../../data/load.js';
 import { asErrorResponse, isPaired } from '../../data/source.js';
+import { useListener } from '../../lib/hooks.js';
+import { readQuery } from '../../lib/route.js';
 import { PageHeader, Tabs } from '../../shell/page.js';
-import { readQuery } from '../../shell/route.js';
-import { useListener } from '../../ui/hooks.js';
+import { SETTINGS_TABS } from '../../shell/settings-tabs.js';
 import { Await, Empty } from '../../ui/states.js';
 import { Agents } from './agents.js';
 import { Devices } from './devices.js';
@@ -14,7 +15,6 @@ import { Appearance, General } from './general.js';
 import { BrowserNotifications, Notifications } from './notifications.js';
 import { Privacy } from './privacy.js';
 import { Card, SettingField, SettingSwitch } from './rows.js';
-import { SETTINGS_TABS } from './tabs.js';
 import { loadSettings } from './values.js';
 
 /** Each tab has a part for the collector's owner, and some have one for any browser. */

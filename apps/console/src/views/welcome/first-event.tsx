@@ -3,7 +3,7 @@ import { firstEventCommand } from '@aepkit/api/client';
 import { sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { changePreferences } from '../../data/preferences.js';
-import { ROOT, sessionHref } from '../../shell/route.js';
+import { ROOT, sessionHref } from '../../lib/route.js';
 import { CopyButton, LinkButton } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
 import { StateMark } from '../../ui/marks.js';

@@ -4,9 +4,9 @@ import { useEffect } from 'preact/hooks';
 
 import { sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
+import { sentence } from '../../lib/format.js';
 import { extraBanner } from '../../shell/banners.js';
 import { Button } from '../../ui/button.js';
-import { sentence } from '../../ui/format.js';
 import * as icons from '../../ui/icons.js';
 import { Banner } from '../../ui/states.js';
 

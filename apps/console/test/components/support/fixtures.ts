@@ -10,7 +10,7 @@ import { test, vi } from 'vitest';
 
 import * as live from '../../../src/data/live.js';
 import { setSource, type Source } from '../../../src/data/source.js';
-import { isPhone } from '../../../src/ui/hooks.js';
+import { isPhone } from '../../../src/lib/hooks.js';
 import { settingStates } from '../../../src/views/settings/values.js';
 import { buildAgent, NOW } from './builders.js';
 

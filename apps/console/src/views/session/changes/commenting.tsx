@@ -5,10 +5,10 @@ import type { Line } from '@aepkit/preview/lines';
 import type { TargetedKeyboardEvent, TargetedMouseEvent, TargetedPointerEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { visible } from '../../../lib/format.js';
+import { isTouch } from '../../../lib/hooks.js';
 import { Button } from '../../../ui/button.js';
 import { Diff } from '../../../ui/diff.js';
-import { visible } from '../../../ui/format.js';
-import { isTouch } from '../../../ui/hooks.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
 import { type Comment, describeLines, formatQuote, type Place, quoteLines } from './comment.js';

@@ -3,8 +3,8 @@ import type { Session } from '@aepkit/api';
 import { ignoreErrors } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 
-import { ROOT } from '../../../shell/route.js';
-import { randomId } from '../../../ui/format.js';
+import { ROOT } from '../../../lib/route.js';
+import { randomId } from '../../../lib/utils.js';
 import type { Comment, Quote } from './comment.js';
 
 interface Review {

@@ -4,16 +4,16 @@ import { countMissingLines } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
+import { FileDiffs, FileTitle, toLines } from '../../../content/changes.js';
 import { useResource } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
+import { visible } from '../../../lib/format.js';
 import { Button, CopyButton } from '../../../ui/button.js';
-import { visible } from '../../../ui/format.js';
 import * as icons from '../../../ui/icons.js';
 import { Failure } from '../../../ui/states.js';
 import { findPlace } from './comment.js';
 import { CommentBox, CommentedDiff } from './commenting.js';
 import type { OpenDraft } from './draft.js';
-import { FileDiffs, FileTitle, toLines } from './parts.js';
 
 /** Longer diffs start out collapsed, as do lockfiles. */
 const FOLD_LINES = 400;

@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks';
 
 import { type Loaded, useResource } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
-import { readNumber, readQuery, setQuery } from '../../../shell/route.js';
+import { readNumber, readQuery, setQuery } from '../../../lib/route.js';
 import { announce } from '../../../ui/announce.js';
 import type { Scope } from './file.js';
 

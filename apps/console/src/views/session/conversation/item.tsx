@@ -5,16 +5,6 @@ import { formatCount } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
-import { now, openRequests } from '../../../data/live.js';
-import { useLoad } from '../../../data/load.js';
-import { Markdown } from '../../../markdown/markdown.js';
-import { describeApprover } from '../../../requests/wording.js';
-import { sessionHref } from '../../../shell/route.js';
-import { Button, LinkButton } from '../../../ui/button.js';
-import { formatDuration } from '../../../ui/format.js';
-import { Await, Failure } from '../../../ui/states.js';
-import { More, sizeAfter, truncate } from '../../../ui/text.js';
-import { CallDetails } from '../call-details.js';
 import {
   CallLine,
   FoldLine,
@@ -23,7 +13,17 @@ import {
   StepError,
   type StepItem,
   StepLine,
-} from './parts.js';
+} from '../../../content/conversation.js';
+import { now, openRequests } from '../../../data/live.js';
+import { useLoad } from '../../../data/load.js';
+import { formatDuration } from '../../../lib/format.js';
+import { sessionHref } from '../../../lib/route.js';
+import { Markdown } from '../../../markdown/markdown.js';
+import { describeApprover } from '../../../requests/wording.js';
+import { Button, LinkButton } from '../../../ui/button.js';
+import { Await, Failure } from '../../../ui/states.js';
+import { More, sizeAfter, truncate } from '../../../ui/text.js';
+import { CallDetails } from '../shared/call-details.js';
 import { CONVERSATION, FIRST_CHARS, type Window } from './window.js';
 
 const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };

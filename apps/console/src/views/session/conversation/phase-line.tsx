@@ -3,9 +3,9 @@ import type { Abilities, Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
 import { now } from '../../../data/live.js';
+import { formatDuration, visible } from '../../../lib/format.js';
 import { isOverdue, useSteering } from '../../../steering/use-steering.js';
 import { Button } from '../../../ui/button.js';
-import { formatDuration, visible } from '../../../ui/format.js';
 import { StateMark } from '../../../ui/marks.js';
 
 /** Shows that a turn is still running, since a model can think for minutes without any output. */

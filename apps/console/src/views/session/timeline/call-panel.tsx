@@ -2,14 +2,14 @@
 import type { Call, Session } from '@aepkit/api';
 
 import { useLoad } from '../../../data/load.js';
-import { ROOT, sessionHref, setQuery } from '../../../shell/route.js';
+import { formatCallDuration, formatSeconds, nameTool } from '../../../lib/format.js';
+import { isNarrow } from '../../../lib/hooks.js';
+import { ROOT, sessionHref, setQuery } from '../../../lib/route.js';
 import { Button, CopyButton, LinkButton } from '../../../ui/button.js';
 import { Dialog } from '../../../ui/dialog.js';
-import { formatCallDuration, formatSeconds, nameTool } from '../../../ui/format.js';
-import { isNarrow } from '../../../ui/hooks.js';
 import * as icons from '../../../ui/icons.js';
 import { Await } from '../../../ui/states.js';
-import { CallDetails } from '../call-details.js';
+import { CallDetails } from '../shared/call-details.js';
 import { callHref } from './row.js';
 
 const CALLS = 'GET /api/sessions/{sessionId}/calls';

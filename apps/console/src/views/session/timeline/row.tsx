@@ -4,23 +4,22 @@ import type { Call, Request, TurnRow } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import type { Signal } from '@preact/signals';
 
+import { CallWords, Decision } from '../../../content/conversation.js';
 import { now } from '../../../data/live.js';
-import { describeApprover } from '../../../requests/wording.js';
-import { readNumber, readQuery, sessionHref } from '../../../shell/route.js';
 import {
-  clamp,
-  classes,
   formatCallDuration,
   formatDuration,
   formatSeconds,
   nameTool,
   splitPath,
   visible,
-} from '../../../ui/format.js';
+} from '../../../lib/format.js';
+import { readNumber, readQuery, sessionHref } from '../../../lib/route.js';
+import { clamp, classes } from '../../../lib/utils.js';
+import { describeApprover } from '../../../requests/wording.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
 import { toPlainLine } from '../../../ui/text.js';
-import { CallWords, Decision } from '../conversation/parts.js';
 import type { Span } from './strip.js';
 
 interface RowProps<Kind = TurnRow['kind']> {

@@ -4,7 +4,7 @@ import type { Input } from '@aepkit/api/client';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
 import { api } from '../../../data/source.js';
-import { useLatest } from '../../../ui/hooks.js';
+import { useLatest } from '../../../lib/hooks.js';
 
 const ROUTE = 'GET /api/sessions/{sessionId}/turns/{turn}/rows';
 const PAGE_ROWS = 200;

@@ -5,8 +5,9 @@ import type { TargetedPointerEvent } from 'preact';
 
 import { minute } from '../../../data/live.js';
 import { useLoad } from '../../../data/load.js';
-import { clamp, formatCalls, formatDuration, formatWhen } from '../../../ui/format.js';
-import { isPhone } from '../../../ui/hooks.js';
+import { formatCalls, formatDuration, formatWhen } from '../../../lib/format.js';
+import { isPhone } from '../../../lib/hooks.js';
+import { clamp } from '../../../lib/utils.js';
 
 export type Span = readonly [from: number, to: number];
 

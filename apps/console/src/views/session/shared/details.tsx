@@ -3,19 +3,20 @@ import { GUESS_NOTE, nameModel, NEARLY_FULL_PERCENT, roundPercent } from '@aepki
 import type { ChangedFiles, Session, Todo } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
-import { findGauges } from '../../data/limits.js';
-import { agentName, agents, minute } from '../../data/live.js';
-import { useLoad } from '../../data/load.js';
-import { team } from '../../data/senders.js';
-import { sessionHref } from '../../shell/route.js';
-import { classes, formatCost, formatWhen, visible } from '../../ui/format.js';
-import { Icon } from '../../ui/icon.js';
-import * as icons from '../../ui/icons.js';
-import { Agent } from '../../ui/labels.js';
-import { findState, findTone, Meter, STATE_NAMES, StateMark } from '../../ui/marks.js';
-import { Text, toPlainLine } from '../../ui/text.js';
-import { LineCounts, TestResult } from '../../ui/work.js';
-import type { TabProps } from './shared.js';
+import { findGauges } from '../../../data/limits.js';
+import { agentName, agents, minute } from '../../../data/live.js';
+import { useLoad } from '../../../data/load.js';
+import { team } from '../../../data/senders.js';
+import { formatCost, formatWhen, visible } from '../../../lib/format.js';
+import { sessionHref } from '../../../lib/route.js';
+import { classes } from '../../../lib/utils.js';
+import { Icon } from '../../../ui/icon.js';
+import * as icons from '../../../ui/icons.js';
+import { Agent } from '../../../ui/labels.js';
+import { findState, findTone, Meter, STATE_NAMES, StateMark } from '../../../ui/marks.js';
+import { Text, toPlainLine } from '../../../ui/text.js';
+import { LineCounts, TestResult } from '../../../ui/work.js';
+import type { TabProps } from './tab.js';
 
 const MAX_FILES = 12;
 const TASKS_RELOAD_MS = 2000;

@@ -7,11 +7,11 @@ import { hunksToLines, type Line } from '@aepkit/preview/lines';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { Diff, FilePath } from '../../../ui/diff.js';
-import { formatClock, visible } from '../../../ui/format.js';
-import { Address } from '../../../ui/marked-text.js';
-import { toPlainLine } from '../../../ui/text.js';
-import { LineCounts } from '../../../ui/work.js';
+import { formatClock, visible } from '../lib/format.js';
+import { Diff, FilePath } from '../ui/diff.js';
+import { Address } from '../ui/marked-text.js';
+import { toPlainLine } from '../ui/text.js';
+import { LineCounts } from '../ui/work.js';
 
 const TAGS = { added: 'New', deleted: 'Deleted', renamed: 'Renamed', modified: undefined };
 const SHORT_HASH = 7;

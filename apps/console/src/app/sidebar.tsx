@@ -2,16 +2,17 @@
 import { openRequests } from '../data/live.js';
 import { projects } from '../data/projects.js';
 import { team } from '../data/senders.js';
+import { useHeld, useInUse } from '../lib/hooks.js';
+import { withQuery } from '../lib/route.js';
+import { classes } from '../lib/utils.js';
+import { Limits } from '../shell/limits.js';
+import { Logo } from '../shell/logo.js';
+import { showOverlay } from '../shell/overlays.js';
 import { Key } from '../ui/button.js';
-import { classes, withQuery } from '../ui/format.js';
-import { useHeld, useInUse } from '../ui/hooks.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
 import { MOD } from '../ui/keys.js';
 import { ProjectLabel } from '../ui/labels.js';
-import { Limits } from './limits.js';
-import { Logo } from './logo.js';
-import { showOverlay } from './overlays.js';
 import { type Section, SECTIONS } from './sections.js';
 
 const MAX_PROJECTS = 6;

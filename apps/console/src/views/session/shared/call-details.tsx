@@ -4,13 +4,13 @@ import { countMissingLines } from '@aepkit/api/client';
 import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { useLoad } from '../../data/load.js';
-import { Button, CopyButton } from '../../ui/button.js';
-import { FilePath } from '../../ui/diff.js';
-import { Await } from '../../ui/states.js';
-import { Output } from '../../ui/text.js';
-import { LineCounts } from '../../ui/work.js';
-import { FileDiff } from './changes/parts.js';
+import { FileDiff } from '../../../content/changes.js';
+import { useLoad } from '../../../data/load.js';
+import { Button, CopyButton } from '../../../ui/button.js';
+import { FilePath } from '../../../ui/diff.js';
+import { Await } from '../../../ui/states.js';
+import { Output } from '../../../ui/text.js';
+import { LineCounts } from '../../../ui/work.js';
 
 const FIRST_LINES = 200;
 /** The largest values that the routes accept. */

@@ -3,14 +3,14 @@
 import { isTrusted } from '@aepkit/access/principal';
 import { effect, untracked } from '@preact/signals';
 
-import { hasLoaded, type SessionRequest, openRequests, sessions } from '../data/live.js';
+import { hasLoaded, openRequests, type SessionRequest, sessions } from '../data/live.js';
 import { preferences } from '../data/preferences.js';
+import { visible } from '../lib/format.js';
+import { go } from '../lib/route.js';
 import { describeWant } from '../requests/wording.js';
+import { pageTitle } from '../shell/page.js';
 import { announce } from '../ui/announce.js';
-import { visible } from '../ui/format.js';
 import { projectName } from '../ui/labels.js';
-import { pageTitle } from './page.js';
-import { go } from './route.js';
 
 /** The minimum interval between screen reader announcements. */
 const MIN_SPEECH_MS = 5000;

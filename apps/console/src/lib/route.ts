@@ -1,8 +1,6 @@
 // The URL is the page's state: which view is open, and what's selected in it.
 import { signal } from '@preact/signals';
 
-import { type QueryChanges, withQuery } from '../ui/format.js';
-
 /**
  * The page's base URL, with a trailing slash. It can include a path behind a proxy, so links are
  * always relative to it: `sessions`, `s/1`, `./`.
@@ -83,4 +81,20 @@ export function followLinks(): void {
     event.preventDefault();
     go(href, { replace: link.dataset.replace !== undefined });
   });
+}
+
+type QueryValue = string | number | null | undefined;
+/** New values for query parameters. An empty value removes one, and a list repeats it. */
+export type QueryChanges = Readonly<Record<string, QueryValue | readonly QueryValue[]>>;
+
+export function withQuery(path: string, changes: QueryChanges): string {
+  // `URL` needs an origin, but only its query is used.
+  const url = new URL(path, 'http://page/');
+  for (const [name, values] of Object.entries(changes)) {
+    url.searchParams.delete(name);
+    for (const value of [values].flat()) {
+      if ((value ?? '') !== '') url.searchParams.append(name, String(value));
+    }
+  }
+  return path.replace(/\?.*/, '') + url.search;
 }

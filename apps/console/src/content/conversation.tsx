@@ -14,13 +14,13 @@ import {
   formatDuration,
   nameTool,
   visible,
-} from '../../../ui/format.js';
-import { Icon } from '../../../ui/icon.js';
-import * as icons from '../../../ui/icons.js';
-import { Address } from '../../../ui/marked-text.js';
-import { StateMark } from '../../../ui/marks.js';
-import { Text, toPlainLine } from '../../../ui/text.js';
-import { LineCounts, TestResult } from '../../../ui/work.js';
+} from '../lib/format.js';
+import { Icon } from '../ui/icon.js';
+import * as icons from '../ui/icons.js';
+import { Address } from '../ui/marked-text.js';
+import { StateMark } from '../ui/marks.js';
+import { Text, toPlainLine } from '../ui/text.js';
+import { LineCounts, TestResult } from '../ui/work.js';
 
 type Item<Kind extends ConversationItem['kind']> = Extract<ConversationItem, { kind: Kind }>;
 

@@ -1,5 +1,5 @@
 // The tabs of Settings, and the rows that the palette and links can lead to.
-import { withQuery } from '../../ui/format.js';
+import { withQuery } from '../lib/route.js';
 
 /** `rows` maps each row's label to extra search keywords. */
 export const SETTINGS_TABS = [

@@ -8,13 +8,13 @@ import { followProjects } from '../data/projects.js';
 import { loadTeam } from '../data/senders.js';
 import { setSource, type Source } from '../data/source.js';
 import { followChanges } from '../data/stream.js';
+import { address, followLinks, go, goBack } from '../lib/route.js';
 import { reviewOldest } from '../requests/queue-state.js';
+import { showOverlay } from '../shell/overlays.js';
 import { listenForKeys } from '../ui/keys.js';
 import { Boundary } from '../ui/states.js';
 import { App } from './app.js';
 import { announceRequests } from './notify.js';
-import { showOverlay } from './overlays.js';
-import { address, followLinks, go, goBack } from './route.js';
 import { SECTIONS } from './sections.js';
 
 /** Renders the page immediately, and starts loading data once the source is ready. */

@@ -5,7 +5,7 @@ import { type VendorData, type VendorName, vendorType } from '@aepkit/activity';
 import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { Preview } from '@aepkit/preview';
 
-import { MINUTE_MS } from '../ui/format.js';
+import { MINUTE_MS } from '../../lib/format.js';
 
 export interface Setting {
   readonly agent: string;

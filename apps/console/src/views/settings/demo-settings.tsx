@@ -1,9 +1,9 @@
 // The demo has no collector to configure, so it only offers the browser preferences.
-import '../views/settings/settings.css';
+import './settings.css';
 
-import { PageHeader } from '../shell/page.js';
-import { Empty } from '../ui/states.js';
-import { Appearance } from '../views/settings/general.js';
+import { PageHeader } from '../../shell/page.js';
+import { Empty } from '../../ui/states.js';
+import { Appearance } from './general.js';
 
 export function Settings() {
   return (

@@ -45,33 +45,3 @@ export function splitPath(path: string): { readonly folder: string; readonly bas
   const end = Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1;
   return { folder: path.slice(0, end), base: path.slice(end) };
 }
-
-/** Joins the class names that apply. */
-export function classes(...names: (string | false | undefined)[]): string {
-  return names.filter(Boolean).join(' ');
-}
-
-/** Avoids `crypto.randomUUID`, which is only available in secure contexts. */
-export function randomId(): string {
-  return crypto.getRandomValues(new Uint32Array(4)).join('-');
-}
-
-export function clamp(value: number, min: number, max: number): number {
-  return Math.max(min, Math.min(max, value));
-}
-
-type QueryValue = string | number | null | undefined;
-/** New values for query parameters. An empty value removes one, and a list repeats it. */
-export type QueryChanges = Readonly<Record<string, QueryValue | readonly QueryValue[]>>;
-
-export function withQuery(path: string, changes: QueryChanges): string {
-  // `URL` needs an origin, but only its query is used.
-  const url = new URL(path, 'http://page/');
-  for (const [name, values] of Object.entries(changes)) {
-    url.searchParams.delete(name);
-    for (const value of [values].flat()) {
-      if ((value ?? '') !== '') url.searchParams.append(name, String(value));
-    }
-  }
-  return path.replace(/\?.*/, '') + url.search;
-}

@@ -2,17 +2,17 @@
 import type { ChangedFiles, Conversation, Session, Turn } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
-import { aep } from '../../data/aep-command.js';
-import { openRequests } from '../../data/live.js';
-import type { Loaded } from '../../data/load.js';
-import { ReplyBox } from '../../reply/reply-box.js';
-import { describeWant } from '../../requests/wording.js';
-import { go, sessionHref } from '../../shell/route.js';
-import { Button, LinkButton } from '../../ui/button.js';
-import * as icons from '../../ui/icons.js';
-import { useKeys } from '../../ui/keys.js';
-import { StateMark } from '../../ui/marks.js';
-import { Empty } from '../../ui/states.js';
+import { aep } from '../../../data/aep-command.js';
+import { openRequests } from '../../../data/live.js';
+import type { Loaded } from '../../../data/load.js';
+import { go, sessionHref } from '../../../lib/route.js';
+import { ReplyBox } from '../../../reply/reply-box.js';
+import { describeWant } from '../../../requests/wording.js';
+import { Button, LinkButton } from '../../../ui/button.js';
+import * as icons from '../../../ui/icons.js';
+import { useKeys } from '../../../ui/keys.js';
+import { StateMark } from '../../../ui/marks.js';
+import { Empty } from '../../../ui/states.js';
 
 export interface TabProps {
   /** A new object means that the session has changed. */

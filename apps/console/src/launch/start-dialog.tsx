@@ -10,15 +10,15 @@ import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { launchOptions, showLaunchDialog } from '../data/launch.js';
 import { limits } from '../data/limits.js';
 import { agentName, findOfflineReason, minute } from '../data/live.js';
-import { go, sessionHref } from '../shell/route.js';
+import { sentence, visible } from '../lib/format.js';
+import { isTouch, useListener } from '../lib/hooks.js';
+import { go, sessionHref } from '../lib/route.js';
+import { settingHref } from '../shell/settings-tabs.js';
 import { announce } from '../ui/announce.js';
 import { Button, CopyButton, Key } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { sentence, visible } from '../ui/format.js';
-import { isTouch, useListener } from '../ui/hooks.js';
 import { MOD } from '../ui/keys.js';
 import { Agent, ProjectLabel } from '../ui/labels.js';
-import { settingHref } from '../views/settings/tabs.js';
 import type { Starter } from './launches.js';
 
 /** Each dialog's text, kept so that closing it by accident doesn't lose anything. */

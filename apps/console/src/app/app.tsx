@@ -1,5 +1,5 @@
 // The root component, which renders the shell and routes to the current view.
-import './shell.css';
+import '../shell/shell.css';
 
 import type { ComponentType } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -7,13 +7,13 @@ import { useEffect, useRef } from 'preact/hooks';
 import { isCodeWaiting } from '../data/browser-key.js';
 import { needsPairing } from '../data/live.js';
 import { Launcher } from '../launch/entry.js';
+import { address, IS_DEMO } from '../lib/route.js';
+import { Banners } from '../shell/banners.js';
+import { overlay, showOverlay } from '../shell/overlays.js';
 import { announcement } from '../ui/announce.js';
 import { lazy } from '../ui/lazy.js';
 import { Boundary } from '../ui/states.js';
 import { Now } from '../views/now/now.js';
-import { Banners } from './banners.js';
-import { overlay, showOverlay } from './overlays.js';
-import { address, IS_DEMO } from './route.js';
 import { type Section, SECTIONS } from './sections.js';
 import { Sidebar } from './sidebar.js';
 
@@ -25,7 +25,7 @@ const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
   '/inspect': lazy(async () => (await import('../views/events/events.js')).Events),
   '/settings': lazy(async () =>
     IS_DEMO
-      ? (await import('../demo/settings.js')).Settings
+      ? (await import('../views/settings/demo-settings.js')).Settings
       : (await import('../views/settings/settings.js')).Settings,
   ),
 };

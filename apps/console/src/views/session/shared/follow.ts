@@ -2,7 +2,7 @@
 import type { RefObject } from 'preact';
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { useListener } from '../../ui/hooks.js';
+import { useListener } from '../../../lib/hooks.js';
 
 /** The tolerance for being scrolled to the end. */
 const END_PX = 8;
