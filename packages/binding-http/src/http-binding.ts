@@ -17,28 +17,31 @@ import { bodyShape, type RequestView, requestView } from './request.js';
 import { corsHeaders, errorResponse, preflightHeaders } from './response.js';
 
 /**
- * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with
- * `/` or be a full URL, because the document is served at two paths: `/events` and
- * `/.well-known/aep`. A relative reference would mean a different URL at each.
+ * The routes listed in the discovery document (AEP-0003 §3.4). Each must be an absolute path or a
+ * full URL: the document is served at both `/events` and `/.well-known/aep`, where a relative
+ * reference would resolve differently.
  */
 export interface HttpEndpoints {
-  /** Default `/events`. With a path prefix: `/prefix/events`. */
+  /**
+   * Include the prefix, if you mount the binding under one.
+   * @defaultValue '/events'
+   */
   readonly events?: string;
-  /** Default: not in the document. */
+  /** Left out of the document unless set. */
   readonly stream?: string;
-  /** Default: not in the document. */
+  /** Left out of the document unless set. */
   readonly socket?: string;
 }
 
-/** Options of {@link httpBinding}. `Infinity` means no limit. */
+/** Set a limit to `Infinity` to disable it. */
 export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBounds> {
   /** Receives the Events, and describes the endpoint in the discovery document. */
   readonly hub: Pick<Hub, 'ingest' | 'info'>;
   /** Decides who may emit, whether discovery is public, and which origins get CORS headers. */
   readonly access: Pick<Access, 'admit' | 'checkOrigin' | 'checkDiscovery' | 'crossOrigin'>;
   /**
-   * The endpoint's other routes, for the discovery document. If they change or include further
-   * bindings, pass a function that returns all of them. It receives the request path.
+   * The routes to list in the discovery document. If they change or include other bindings, pass a
+   * function that takes the request path and returns all of them.
    */
   readonly endpoints?: HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>);
   /**
@@ -47,10 +50,6 @@ export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBoun
   readonly onRejection?: (rejection: HttpRejection) => void;
 }
 
-/**
- * Fills in the defaults. Throws RangeError for an invalid number and TypeError for other invalid
- * options.
- */
 export function resolveOptions(options: HttpBindingOptions): Required<HttpBindingOptions> {
   const limits = resolveLimits(options, EVENT_LIMITS);
   const { hub, access, endpoints = {}, onRejection = () => undefined } = options;
@@ -84,8 +83,9 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  * prefix, set the full paths in `endpoints`.
  *
  * A POST is checked for host and origin, the `emit` scope, version, content type, size, content and
- * its token's restrictions, in that order, and is accepted atomically. Throws RangeError or
- * TypeError for invalid options.
+ * its token's restrictions, in that order, and is accepted atomically.
+ *
+ * @throws RangeError or TypeError if an option is invalid
  * @example
  * ```ts
  * serve({ fetch: httpBinding({ hub, access }).fetch, port: 4319, hostname: '127.0.0.1' });
@@ -94,7 +94,7 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
 export function httpBinding(options: HttpBindingOptions): Hono {
   const resolved = resolveOptions(options);
   const settings = { ...resolved, readBody: sharedBodyReader(resolved) };
-  // Use one handler per path, because Hono calls a single handler directly, which is faster.
+  // Hono has a fast path for routes with a single handler.
   const app = new Hono();
   app.all('/events', (c) => respond(requestView(c), 'events', settings));
   app.all('/.well-known/aep', (c) => respond(requestView(c), 'discovery', settings));
@@ -112,7 +112,7 @@ async function respond(
   const { method, info } = request;
   const origin = request.header('origin') === undefined ? undefined : access.crossOrigin(info);
   const cors = corsHeaders(origin);
-  // `GET /events` asks for the discovery document, too.
+  // `GET /events` also serves the discovery document.
   const isDiscovery = method === 'GET' || method === 'HEAD';
 
   try {
@@ -148,7 +148,7 @@ async function respond(
   }
 }
 
-/** Checks a POST and passes its Events to the hub. Resolves with their number after the commit. */
+/** Validates a POST and ingests its Events. Resolves with their count once they're committed. */
 function ingest(request: RequestView, settings: Settings): Promise<number> {
   const { hub, access, maxEventBytes, maxBodyBytes, readBody } = settings;
   const principal = access.admit(request.info, 'emit', { queryToken: false });
@@ -171,8 +171,8 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
 }
 
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
-  // The status is 426, which usually has an Upgrade header. Leave that out: HTTP/2 forbids it, and
-  // a client behind a proxy would lose the response.
+  // A 426 normally has an Upgrade header, but HTTP/2 forbids it, so a client behind a proxy would
+  // never see the response.
   const detail =
     given === undefined
       ? 'the header AEP-Version is missing'

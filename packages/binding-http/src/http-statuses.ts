@@ -1,12 +1,8 @@
-// Error responses of `POST /events`. To add one, add a row to STATUSES and throw
-// `rejection(code, message)`.
+// To add an error response, add a row to STATUSES and throw `rejection(code, message)`.
 import type { EventLocation } from '@aepkit/hub/batch';
 import { type RejectedRequest, RouteError } from '@aepkit/utils/http';
 
-/**
- * HTTP status of each error of this binding. Errors of hub, access and envelope bring their own
- * (AEP-0003 §3.2).
- */
+/** Hub, access and envelope errors aren't listed: they carry their own status (AEP-0003 §3.2). */
 const STATUSES = {
   'invalid-event': 400,
   'method-not-allowed': 405,
@@ -19,18 +15,14 @@ const STATUSES = {
   overloaded: 503,
 } as const;
 
-/** Optional parts of an error response. */
 interface RejectionDetails extends Partial<EventLocation> {
-  /** A more exact code than that of the status. */
+  /** A more specific code, sent alongside `error`. */
   readonly code?: string;
   readonly versions?: readonly string[];
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/**
- * Returns an error with the status of its code. The client sees the message, and the `headers`. All
- * other details become members of the body.
- */
+/** Creates an error for the client. All details except `headers` go into the response body. */
 export function rejection(
   code: keyof typeof STATUSES,
   message: string,
@@ -39,7 +31,7 @@ export function rejection(
   return new RouteError(STATUSES[code], code, message, headers, members);
 }
 
-/** Returns the error for a body that a middleware has read. It may have changed the bytes. */
+/** A body that middleware has already read is rejected, since its bytes may have been altered. */
 export function bodyConsumed(): RouteError {
   return rejection(
     'body-consumed',
@@ -49,6 +41,5 @@ export function bodyConsumed(): RouteError {
 
 /** Describes a rejected request, without its token or content. */
 export interface HttpRejection extends RejectedRequest {
-  /** The route that rejected it. */
   readonly route: 'events' | 'discovery';
 }

@@ -1,5 +1,3 @@
-// Reads and decompresses request bodies within limits on size and time. Node streams and web
-// streams have the same limits.
 import { constants } from 'node:buffer';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
@@ -15,33 +13,38 @@ import type { Context } from 'hono';
 import { bodyConsumed, rejection } from './http-statuses.js';
 import { type Coding, contentCoding, type RequestView, requestView } from './request.js';
 
-/** Callers whose queue for decompression is remembered. */
+/** Maximum number of per-caller decompression queues. */
 const MAX_CALLERS = 10_000;
 
-/** Default limits of request bodies. */
 const BODY_LIMITS = {
-  /** Maximum size of a body in bytes, both as sent and decompressed. Default: 16 MiB. */
+  /**
+   * Maximum body size in bytes, both before and after decompression.
+   * @defaultValue 16 MiB
+   */
   maxBodyBytes: 16_777_216,
   /**
-   * Maximum size of all bodies that are being read, in bytes. Further requests get 503. One caller
-   * gets only a share of it: see `FairBudget` in `@aepkit/access/fair-budget`. Default: 256 MiB.
+   * Maximum combined size of all bodies in flight, in bytes. Beyond it, requests get a 503. Each
+   * caller is limited to a share: see `FairBudget` in `@aepkit/access/fair-budget`.
+   * @defaultValue 256 MiB
    */
   maxPendingBytes: 268_435_456,
-  /** Time for a body, in milliseconds. A slower request gets 408. Default: 60 s. */
+  /**
+   * Timeout for receiving a body, in milliseconds. Slower requests get a 408.
+   * @defaultValue 60_000
+   */
   bodyTimeoutMs: 60_000,
 };
 
-/** Options of {@link bodyReader}. `Infinity` means no limit. */
+/** Set a limit to `Infinity` to disable it. */
 export type BodyReaderOptions = Partial<Readonly<typeof BODY_LIMITS>>;
 
-/** Fills in the default limits of bodies. Throws RangeError. */
 export function resolveBodyOptions(
   options: BodyReaderOptions,
   maxEventBytes?: number,
 ): Required<BodyReaderOptions> {
   const resolved = resolveLimits(options, BODY_LIMITS);
-  // If bodies contain Events, `maxPendingBytes` only needs room for one Event. So `maxBodyBytes`
-  // can be turned off while `maxPendingBytes` still limits memory.
+  // The budget only has to fit one Event, so you can disable `maxBodyBytes` and still bound memory
+  // with `maxPendingBytes`.
   if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) {
     throw new RangeError('maxPendingBytes must not be smaller than one body');
   }
@@ -51,22 +54,25 @@ export function resolveBodyOptions(
 /** Reads request bodies under shared limits. */
 export interface BodyReader {
   /**
-   * Reads and decompresses a body, and calls `use` with its bytes. They count towards the caller's
-   * limit until that settles. Rejects with a RouteError if the body is rejected. Respond with its
-   * `status`, `headers` and message.
+   * Reads and decompresses a body, then passes it to `use`. The bytes count against the caller's
+   * budget until `use` settles.
+   *
+   * @throws {@link RouteError} if the body is rejected. Respond with its status, headers and
+   * message
    */
   take<T>(c: Context, caller: Principal, use: (bytes: Uint8Array) => T | Promise<T>): Promise<T>;
 }
 
 /**
- * Creates a body reader for your own routes. It limits size and time, decompresses `gzip`,
- * `deflate` and `br`, and rejects incomplete bodies. Throws RangeError or TypeError for invalid
- * options.
+ * Creates a body reader for your own routes. It enforces size and time limits, decompresses `gzip`,
+ * `deflate` and `br`, and rejects incomplete bodies.
+ *
+ * @throws RangeError or TypeError if an option is invalid
  * @example
  * const bodies = bodyReader({ maxBodyBytes: 65_536 });
  * app.post('/notes', async (c) => {
  *   const caller = access.admit(honoRequestInfo(c), 'emit');
- *   return c.json(await bodies.take(c, caller, keepNote));
+ *   return c.json(await bodies.take(c, caller, saveNote));
  * });
  */
 export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
@@ -76,7 +82,7 @@ export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
   return { take: (c, caller, use) => readBody(requestView(c), { caller, maxBytes }, use) };
 }
 
-/** {@link BodyReader.take} with a limit in bytes for this body. */
+/** Like {@link BodyReader.take}, but with a size limit per call. */
 export type ReadBody = <T>(
   request: RequestView,
   options: { readonly caller: Principal; readonly maxBytes: number },
@@ -89,10 +95,10 @@ export function sharedBodyReader({
   maxPendingBytes,
   bodyTimeoutMs: timeoutMs,
 }: Required<BodyReaderOptions>): ReadBody {
-  // A compressed body counts twice: as it was sent, and decompressed.
+  // A compressed body is charged twice: before and after decompression.
   const pendingBytes = new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
-  // Decompressed bytes count towards the budget only when the whole body is decompressed. So
-  // decompress one at a time. That also keeps a core for the event loop.
+  // Decompress one body at a time, since the output is only charged to the budget once it's
+  // complete. This also leaves a core free for the event loop.
   const inTurn = createTurns();
   return async (request, { caller, maxBytes }, use) => {
     const { header, incoming } = request;
@@ -108,8 +114,7 @@ export function sharedBodyReader({
     const bounds = { maxBytes, timeoutMs, reserve };
 
     try {
-      // If a middleware has read from the request of Node, only the web body can still have all
-      // bytes.
+      // If middleware has read from the Node request, only the web body can still be complete.
       const sent =
         incoming === undefined || incoming.readableDidRead
           ? await readStream(request.body(), bounds)
@@ -125,7 +130,7 @@ export function sharedBodyReader({
   };
 }
 
-/** Runs one task at a time. A caller has only one in line, so its flood delays only itself. */
+/** Runs tasks one at a time, round-robin by caller, so that one caller can't starve the rest. */
 function createTurns(): (caller: Principal, task: () => Promise<Buffer>) => Promise<Buffer> {
   const oneAtATime = serial();
   const queues = new BoundedMap<ReturnType<typeof serial>>(MAX_CALLERS);
@@ -137,17 +142,13 @@ function createTurns(): (caller: Principal, task: () => Promise<Buffer>) => Prom
   };
 }
 
-/** Limits for one body. */
 export interface BodyBounds {
   readonly maxBytes: number;
   readonly timeoutMs: number;
-  /**
-   * Reserves bytes until the request ends. Returns false if all bodies together would be too large.
-   */
+  /** Reserves bytes until the request ends. Returns false if the budget is exhausted. */
   readonly reserve: (bytes: number) => boolean;
 }
 
-/** Reads the body of a Node request. Rejects with {@link RouteError}. */
 export function readIncoming(
   incoming: Readable,
   { maxBytes, timeoutMs, reserve }: BodyBounds,
@@ -175,22 +176,19 @@ export function readIncoming(
       );
 
     const cancel = after(systemTimers, timeoutMs, onTimeout);
-    // `stop` leaves the listener for errors in place. Without it, a later reset of the connection
-    // would be an uncaught error.
+    // `stop` leaves the error listener attached, or a later connection reset would go uncaught.
     incoming.on('data', onData).on('end', stop).on('close', onClose).on('error', onClose);
     if (incoming.destroyed) onClose();
   });
 }
 
-/**
- * Returns the chunks as one buffer. Several chunks leave the list, so that their memory is free.
- */
+/** Avoids copying a single chunk. Otherwise empties `chunks`, so that they can be collected. */
 function joinChunks(chunks: Buffer[]): Buffer {
   if (chunks.length > 1) return Buffer.concat(chunks.splice(0));
   return chunks[0] ?? Buffer.alloc(0);
 }
 
-/** Reads a web body like {@link readIncoming}, and cancels what was not read. */
+/** Like {@link readIncoming}, for a web stream. Cancels whatever is left unread. */
 export function readStream(
   body: ReadableStream<Uint8Array> | null,
   bounds: BodyBounds,
@@ -206,16 +204,15 @@ const DECOMPRESSORS = {
 };
 
 /**
- * Decompresses a body up to a limit, whatever length it states. Several gzip members are one body.
- * Rejects with {@link RouteError}.
+ * Decompresses at most `maxBytes`, regardless of the length the body declares. Concatenated gzip
+ * members count as one body.
  */
 export async function inflate(
   bytes: Uint8Array,
   coding: Coding,
   { maxBytes, reserve }: Pick<BodyBounds, 'maxBytes' | 'reserve'>,
 ): Promise<Buffer> {
-  // With `info`, zlib also returns its engine, whose `bytesWritten` counts the input that it has
-  // used.
+  // With `info`, zlib also returns its engine, whose `bytesWritten` is the input it consumed.
   const options = {
     maxOutputLength: Math.min(maxBytes, constants.MAX_LENGTH),
     chunkSize: 65_536,
@@ -225,7 +222,7 @@ export async function inflate(
     // Any other error leaves no result, which is rejected below.
     if (error instanceof RangeError) throw tooLarge(maxBytes, 'inflated');
   })) as { readonly buffer: Buffer; readonly engine: Zlib } | undefined;
-  // zlib ignores data after the end. Events in there would be lost although the response is 202.
+  // zlib ignores trailing data, so any Events in it would be acknowledged but lost.
   if (result?.engine.bytesWritten !== bytes.length) {
     throw rejection('invalid-event', `the body is not valid ${coding}`, {
       code: 'invalid-encoding',
@@ -235,7 +232,6 @@ export async function inflate(
   return result.buffer;
 }
 
-/** The body is too large. */
 function tooLarge(maxBytes: number, what: 'sent' | 'inflated'): RouteError {
   const when = what === 'inflated' ? ' when inflated' : '';
   return rejection('too-large', `the body is larger than ${maxBytes} bytes${when}`, {
@@ -243,7 +239,6 @@ function tooLarge(maxBytes: number, what: 'sent' | 'inflated'): RouteError {
   });
 }
 
-/** There is no room for another body now. */
 function overloaded(): RouteError {
   return rejection('overloaded', 'too many bodies are being read', { code: 'bodies-pending' });
 }

@@ -1,4 +1,3 @@
-// Reads the headers of a request.
 import type { IncomingMessage } from 'node:http';
 
 import { honoRequestInfo, type RequestInfo } from '@aepkit/access';
@@ -8,26 +7,20 @@ import type { Context } from 'hono';
 
 import { bodyConsumed, rejection } from './http-statuses.js';
 
-/** A request as this package uses it. */
 export interface RequestView {
   readonly method: string;
   readonly path: string;
-  /** For `@aepkit/access`. */
   readonly info: RequestInfo;
-  /** Returns the value of a header by its lower-case name. */
+  /** Takes a lowercase name. */
   readonly header: (name: string) => string | undefined;
-  /** The request of Node, if the app runs on `@hono/node-server` or similar. */
+  /** The underlying Node request, when running on `@hono/node-server` or similar. */
   readonly incoming: IncomingMessage | undefined;
-  /**
-   * Returns the web body. Throws TypeError if a middleware has read it, because that may have
-   * replaced invalid bytes.
-   */
+  /** Returns the web body. Throws if middleware has already consumed it. */
   body(): ReadableStream<Uint8Array> | null;
 }
 
 const QUERY_TOKEN = /[?&]access_token=([^&#]*)/;
 
-/** Creates a {@link RequestView}. */
 export function requestView(c: Context): RequestView {
   const { req } = c;
   const incoming = (c.env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;
@@ -54,8 +47,8 @@ const SHAPES: ReadonlyMap<string, BodyShape> = new Map([
 ]);
 
 /**
- * Reads a `Content-Type` header (AEP-0003 §3.2). Ignores the case of the media type. Parameters are
- * allowed, but no charset except UTF-8.
+ * Parses a `Content-Type` header, case-insensitively (AEP-0003 §3.2). Parameters are allowed, but
+ * the charset must be UTF-8.
  */
 export function bodyShape(header: string | null | undefined): BodyShape {
   if (header === null || header === undefined) {
@@ -89,14 +82,13 @@ function unsupported(detail: string): RouteError {
   return rejection('unsupported-media-type', detail, { headers: { accept } });
 }
 
-/** A compression of request bodies that the binding accepts. */
 export type Coding = 'gzip' | 'deflate' | 'br';
 
 const CODINGS = 'gzip, deflate, br';
 
 /**
- * Reads a `Content-Encoding` header. Only one coding is allowed. Two of them would multiply the
- * cost of a small body.
+ * Parses a `Content-Encoding` header. Stacked codings are rejected, because they would multiply the
+ * cost of decompressing a small body.
  */
 export function contentCoding(header: string | null | undefined): Coding | undefined {
   const coding = header?.trim().toLowerCase() ?? '';

@@ -1,4 +1,3 @@
-// Creates the CORS headers and the error response for a request.
 import type { IncomingMessage } from 'node:http';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
@@ -7,10 +6,7 @@ import type { RouteError } from '@aepkit/utils/http';
 
 import type { RequestView } from './request.js';
 
-/**
- * Returns the headers of a response to a page of an allowed origin. They do not allow cookies,
- * because a page sends its token in a header.
- */
+/** Credentials aren't allowed, since pages send their token in a header rather than a cookie. */
 export function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
   if (origin === undefined) return undefined;
   return {
@@ -20,7 +16,6 @@ export function corsHeaders(origin: string | undefined): Record<string, string> 
   };
 }
 
-/** Returns the headers of the response to a preflight request. */
 export function preflightHeaders(origin: string): Record<string, string> {
   return {
     ...corsHeaders(origin),
@@ -30,14 +25,14 @@ export function preflightHeaders(origin: string): Record<string, string> {
   };
 }
 
-/** How much of a rejected body is read, and for how long. */
+/** Limits on draining the body of a rejected request. */
 const LINGER_BYTES = 64 * 1024 ** 2;
 const LINGER_MS = 3_000;
 
 /**
- * Returns an error response. If the body of the request may still arrive, the whole response is
- * sent immediately. But the connection closes only after the rest of the body was read, up to a
- * limit. If it closed on unread data, the system of the client would drop the response.
+ * Builds an error response. If the request body is still arriving, the response goes out
+ * immediately, but the connection lingers until the body is drained. Closing with unread data would
+ * reset the connection, and the client's OS would discard the response.
  */
 export async function errorResponse(
   { incoming, header }: RequestView,
@@ -64,8 +59,7 @@ export async function errorResponse(
 
   const hasBody =
     header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
-  // A body that arrived together with its head is complete one tick later. Then the connection can
-  // stay open.
+  // A body that arrived with the headers completes a tick later, and the connection can stay open.
   if (hasBody && incoming?.complete === false) await nextTick();
   // HTTP/2 can end a request without closing the connection.
   const mustLinger =
@@ -86,7 +80,6 @@ export async function errorResponse(
   });
 }
 
-/** Reads and drops data until the end or the limit. */
 function discardBody(incoming: IncomingMessage): Promise<unknown> {
   return new Promise((resolve) => {
     let size = 0;

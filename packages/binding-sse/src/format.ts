@@ -4,9 +4,8 @@ import { parseEventId } from '@aepkit/envelope/wire';
 import { ignoreErrors } from '@aepkit/utils';
 
 /**
- * Reads a `Last-Event-ID` header. Returns `malformed` if it is not a position. The server then
- * ignores the header, because a browser can neither correct it nor recover from an error status
- * (AEP-0003 §3.3).
+ * Parses a `Last-Event-ID` header. The server ignores a `malformed` one, because a browser can
+ * neither correct it nor recover from an error status (AEP-0003 §3.3).
  */
 export function readLastEventId(header: string | undefined): Position | 'malformed' | undefined {
   if (header === undefined || header === '') return undefined;

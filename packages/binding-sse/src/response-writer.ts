@@ -1,8 +1,8 @@
 import { Wakeup } from '@aepkit/utils';
 
-/** Unsent bytes of one response that make the hub wait. */
+/** The hub pauses once a response has this many unsent bytes. */
 const HIGH_WATER_MARK_BYTES = 65_536;
-/** The hub continues when only this many are left, so that the client does not run out of data. */
+/** The hub resumes before the buffer is empty, so the client never runs dry. */
 const LOW_WATER_MARK_BYTES = HIGH_WATER_MARK_BYTES / 2;
 
 /** The part of `http.ServerResponse` and `http2.Http2ServerResponse` that a stream needs. */
@@ -17,18 +17,17 @@ export interface NodeResponse {
 }
 
 /**
- * Writes the body of one response as a web stream, `body`. `@hono/node-server` copies that stream
- * to the raw response of Node, `outgoing`. If all earlier bytes are copied, this class writes
- * directly to `outgoing`, which is faster. Hono still sends the head and the end, so middlewares
- * can add headers.
+ * Writes a response body as a web stream, which `@hono/node-server` pipes to the raw Node response,
+ * `outgoing`. Whenever the stream is empty, writes take a faster path straight to `outgoing`. Hono
+ * still starts and ends the response, so middleware can add headers.
  */
 export class ResponseWriter {
   readonly body: ReadableStream<Uint8Array>;
   readonly #onClose: () => void;
   readonly #outgoing: NodeResponse | undefined;
   /**
-   * `body` calls `pull` while it has fewer bytes than this. With 0, it does so only if its reader
-   * waits, which allows a raw write.
+   * The stream's high-water mark. At 0, `pull` is only called while the reader is waiting, which is
+   * when a direct write is safe.
    */
   readonly #pullBelowBytes: number;
   readonly #drain = new Wakeup();
@@ -37,7 +36,7 @@ export class ResponseWriter {
   #hasPulled = false;
   #state: 'open' | 'ending' | 'closed' = 'open';
 
-  /** Calls `onClose` once: when the peer has disconnected, or everything was sent after `end`. */
+  /** Calls `onClose` once, when the peer disconnects or the response is flushed after `end`. */
   constructor(onClose: () => void, outgoing?: NodeResponse) {
     this.#onClose = onClose;
     this.#outgoing = outgoing;
@@ -57,7 +56,7 @@ export class ResponseWriter {
     outgoing?.on('drain', this.#onSent);
   }
 
-  /** Number of bytes that were written, but not sent. */
+  /** Bytes written but not yet sent. */
   get buffered(): number {
     const queuedBytes =
       this.#state === 'closed' ? 0 : this.#pullBelowBytes - (this.#controller?.desiredSize ?? 0);
@@ -73,7 +72,6 @@ export class ResponseWriter {
     return this.isOpen && this.isFull ? this.#drain.wait() : Promise.resolve();
   }
 
-  /** Whether bytes can still be written. */
   get isOpen(): boolean {
     return this.#state === 'open';
   }
@@ -83,13 +81,11 @@ export class ResponseWriter {
     if (outgoing?.destroyed === true) this.#close();
     if (!this.isOpen) return;
     if (this.#hasPulled && outgoing?.headersSent === true) {
-      // Node emits `drain` only after its own high-water mark was reached. The callback also wakes
-      // the hub if our mark is lower.
+      // Node only emits `drain` after reaching its own high-water mark, which may be above ours.
       outgoing.write(bytes, this.#onSent);
       return;
     }
-    // Close the connection when the stream ends, so that a shutdown does not wait for an idle
-    // connection.
+    // Disable keep-alive, so that shutdown doesn't wait for an idle connection.
     if (outgoing?.shouldKeepAlive === true) outgoing.shouldKeepAlive = false;
     this.#hasPulled = false;
     this.#controller?.enqueue(bytes);
@@ -103,7 +99,7 @@ export class ResponseWriter {
     if (this.#hasPulled) this.#pull();
   }
 
-  /** Ends the response immediately, without the bytes that wait. */
+  /** Aborts the response, discarding any buffered bytes. */
   destroy(): void {
     if (this.#outgoing === undefined) {
       this.#controller?.error(new Error('the client did not read the end of the stream in time'));
@@ -122,7 +118,7 @@ export class ResponseWriter {
     const isBodyEmpty = this.#controller?.desiredSize === this.#pullBelowBytes;
     if (this.#state !== 'ending' || !isBodyEmpty) return;
     this.#controller?.close();
-    // A raw response reports its end later, after it has sent everything.
+    // A raw response emits `close` by itself once it has flushed.
     if (this.#outgoing === undefined) this.#close();
   }
 

@@ -9,36 +9,40 @@ import { type RejectedRequest } from '@aepkit/utils/http';
  */
 export type WsRejection = RejectedRequest;
 
-/** Limits of the binding, with defaults. */
 const LIMITS = {
-  /** Time between two pings, in milliseconds (AEP-0003 §3.5). Default: 30 s. */
+  /**
+   * Ping interval in milliseconds (AEP-0003 §3.5).
+   * @defaultValue 30_000
+   */
   pingIntervalMs: 30_000,
   /**
-   * Maximum silence of a client in milliseconds. Must be longer than `pingIntervalMs` (AEP-0003
-   * §3.5). Default: 90 s.
+   * How long a client may stay silent, in milliseconds. Must exceed `pingIntervalMs` (AEP-0003
+   * §3.5).
+   * @defaultValue 90_000
    */
   idleTimeoutMs: 90_000,
   /**
-   * Time for closing a connection, in milliseconds. Then its socket is destroyed. Default: 10 s.
+   * How long to wait for the close handshake before destroying the socket, in milliseconds.
+   * @defaultValue 10_000
    */
   closeGraceMs: 10_000,
   /**
-   * Maximum size of a text message in bytes. Larger ones close the connection with 1009. Default: 4
-   * MiB, or `maxEventBytes` if that is more.
+   * Maximum message size in bytes. A larger message closes the connection with 1009.
+   * @defaultValue 4 MiB or `maxEventBytes`, whichever is larger
    */
   maxMessageBytes: 4_194_304,
-  /** Maximum size of an Event in bytes. Larger ones get `invalid-event`. Default: 1 MiB. */
+  /**
+   * Maximum Event size in bytes. A larger Event is rejected with `invalid-event`.
+   * @defaultValue 1 MiB
+   */
   maxEventBytes: 1_048_576,
 };
 
-/** Limits that are not options. */
 const FIXED_LIMITS = {
   helloTimeoutMs: 10_000,
-  /**
-   * Maximum silence of a client after `probe`, an extra ping that checks whether it is still there.
-   */
+  /** How long a client has to answer the extra ping that `probe` sends. */
   probeTimeoutMs: 5_000,
-  /** Time for one message to arrive. */
+  /** How long a single message may take to arrive. */
   messageTimeoutMs: 60_000,
   /** How long Events wait for an overloaded hub. */
   overloadTimeoutMs: 10_000,
@@ -53,49 +57,46 @@ const FIXED_LIMITS = {
    */
   maxBufferedBytes: 1_048_576,
   /**
-   * Total size of all incomplete messages. Above it, the connections with the largest ones are
-   * closed, whatever `maxMessageBytes` allows.
+   * Combined size of all partially received messages. Beyond it, the connections with the largest
+   * ones are closed, regardless of `maxMessageBytes`.
    */
   maxUnfinishedBytes: 67_108_864,
-  /**
-   * Maximum size of the answer to a roster request. If the roster is larger, the client gets
-   * `limit-exceeded`.
-   */
+  /** A request for a larger roster fails with `limit-exceeded`. */
   maxRosterBytes: 4_194_304,
-  /** Number of connections without a `hello`. */
+  /** Connections that haven't sent `hello` yet. */
   maxOpening: 1_000,
-  /** Number of unreadable messages per connection. */
+  /** Unparseable messages tolerated per connection. */
   maxInvalidMessages: 16,
   maxUrlChars: 8_192,
 };
 
 /** An unexpected error that ended a connection, for the app's log. */
 export interface WsIncident {
-  /** Id of the connection in the hub. */
+  /** The connection's id in the hub. */
   readonly connection: string;
   readonly error: unknown;
 }
 
-/** Options of {@link webSocketBinding}. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>> {
   readonly hub: Pick<Hub, 'connect' | 'ingest' | 'info'>;
   /** Decides who may connect, and from which web pages. */
   readonly access: Pick<Access, 'authenticate'>;
   /**
-   * `identity` in the endpoint's `hello`. Default: agent `aepkit`, with the hub's id as the
-   * instance.
+   * The `identity` in the endpoint's `hello`.
+   * @defaultValue `{ agent: 'aepkit', instance: hub.info().id }`
    */
   readonly identity?: { readonly agent: string; readonly instance?: string };
-  /** Called for each rejected upgrade, and each message with its caller. Exceptions are ignored. */
+  /**
+   * Called for each rejected upgrade or message; messages have a `caller`. Exceptions are ignored.
+   */
   readonly onRejection?: (rejection: WsRejection, caller?: Principal) => void;
   /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
   readonly onIncident?: (incident: WsIncident) => void;
 }
 
-/** {@link WebSocketBindingOptions} with defaults. */
 export type ResolvedBindingOptions = WebSocketBindingOptions & typeof LIMITS & typeof FIXED_LIMITS;
 
-/** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveBindingOptions(options: WebSocketBindingOptions): ResolvedBindingOptions {
   const limits = resolveLimits(options, LIMITS);
   if (options.maxMessageBytes === undefined) {

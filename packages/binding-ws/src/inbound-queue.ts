@@ -12,21 +12,16 @@ import type { ResolvedBindingOptions } from './binding-options.js';
 import { toErrorFrame } from './server-frames.js';
 import type { Message, Wire } from './wire.js';
 
-/** Maximum number of Events, and their maximum length in UTF-16 units, in a batch for the hub. */
+/** Limits on one batch. The length is in UTF-16 code units. */
 const MAX_BATCH_EVENTS = 1_000;
 const MAX_BATCH_LENGTH = 256 * 1024;
-/** Additional memory for a queued message in bytes. */
 const MESSAGE_OVERHEAD_BYTES = 64;
-/** Delay before the next attempt if the hub is overloaded. */
 const OVERLOAD_RETRY_MS = 20;
 
-/**
- * A {@link Message} after decoding. `leaving`: the peer has started to close, or has violated the
- * WebSocket protocol.
- */
+/** A decoded {@link Message}. */
 export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
 
-/** Functions of the connection. They are called in the order of the messages. */
+/** The connection that owns the queue. Its callbacks run in message order. */
 interface InboundHost {
   readonly wire: Wire;
   readonly options: ResolvedBindingOptions;
@@ -40,22 +35,22 @@ interface InboundHost {
   onProgress(): void;
 }
 
-/** Events for one call of the hub, and the pongs for the pings that follow them. */
+/** The Events for one `ingest` call, and the pongs to send once they're stored. */
 interface Batch {
   readonly events: WireEvent[];
   readonly pongs: PingFrame[];
-  /** Length of the JSON of `events` in UTF-16 units, as an estimate of the bytes. */
+  /** Estimated from the length of the Events' JSON. */
   bytes: number;
   isSettled?: true;
 }
 
 /**
- * Handles the messages of a peer strictly in order.
+ * Processes a peer's messages strictly in order.
  *
- * Consecutive Events of a tick become one batch for the hub; a command is a batch of its own. The
- * next batch waits only until the hub has accepted the previous one. A `pong` waits until that is
- * stored, so it confirms all earlier Events (AEP-0003 §3.5). All other messages wait for earlier
- * pings, so that responses keep their order.
+ * Consecutive Events from the same tick are batched, while each command goes alone. Batches are
+ * pipelined: the next one starts as soon as the hub accepts the previous one. A `pong` waits for
+ * the commit, so it acknowledges all earlier Events (AEP-0003 §3.5). Other messages wait for
+ * earlier pongs, which keeps responses in order.
  */
 export class InboundQueue {
   /** Size of queued messages and uncommitted Events in bytes. */
@@ -64,9 +59,9 @@ export class InboundQueue {
   readonly #messages = new Fifo<Message>();
   /** The next messages, already decoded. */
   #next: InboundMessage[] = [];
-  /** Events of a rejected batch, which are tried again one by one. */
+  /** Events from a rejected batch, to be retried individually. */
   readonly #suspects = new WeakSet<WireEvent>();
-  /** Batches from the oldest one that is not stored yet. */
+  /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
   /** The last batch, until the hub has accepted it. */
   #offered: Batch | undefined;
@@ -78,9 +73,6 @@ export class InboundQueue {
     this.#host = host;
   }
 
-  /**
-   * Adds a message. It is handled at the end of the tick, together with others of the same tick.
-   */
   push(message: Message): void {
     if (this.#isStopped) return;
     this.#messages.push(message);
@@ -88,10 +80,7 @@ export class InboundQueue {
     this.wake();
   }
 
-  /**
-   * Handles the queued messages at the end of the tick. Call it when a message may no longer have
-   * to wait.
-   */
+  /** Schedules processing for the end of the tick. Call it whenever a message may be unblocked. */
   wake(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -99,8 +88,8 @@ export class InboundQueue {
   }
 
   /**
-   * Drops the queued messages. Also drops the waiting pongs, because they would confirm Events that
-   * may never be stored.
+   * Drops queued messages, and pending pongs too, since they would acknowledge Events that may
+   * never be stored.
    */
   stop(): void {
     this.#isStopped = true;
@@ -114,7 +103,6 @@ export class InboundQueue {
 
   #run(): void {
     this.#isScheduled = false;
-    // Combine all responses of this tick into one write.
     this.#host.wire.cork();
     try {
       while (!this.#isStopped && this.#offered === undefined) {
@@ -140,9 +128,7 @@ export class InboundQueue {
     }
   }
 
-  /**
-   * A message that gets a response waits while too many bytes are unsent, and for earlier pongs.
-   */
+  /** Messages that need a response wait for room in the send buffer, and for earlier pongs. */
   #mustWait(next: InboundMessage): boolean {
     if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) {
       return false;
@@ -191,9 +177,9 @@ export class InboundQueue {
   }
 
   /**
-   * Passes a batch to the hub. The next one must wait until the hub has accepted this one.
-   * Otherwise, it could overtake a batch that the hub rejected because it was overloaded. If
-   * `ingest` does not call `accepted`, the next batch waits until this one is stored.
+   * Offers a batch to the hub, and blocks the queue until it's accepted. Otherwise, the next batch
+   * could overtake one that has to be retried. If `ingest` never calls `accepted`, the queue waits
+   * for the commit.
    */
   async #offer(batch: Batch, since: number): Promise<void> {
     const { options, ingress } = this.#host;
@@ -221,7 +207,7 @@ export class InboundQueue {
     } else if (error.code === 'overloaded' || error.code === 'unavailable') {
       this.#host.fail('unavailable', error);
     } else if (error.code === 'closing') {
-      // The hub also ends the connection. No pong may confirm these Events.
+      // The hub ends the connection itself. Just make sure that no pong acknowledges these Events.
       this.stop();
     } else {
       const rejected = batch.events.length === 1 ? batch.events : this.#split(batch);
@@ -232,7 +218,7 @@ export class InboundQueue {
     }
   }
 
-  /** Waiting Events are parsed, so many connections with dense ones could fill the heap. */
+  /** Dense Events can't wait: they're already parsed, so many connections could fill the heap. */
   #mayWait({ events }: Batch, since: number): boolean {
     if (performance.now() - since >= this.#host.options.overloadTimeoutMs) return false;
     const held = [
@@ -245,9 +231,9 @@ export class InboundQueue {
   }
 
   /**
-   * The hub rejects a batch as a whole, but the peer sent separate messages, and a bad one must not
-   * cost the others. So this queues each Event again, with the waiting pings behind them. It
-   * returns the Events that can't be retried, because later ones of their session went ahead.
+   * The hub rejects a batch as a whole, but the peer sent separate messages, and one bad Event
+   * shouldn't fail the rest. Requeues each Event, followed by the pending pings. Returns those that
+   * can't be retried, because later Events from their session are already in flight.
    */
   #split(batch: Batch): WireEvent[] {
     const later = this.#batches.slice(this.#batches.indexOf(batch) + 1);
@@ -263,9 +249,7 @@ export class InboundQueue {
     return batch.events.filter((wire) => !this.#suspects.has(wire));
   }
 
-  /**
-   * Records that a batch was stored or rejected. Sends the pongs that no longer wait for any batch.
-   */
+  /** Marks a batch as stored or rejected, and sends any pongs that this unblocks. */
   #settle(batch: Batch): void {
     batch.isSettled = true;
     this.pendingBytes -= batch.bytes;

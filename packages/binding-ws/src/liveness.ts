@@ -3,32 +3,25 @@ import { after, backgroundTimers } from '@aepkit/utils';
 import type { ResolvedBindingOptions } from './binding-options.js';
 import type { Wire } from './wire.js';
 
-/** Functions of the connection. */
 interface LivenessHost {
   readonly wire: Pick<Wire, 'buffered' | 'ping' | 'unfinished'>;
   readonly options: ResolvedBindingOptions;
-  /** Whether the connection is not being read now. */
+  /** Whether we've paused reading from the connection. */
   paused(): boolean;
-  /**
-   * Sends a `ping` frame of AEP. `t` is the time of `performance.now()`, in milliseconds, as an
-   * integer.
-   */
+  /** Sends an AEP `ping` frame. `t` is `performance.now()`, rounded. */
   ping(t: number): void;
-  /** Ends the connection because the peer is silent or sends an endless message. */
   end(reason: 'idle-timeout' | 'message-timeout'): void;
 }
 
 /**
- * Detects dead peers: sends a ping every `pingIntervalMs`, and ends the connection after
- * `idleTimeoutMs` without any data (AEP-0003 §3.5). Each `ping` frame is combined with a ping of
- * the WebSocket protocol, which clients answer automatically.
+ * Detects dead peers: pings every `pingIntervalMs`, and ends the connection after `idleTimeoutMs`
+ * without data (AEP-0003 §3.5). Each AEP `ping` is paired with a WebSocket ping, which clients
+ * answer automatically.
  */
 export class Liveness {
   readonly #host: LivenessHost;
   #aliveAt: number;
-  /**
-   * Number of signs of life. A probe compares it, because two readings of the clock can be equal.
-   */
+  /** Probes compare this counter rather than `#aliveAt`, since two clock readings can be equal. */
   #arrivals = 0;
   #pingAt: number;
   #stopTimer = (): void => undefined;
@@ -55,8 +48,8 @@ export class Liveness {
   }
 
   /**
-   * Sends a ping immediately, and ends the connection if there is no sign of life. A router uses
-   * this if two connections claim a session.
+   * Pings immediately, and ends the connection if the peer stays silent. The router uses this when
+   * two connections claim the same session (AEP-0004 §4.5).
    */
   probe(): void {
     if (this.#stopProbe !== undefined) return;
@@ -65,11 +58,10 @@ export class Liveness {
     const { buffered } = this.#host.wire;
     this.#ping();
     this.#stopProbe = after(backgroundTimers, probeTimeoutMs, () => {
-      // If this process was blocked, the pong may be unread. So decide one tick later.
+      // If the event loop was blocked, the pong may still be unread, so wait one more tick.
       this.#stopProbe = after(backgroundTimers, 1, () => {
         this.#stopProbe = undefined;
-        // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still
-        // reading.
+        // No ping is sent while the buffer is full, but a shrinking buffer also proves liveness.
         const isReading = buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered;
         if (this.#arrivals === arrivalsBefore && !isReading) this.#host.end('idle-timeout');
       });
@@ -79,12 +71,11 @@ export class Liveness {
   #check(): void {
     const { wire, options } = this.#host;
     const { idleTimeoutMs, messageTimeoutMs, pingIntervalMs, maxBufferedBytes } = options;
-    // We stopped reading from this peer, so its silence proves nothing. But the silence counts if
-    // we stopped because the peer does not read. Such a pause lasts until the unsent bytes fall to
-    // half of `maxBufferedBytes`: see `#limitReading` in `server-connection.ts`.
+    // Silence proves nothing while we aren't reading, unless we paused because the peer stopped
+    // reading first. That kind of pause lasts until the buffer drops to half of `maxBufferedBytes`:
+    // see `#limitReading` in `server-connection.ts`.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
 
-    // `unfinished` is an incoming message of which only a part has arrived.
     const { unfinished } = wire;
     const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;
     const isLate =
@@ -96,7 +87,7 @@ export class Liveness {
       return;
     }
 
-    // If this process was blocked, data may have arrived but not been read. So check twice.
+    // Check twice, because data may be waiting unread after the event loop was blocked.
     this.#isSuspected = isIdle || isLate;
     if (!this.#isSuspected && performance.now() >= this.#pingAt) {
       this.#pingAt = performance.now() + pingIntervalMs;
@@ -107,8 +98,8 @@ export class Liveness {
 
   #scheduleCheck(): void {
     const { idleTimeoutMs, messageTimeoutMs } = this.#host.options;
-    // A message cannot be late while we do not read. Its past deadline would cause a check in each
-    // millisecond.
+    // A message can't time out while we're paused, and its expired deadline would cause a busy
+    // loop.
     const unfinished = this.#host.paused() ? undefined : this.#host.wire.unfinished;
     const due = Math.min(
       this.#pingAt,
@@ -122,7 +113,7 @@ export class Liveness {
 
   #ping(): void {
     const { wire, options } = this.#host;
-    // A ping after many unsent bytes would arrive too late to be useful.
+    // A ping queued behind a full buffer would arrive too late to be useful.
     if (wire.buffered >= options.highWaterMarkBytes) return;
     this.#host.ping(Math.round(performance.now()));
     wire.ping();

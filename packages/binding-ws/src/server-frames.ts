@@ -1,4 +1,3 @@
-// Encodes the messages of the endpoint, and chooses their error codes and close codes.
 import type { WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import {
@@ -17,13 +16,10 @@ import {
 } from '@aepkit/hub';
 import { utf8Length } from '@aepkit/utils';
 
-/** First byte of a text frame without mask, as sent by servers (RFC 6455 §5.2). */
+/** The first byte of an unfragmented text frame (RFC 6455 §5.2). */
 const FIN_TEXT = 0x81;
 
-/**
- * Returns a text message as a server sends it, with its frame header. It has no mask, so it can be
- * shared between all clients.
- */
+/** Encodes a WebSocket text frame. Server frames are unmasked, so all clients can share one. */
 export function textFrame(text: string): Uint8Array {
   const length = Buffer.byteLength(text);
   const header = frameHeader(length);
@@ -34,8 +30,8 @@ export function textFrame(text: string): Uint8Array {
 }
 
 /**
- * 126 and 127 announce a length of 16 and 64 bits. The shifted numbers need no `& 0xff`, because a
- * buffer stores only their lowest byte.
+ * 126 and 127 introduce a 16-bit and a 64-bit length. The shifts need no `& 0xff`, because a buffer
+ * keeps only the low byte.
  */
 function frameHeader(length: number): number[] {
   if (length < 126) return [FIN_TEXT, length];
@@ -44,9 +40,9 @@ function frameHeader(length: number): number[] {
 }
 
 /**
- * Encodes an Event as a text message. This is an `Encoder` for `@aepkit/hub`: it runs once per
- * Event and capture level, for all connections. The message contains the original text (AEP-0003
- * §2), even line breaks in commands (AEP-0004 §4.4).
+ * Encodes an Event as a text frame. The hub runs this once per Event and ceiling, and shares the
+ * result across connections. The original text is preserved (AEP-0003 §2), including line breaks in
+ * commands (AEP-0004 §4.4).
  */
 export function wsEncoder(wire: WireEvent): Uint8Array {
   return textFrame(wire.received ?? wire.json);
@@ -61,15 +57,12 @@ export function selectVersion(
 }
 
 /**
- * Maximum length of the positions in a `closing`, in UTF-16 units. Consumers must use their own
- * positions anyway (AEP-0003 §3.5).
+ * Caps the positions in a `closing` frame, in UTF-16 code units. Truncating is safe, since
+ * consumers must track their own positions anyway (AEP-0003 §3.5).
  */
 const MAX_DELIVERED_LENGTH = 64 * 1024;
 
-/**
- * Returns a `closing` frame with as many positions as fit, in the given order: latest session
- * first.
- */
+/** Encodes a `closing` frame with as many positions as fit. The latest sessions come first. */
 export function closingText(reason: string, delivered: readonly DeliveredPosition[]): string {
   const listed: DeliveredPosition[] = [];
   let length = 0;
@@ -83,8 +76,8 @@ export function closingText(reason: string, delivered: readonly DeliveredPositio
 }
 
 /**
- * Returns a roster frame (AEP-0003 §4.1), or `undefined` if it exceeds `maxBytes`. An incomplete
- * roster would be wrong.
+ * Encodes a roster frame (AEP-0003 §4.1). Returns `undefined` if it exceeds `maxBytes`, because a
+ * truncated roster would be misleading.
  */
 export function rosterText(
   id: string,
@@ -103,7 +96,7 @@ export function rosterText(
   return `${head}${parts.join(',')}]}`;
 }
 
-/** `reason` in a `closing` frame of this endpoint: those of the hub and of this binding. */
+/** The `reason` in a `closing` frame. */
 export type EndReason =
   | CloseReason
   | 'idle-timeout'
@@ -112,7 +105,6 @@ export type EndReason =
   | 'limit-exceeded'
   | 'binary-unsupported';
 
-/** Close code for each reason. */
 export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
   shutdown: CLOSE_CODES.shutdown,
   'slow-consumer': CLOSE_CODES.policy,
@@ -125,24 +117,22 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
   'idle-timeout': CLOSE_CODES.policy,
   'message-timeout': CLOSE_CODES.policy,
   'too-many-faults': CLOSE_CODES.policy,
-  // All peers together have sent too much. The close code `tooLarge` would make a client drop a
-  // valid Event.
+  // This limit is shared by all peers, and `tooLarge` would make the client drop a valid Event.
   'limit-exceeded': CLOSE_CODES.overload,
   'binary-unsupported': CLOSE_CODES.binary,
 };
 
 /**
- * Codes in `error` frames of this endpoint, in addition to {@link InvalidMessageCode}.
+ * The codes in `error` frames. In addition to {@link InvalidMessageCode}:
  *
- * - `hello-required`: the first message was not a `hello`, or none arrived in time. The connection
- *   closes (AEP-0003 §3.5).
- * - `binary-unsupported`: a binary message arrived. The connection closes (AEP-0003 §3.5).
- * - `too-many-faults`: there were more than `maxInvalidMessages` unreadable messages. The
- *   connection closes.
- * - `unauthorized`: missing permission for a `subscribe` or `roster` (with `id`), or for an Event
- *   or command (with `cause`).
- * - `limit-exceeded`: a limit of the endpoint was exceeded. `detail` names it.
- * - `unavailable`: the endpoint accepts no connections now. The connection closes.
+ * - `hello-required`: the first message wasn't a `hello`, or none arrived in time. Closes the
+ *   connection (AEP-0003 §3.5).
+ * - `binary-unsupported`: a binary message arrived. Closes the connection (AEP-0003 §3.5).
+ * - `too-many-faults`: too many unparseable messages arrived. Closes the connection.
+ * - `unauthorized`: permission was denied for a `subscribe` or `roster` (with `id`), or for an
+ *   Event or command (with `cause`).
+ * - `limit-exceeded`: `detail` names the limit.
+ * - `unavailable`: the endpoint isn't accepting connections. Closes the connection.
  * - `unsupported`, `ambiguous`, `no-route`: a command was rejected (AEP-0004 §4.2).
  */
 export type WsErrorCode =
@@ -153,10 +143,7 @@ export type WsErrorCode =
   | 'too-many-faults'
   | 'unavailable';
 
-/**
- * Returns `code` and `detail` of the `error` frame for an error of the hub. Rethrows other errors,
- * and the hub's `unavailable` and `overloaded`.
- */
+/** Maps a hub error to an `error` frame. Rethrows `unavailable`, `overloaded` and other errors. */
 export function toErrorFrame(thrown: unknown): {
   readonly code: WsErrorCode;
   readonly detail: string;
@@ -166,7 +153,7 @@ export function toErrorFrame(thrown: unknown): {
   if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail };
   if (code === 'unavailable' || code === 'overloaded') throw thrown;
   if (code === 'closing') return { code: 'unavailable', detail };
-  // The specification has no more exact code for these two.
+  // The specification has no dedicated code for these two.
   const isUnauthorized = code === 'command-refused' || code === 'session-taken';
   return { code: isUnauthorized ? 'unauthorized' : code, detail };
 }

@@ -20,22 +20,19 @@ const RETRY_AFTER = { 'Retry-After': '1' };
 const NO_WS =
   "there is no WebSocket, because ws can't be loaded. Mark it as external in the bundler";
 
-/** Maximum number of fragments of a message. */
+/** Each fragment costs an object, so many tiny ones would use far more memory than their size. */
 const MAX_FRAGMENTS = 4_096;
-/**
- * Limits the chunks that `ws` buffers. A message of the maximum size must arrive in chunks of at
- * least this average size.
- */
+/** Bounds the chunks that `ws` buffers: a full-size message must average this much per chunk. */
 const MIN_CHUNK_BYTES = 512;
 
-/** Shared by all bindings, because several can use one hub, where ids must be unique. */
+/** Module-level, because several bindings can share a hub, where ids must be unique. */
 let lastId = 0;
 
 /**
- * Creates the WebSocket part of an endpoint (AEP-0003 §3.5). It receives Events and commands, and
- * serves subscriptions and replays.
+ * Creates the WebSocket binding (AEP-0003 §3.5), which receives Events and commands, and serves
+ * subscriptions and replays.
  *
- * @throws RangeError or TypeError for invalid options
+ * @throws RangeError or TypeError if an option is invalid
  * @example
  * const binding = webSocketBinding({ hub, access });
  * attachWebSocket(server, binding);
@@ -49,7 +46,7 @@ interface Peer {
   readonly wire: Wire;
 }
 
-/** The WebSocket part of an endpoint. */
+/** Accepts upgrades and owns the resulting connections. Created by {@link webSocketBinding}. */
 export class WebSocketBinding {
   readonly #options: ResolvedBindingOptions;
   #server: Promise<WebSocketServer> | undefined;
@@ -57,7 +54,7 @@ export class WebSocketBinding {
   readonly #empty = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
   #opening = 0;
-  /** Size of the incomplete messages of all connections. */
+  /** Partially received messages, summed over all connections. */
   #unfinishedBytes = 0;
   #isClosed = false;
 
@@ -66,8 +63,9 @@ export class WebSocketBinding {
   }
 
   /**
-   * Loads `ws` now, instead of at the first upgrade. Rejects with the remedy if it can't be loaded,
-   * as in an ES module bundle.
+   * Loads `ws` eagerly instead of on the first upgrade.
+   *
+   * @throws {@link RouteError} if `ws` can't be loaded, as in an ES module bundle
    */
   async load(): Promise<void> {
     await this.#loadServer();
@@ -79,11 +77,11 @@ export class WebSocketBinding {
   }
 
   /**
-   * Handles an `upgrade` event of `node:http` or `node:https`. The caller must check the path
-   * first. A rejected upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421, 501 or 503.
+   * Handles an `upgrade` event from `node:http` or `node:https`, regardless of its path. A rejected
+   * upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421, 501 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
-    // Without a listener, a reset socket would end the process.
+    // Without a listener, a connection reset would crash the process.
     socket.on('error', () => socket.destroy());
     void this.#upgrade(request, socket, head);
   };
@@ -119,7 +117,7 @@ export class WebSocketBinding {
     if (this.#peers.size > 0) await this.#empty.wait();
   }
 
-  /** Returns the caller of an upgrade. Throws to reject it. */
+  /** Authenticates an upgrade request, or throws to reject it. */
   #admit(request: IncomingMessage): Principal {
     const { access, maxOpening, maxUrlChars } = this.#options;
     const { url = '' } = request;
@@ -166,9 +164,8 @@ export class WebSocketBinding {
   }
 
   /**
-   * Above `maxUnfinishedBytes`, destroys the connection with the largest incomplete message. Its
-   * wire then calls this method to subtract its bytes, so this repeats until the sum is within the
-   * limit.
+   * Enforces `maxUnfinishedBytes` by destroying the connection with the largest partial message.
+   * Its wire calls back here to subtract those bytes, so this repeats until the total fits.
    */
   #countUnfinished(change: number): void {
     this.#unfinishedBytes += change;
@@ -182,16 +179,13 @@ export class WebSocketBinding {
 }
 
 function toServerOptions({ maxMessageBytes }: ResolvedBindingOptions): ServerOptions {
-  // `ws` cuts its limits to signed 32-bit integers. So a larger limit becomes 0, which means no
-  // limit.
+  // `ws` truncates its limits to signed 32-bit integers, so pass 0 (unlimited) for larger ones.
   const wsLimit = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
   const options = {
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
     maxPayload: wsLimit(maxMessageBytes),
-    // Each fragment costs an object, so many small ones would take much more memory than their
-    // size.
     maxFragments: MAX_FRAGMENTS,
     maxBufferedChunks: wsLimit(
       Math.max(MAX_FRAGMENTS, Math.ceil(maxMessageBytes / MIN_CHUNK_BYTES)),
@@ -206,9 +200,8 @@ function toServerOptions({ maxMessageBytes }: ResolvedBindingOptions): ServerOpt
 type UpgradeSource = Pick<EventEmitter, 'on' | 'off'>;
 
 /**
- * Returns a listener for the `upgrade` event of a Node server, which serves a binding at a path
- * (AEP-0003 §3.5). Upgrades at other paths are left to other listeners, or get 404 if there are
- * none.
+ * Returns an `upgrade` listener that serves the binding at `path` (AEP-0003 §3.5). Other paths are
+ * left to the server's other listeners, or get a 404 if there are none.
  */
 export function upgradeListener(
   binding: Pick<WebSocketBinding, 'handleUpgrade'>,

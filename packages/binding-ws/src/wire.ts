@@ -1,40 +1,34 @@
-// A wire is the socket of one connection, as the server uses it. It is not related to a
-// `WireEvent`, which is an Event with its text.
 import type { Duplex } from 'node:stream';
 
 import type { CloseCode } from '@aepkit/envelope/wire';
 import type { WebSocket } from 'ws';
 
 /**
- * A message: UTF-8 text, or a binary message without its content. `leaving`: the peer has started
- * to close, or violated the WebSocket protocol.
+ * UTF-8 text, or a marker: `binary` stands for any binary message, and `leaving` means that the
+ * peer has started closing or violated the WebSocket protocol.
  */
 export type Message = Uint8Array | 'binary' | 'leaving';
 
-/** Output of a connection. There is one per WebSocket, and tests replace it. */
+/** The socket beneath a connection. Unrelated to `WireEvent`, which is an Event with its JSON. */
 export interface Wire {
   /** Writes complete frames. Ignored after the connection has ended. */
   write(bytes: Uint8Array): void;
-  /** Collects further writes until {@link Wire.uncork} sends them together. */
+  /** Buffers writes until {@link Wire.uncork}. */
   cork(): void;
   uncork(): void;
   /** Number of unsent bytes. */
   readonly buffered: number;
-  /** Size of an incomplete message in bytes, and when it started. `undefined` if there is none. */
+  /** The size and start time of the partially received message, if any. */
   readonly unfinished: { readonly bytes: number; readonly since: number } | undefined;
-  /** Sends a ping of the WebSocket protocol. */
+  /** Sends a WebSocket-level ping. */
   ping(): void;
-  /** Stops reading, so that the peer cannot send more. */
   pause(): void;
-  /** Continues reading. */
   resume(): void;
-  /** Starts the close handshake after everything that was written. */
+  /** Starts the close handshake once pending writes have flushed. */
   close(code: CloseCode, reason: string): void;
-  /** Destroys the connection immediately. */
   destroy(): void;
 }
 
-/** Callbacks of a {@link Wire}. */
 export interface WireListener {
   /** Data has arrived, even if it is only part of a message. */
   alive(): void;
@@ -46,13 +40,12 @@ export interface WireListener {
   receive(message: Message): void;
 }
 
-/** Options of {@link nodeWire}. */
 interface NodeWireOptions {
   /** Returns the listener, which is created after its wire. */
   readonly listener: () => WireListener;
   /** Called if the peer breaks the WebSocket protocol or the size limit. `ws` then closes. */
   readonly onViolation: (code: 'too-large' | 'invalid-message') => void;
-  /** Receives every change of the size in `unfinished`, for a sum over all connections. */
+  /** Reports each change in `unfinished.bytes`, so the binding can keep a total. */
   readonly onUnfinished: (change: number) => void;
 }
 
@@ -60,11 +53,11 @@ interface NodeWireOptions {
 const CONTROL_HEADER_BYTES = 6;
 
 /**
- * Wraps a WebSocket of `ws` as a {@link Wire}. Frames are written directly to the socket. Without
- * compression, `ws` also writes its control frames there in one piece, so frames never mix.
+ * Wraps a `ws` WebSocket as a {@link Wire}, writing frames directly to its socket. With compression
+ * off, `ws` writes its own control frames in one piece, so the two never interleave.
  *
- * The size in `unfinished` is the number of bytes received since the last complete message, without
- * control frames. If a chunk completes a message, the rest of this chunk is not counted.
+ * `unfinished` counts the bytes received since the last complete message, excluding control frames
+ * and the remainder of the chunk that completed it.
  */
 export function nodeWire(
   ws: WebSocket,
@@ -72,7 +65,7 @@ export function nodeWire(
   { listener, onViolation, onUnfinished }: NodeWireOptions,
 ): Wire {
   let unfinished: Wire['unfinished'];
-  /** Bytes of the current chunk that do not count. */
+  /** How much of the current chunk to exclude from `unfinished`. */
   let finishedBytes = 0;
   const sent = (): void => listener().sent();
   const setUnfinished = (bytes: number): void => {
@@ -82,7 +75,7 @@ export function nodeWire(
   };
 
   ws.on('message', (data, isBinary) => {
-    // With Infinity, the `data` listener below computes 0 unfinished bytes for this chunk.
+    // Makes the `data` listener below reset `unfinished`.
     finishedBytes = Infinity;
     listener().receive(isBinary ? 'binary' : (data as Buffer));
   });
@@ -91,7 +84,7 @@ export function nodeWire(
       finishedBytes += CONTROL_HEADER_BYTES + data.length;
     });
   }
-  // Runs after the listener of `ws`, when all messages of the chunk are complete.
+  // Runs after `ws` has emitted all the messages in this chunk.
   socket.on('data', (chunk: Uint8Array) => {
     if (!socket.destroyed) {
       setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
@@ -126,7 +119,7 @@ export function nodeWire(
     pause: () => ws.pause(),
     resume() {
       ws.resume();
-      // The time in which we did not read does not count.
+      // Time spent paused doesn't count toward the message timeout.
       if (unfinished !== undefined) unfinished = { ...unfinished, since: performance.now() };
     },
     close: (code, reason) => ws.close(code, reason),

@@ -12,22 +12,16 @@ import { parseAccepts } from '@aepkit/envelope/wire';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
 
-/**
- * Maximum number of sessions that one connection claims. The router remembers as many ended
- * sessions per connection.
- */
+/** Maximum claims per connection. The same limit applies to its ended sessions. */
 export const MAX_CLAIMS = 10_000;
 /** Maximum number of commands that the router remembers per connection. */
 export const MAX_HANDED = 10_000;
-/**
- * Maximum total length of the keys in UTF-16 units, separately for the claims, the ended sessions
- * and the commands of a connection.
- */
+/** Maximum combined key length in each of a connection's maps, in UTF-16 code units. */
 export const MAX_LENGTH: number = 1024 * 1024;
 
-/** Request to a policy (AEP-0004 §4.3). */
+/** What the `allow` policy decides on (AEP-0004 §4.3). */
 export interface PolicyRequest {
-  /** Sender of the command. */
+  /** Who sent the command. */
   readonly principal: Principal;
   readonly command: WireEvent;
   /** The addressed session, and the connections that claim it. */
@@ -38,43 +32,41 @@ export interface PolicyRequest {
   };
 }
 
-/** A command that was not passed on, for logs (AEP-0004 §8). */
+/** A command that wasn't delivered, for audit logs (AEP-0004 §8). */
 export interface RejectedCommand extends Refused {
   readonly command: WireEvent;
   readonly from: PeerConnection;
 }
 
-/** Options of {@link createRouter}. */
 export interface RouterOptions {
   /**
-   * Decides who may send commands to whom. Default: every authenticated sender may. Any result
-   * other than `allow` denies, and so does an error.
+   * Decides who may send commands to whom. Anything but `allow` denies, including an exception.
+   * @defaultValue allows every authenticated sender with the `control` scope
    */
   readonly allow?: (request: PolicyRequest) => 'allow' | 'deny';
   /**
-   * Returns the sender to which a session belongs, as `findSender` of a log does. Only a claim of
-   * that sender gets the commands for the session. Default: any claim counts.
+   * Looks up a session's sender, like a log's `findSender`. If set, only that sender's claims
+   * receive the session's commands.
    */
   readonly findSender?: (session: string) => string | undefined;
   /**
-   * Called if another connection claims the same session. Check whether this one still works, and
-   * close it if not (AEP-0004 §4.5). It may be called again while a check is in progress. Default:
-   * the connection ends when its liveness check fails.
+   * Called when another connection claims the same session, possibly while an earlier probe is
+   * still running. Close `connection` if it's dead (AEP-0004 §4.5). Without this option, a dead
+   * connection keeps its claims until it times out.
    */
   readonly probe?: (connection: PeerConnection) => void;
-  /** Called for each command that was not passed on. Must not throw. */
+  /** Called for each command that wasn't delivered. Must not throw. */
   readonly onRejection?: (rejection: RejectedCommand) => void;
   /**
-   * Called when the {@link Claims} of a connection change. Read them in a later tick. Must not
-   * throw.
+   * Called when a connection's {@link Claims} change. Read them in a later tick. Must not throw.
    */
   readonly onChange?: (connection: PeerConnection) => void;
 }
 
-/** State of a connection, for the router of another process. */
+/** A connection's routing state, for sharing with routers in other processes. */
 export interface Claims {
   readonly sessions: readonly string[];
-  /** Keys of the commands that it got, for retries after the end of a session. */
+  /** Keys of the commands it received, used to route retries after a session ends. */
   readonly handed: readonly string[];
 }
 
@@ -84,22 +76,19 @@ interface Peer {
   readonly accepts: ReadonlySet<string> | undefined;
   /** Sessions it claims, each with the sender of its Events. */
   readonly claims: BoundedMap<string>;
-  /**
-   * Sessions that have ended here, with the position of their end. Late Events must not claim them
-   * again.
-   */
+  /** Where each ended session stopped, so that late Events can't reclaim it. */
   readonly ended: BoundedMap<SeqPosition>;
-  /** Commands that were sent to it, by session, source and id, with their order. */
+  /** The delivery order of the commands it received, keyed by session, source and id. */
   readonly handed: BoundedMap<number>;
 }
 
 /**
- * Creates the command side of an endpoint, for `createHub({ commands })`. It doesn't open
- * connections or start timers.
+ * Creates a command router for `createHub({ commands })`. It doesn't open connections or start
+ * timers.
  *
- * A connection claims a session with its first Event that has a `seq`. The claim ends with the
- * session or the connection. A `session.started` after the end claims the session again. A command
- * is sent to the one connection that claims its session, or to none.
+ * A connection claims a session with its first Event that has a `seq`, and holds the claim until
+ * the session or the connection ends. A later `session.started` reclaims an ended session. A
+ * command is delivered only if exactly one connection claims its session.
  *
  * @example
  * const router = createRouter({
@@ -111,13 +100,12 @@ export function createRouter(options: RouterOptions = {}): Router {
   return new Router(options);
 }
 
-/** Handles the commands of an endpoint: claims, routing and roster. */
+/** Tracks claims, routes commands and builds the roster. */
 export class Router implements Commands {
   readonly #options: RouterOptions;
   readonly #peers = new Map<string, Peer>();
-  /** Connections by the session that they claim. The counterpart of `Peer.claims`. */
+  /** The reverse index of `Peer.claims`. */
   readonly #claimants = new Map<string, Set<Peer>>();
-  /** Number of commands sent so far. It gives `Peer.handed` its order. */
   #handOvers = 0;
 
   constructor(options: RouterOptions) {
@@ -129,19 +117,19 @@ export class Router implements Commands {
     this.#add(connection);
   }
 
-  /** Returns the claims of a connection, for {@link Router.mirror} in another process. */
+  /** Returns a connection's claims, for {@link Router.mirror} in another process. */
   claimsOf({ id }: PeerConnection): Claims {
     const peer = this.#peers.get(id);
     return { sessions: [...(peer?.claims.keys() ?? [])], handed: [...(peer?.handed.keys() ?? [])] };
   }
 
-  /** Adds or replaces a connection of another process. `closed` removes it. */
+  /** Adds or replaces a connection that lives in another process. Remove it with `closed`. */
   mirror(connection: PeerConnection, { sessions, handed }: Claims): void {
     this.closed(connection);
     const peer = this.#add(connection);
     for (const session of sessions) this.#claim(peer, session, emitsAs(connection.principal));
-    // `#handedTo` picks the lowest order, so a local connection that also got the command gets the
-    // retry. Otherwise two processes could each pass the retry to the other.
+    // Rank remote deliveries last, so that a local connection with the same command wins the retry.
+    // Otherwise, two processes could bounce it back and forth.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
   }
 
@@ -173,8 +161,7 @@ export class Router implements Commands {
 
     const position = { epoch: epochOf(event), seq: event.seq };
     const end = peer.ended.get(session);
-    // An Event from before the last end is late, or was sent again. It neither ends nor claims the
-    // session.
+    // Events from before the session's end are late or redelivered, and don't affect the claim.
     if (end !== undefined && comparePositions(position, end) <= 0) return;
 
     if (type === 'session.ended') {
@@ -203,10 +190,10 @@ export class Router implements Commands {
   }
 
   /**
-   * Sends a command to the connection that claims its session. Returns that connection (`handed`),
-   * or why there is none (`refused`).
+   * Sends a command to the connection that claims its session. Returns `handed` with that
+   * connection's id, or `refused` with the reason.
    *
-   * @param sender to whom the session belongs. Default: the result of the option `findSender`
+   * @param sender the session's sender, if already known. Otherwise, `findSender` is called
    */
   route(
     command: WireEvent,
@@ -225,7 +212,7 @@ export class Router implements Commands {
     return peer?.claims.get(session);
   }
 
-  /** Returns the sessions claimed by certain senders, or by all, with each agent's capabilities. */
+  /** Lists claimed sessions with their agents' capabilities, optionally only for some senders. */
   roster(senders?: readonly string[]): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {
       const { agent, instance, capabilities } = connection;
@@ -247,8 +234,8 @@ export class Router implements Commands {
     if (!this.#claim(peer, session, sender)) return;
 
     this.#options.onChange?.(peer.connection);
-    // The older connections may be half-open ones of the same emitter. The router must not merge
-    // the claims or pick one (AEP-0004 §4.5).
+    // The older connections may be half-open leftovers from the same emitter, but the router isn't
+    // allowed to merge claims or pick one (AEP-0004 §4.5).
     this.#probe(others);
   }
 
@@ -272,8 +259,8 @@ export class Router implements Commands {
   }
 
   /**
-   * Finds the connection for a retry after the end of the session. The one that got the first copy
-   * still has the ack (AEP-0004 §2.3).
+   * Routes a retry after its session has ended: the connection that received the original still has
+   * the ack (AEP-0004 §2.3).
    */
   #handedTo(key: string): Peer[] {
     const order = ({ handed }: Peer): number => handed.get(key) ?? 0;
@@ -282,8 +269,8 @@ export class Router implements Commands {
   }
 
   /**
-   * A claim begins before the log has checked its Event, and outlasts a move of its session. So the
-   * claims of other senders are left out here.
+   * Ignores other senders' claims. They can exist because a claim starts before the log has checked
+   * its Event, and survives a transfer of the session.
    */
   #findOwners(command: AepEvent, sender: string | undefined): Peer[] {
     const { session = '' } = command;
@@ -363,9 +350,8 @@ export class Router implements Commands {
       this.#handOvers += 1;
       this.#options.onChange?.(connection);
     }
-    // Only `false` means that nothing was written. If `send` throws, the target may have the
-    // command, so it counts as sent. Otherwise the target could execute a command that the hub has
-    // not stored.
+    // Only `false` guarantees that nothing was written. An exception counts as sent, or the target
+    // could execute a command that the hub never stored.
     if (ignoreErrors(() => connection.send(command, from)) !== false) {
       return { type: 'handed', connection: connection.id };
     }
@@ -374,7 +360,7 @@ export class Router implements Commands {
   }
 }
 
-/** Returns why the owner of a session cannot get a command of this type, if there is a reason. */
+/** Returns a rejection if the session's owner can't receive this type of command. */
 function checkTarget({ connection, accepts }: Peer, type: string): Refused | undefined {
   if (!connection.principal.authenticated) {
     return rejection(
@@ -391,7 +377,7 @@ function checkTarget({ connection, accepts }: Peer, type: string): Refused | und
   return undefined;
 }
 
-/** The key contains the session. A copy for another session is another command. */
+/** Includes the session, because a copy addressed to another session is a different command. */
 function handedKey(command: AepEvent): string {
   return dedupeKey({ source: command.session ?? '', id: dedupeKey(command) });
 }

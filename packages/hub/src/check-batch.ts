@@ -1,4 +1,3 @@
-// Decides whether the hub accepts a batch. Nothing here changes the hub.
 import type { Principal } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
@@ -8,7 +7,7 @@ import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
 import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js';
 
-/** Returns the size of a batch in bytes, or throws HubError if it has to be rejected. */
+/** Returns a batch's weight in bytes, or throws a HubError if it must be rejected. */
 export function checkBatch(hub: HubState, events: readonly WireEvent[], from: Ingress): number {
   checkNotRevoked(hub, from.principal);
   checkNotClosing(hub);
@@ -20,7 +19,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
         'the batch contains something that is not an Event. Pass results of parseEvent';
       throw new HubError('invalid-event', detail, { index });
     }
-    // Commands from an upstream (`link`) are only stored, like other Events.
+    // Commands from an upstream are stored like any other Event, and never routed.
     if (isCommand(wire.event.type) && from.via !== 'link') {
       checkCommand(hub, from, { index, isAlone: events.length === 1 });
     } else {
@@ -34,7 +33,6 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
   return bytes;
 }
 
-/** Returns the error for a command that was not passed on. */
 export function rejectedCommand(code: Refused['code'], detail: string, index = 0): HubError {
   return new HubError('command-refused', detail, {
     index,
@@ -64,8 +62,7 @@ function checkCommand(
     const detail = `commands need authentication and the scope control. ${remedy}`;
     throw rejectedCommand('unauthorized', detail, index);
   }
-  // A command must be rejected before anything is passed on, and a batch is accepted whole or not
-  // at all.
+  // Batches are atomic, but a delivered command can't be rolled back.
   if (!isAlone) {
     const detail = 'a batch must not contain a command. Send the command alone';
     throw new HubError('command-refused', detail, { index });

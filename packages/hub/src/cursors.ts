@@ -1,12 +1,11 @@
-// When consumers get a cursor. See spec/aepkit-cursor.md.
 import { isCursor } from '@aepkit/envelope/wire';
 import { after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
 
 import type { EventLog, LogOffset } from './event-log.js';
 
-/** Interval between the cursors of a consumer that gets Events, in milliseconds. */
+/** How often an active consumer gets a cursor. */
 const TICK_MS = 1000;
-/** One that gets none needs a cursor now and then too, or its old one would go stale. */
+/** Quiet consumers get one every few ticks too, or theirs would go stale. */
 const QUIET_TICKS = 5;
 
 /** A connection with a subscription that has asked for cursors. */
@@ -15,24 +14,24 @@ export interface CursorConsumer {
   withdrawCursor(): void;
 }
 
-/** Offers cursors while the log moves. Its one timer rests while nothing is committed. */
+/** Sends periodic cursors (spec/aepkit-cursor.md). The timer only runs while the log is active. */
 export class Cursors {
   readonly isOffered: boolean;
   readonly consumers: Set<CursorConsumer> = new Set<CursorConsumer>();
   readonly #log: EventLog;
   #ticks = 0;
-  /** The last tick that the latest commit needs. */
+  /** The timer stops at this tick, unless there's another commit. */
   #lastTick = 0;
   #cancelTick: (() => void) | undefined;
   #cached: { readonly offset: LogOffset; readonly cursor: string | undefined } | undefined;
 
-  /** A cursor can be made to point anywhere, so it's offered only where `from: "all"` is. */
+  /** A client can forge a cursor for any offset, so cursors require `replayAll`. */
   constructor({ log, replayAll }: { readonly log: EventLog; readonly replayAll: boolean }) {
     this.#log = log;
     this.isOffered = replayAll && log.cursor !== undefined && log.resolveCursor !== undefined;
   }
 
-  /** Returns the cursor for the offset of fan-out, unless the log is already further. */
+  /** Returns the cursor for fan-out's offset, unless the log has already moved past it. */
   at(offset: LogOffset): string | undefined {
     if (this.#log.offset() !== offset) return undefined;
     if (this.#cached?.offset !== offset) {
@@ -44,7 +43,7 @@ export class Cursors {
     return this.#cached.cursor;
   }
 
-  /** `CURSOR~OFFSET` is a place in a replay: the log's later cursor vouches for that offset. */
+  /** Also accepts a mid-replay checkpoint, `CURSOR~OFFSET`, which is valid as long as CURSOR is. */
   async resolve(cursor: string): Promise<LogOffset | undefined> {
     if (!isCursor(cursor)) return undefined;
     const [ofLog = '', reached = Infinity] = cursor.split('~');
@@ -58,7 +57,7 @@ export class Cursors {
     this.#lastTick = this.#ticks + QUIET_TICKS;
   }
 
-  /** Tells all consumers of a loss that no gap marker can name. */
+  /** Tells all consumers that Events were lost, when it's unknown from which sessions. */
   withdraw(): void {
     for (const consumer of this.consumers) consumer.withdrawCursor();
   }

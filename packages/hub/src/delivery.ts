@@ -1,5 +1,4 @@
-// Events and batches that consumers share, so that each is encoded only once. A ceiling is the
-// highest capture level that a consumer receives.
+// Consumers share these objects, so that each Event and batch is encoded only once.
 import {
   comparePositions,
   isCommand,
@@ -14,38 +13,25 @@ import { jsonWeight } from '@aepkit/utils';
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
 import type { Admission } from './event-log.js';
 
-/** Memory that an Event in a queue needs besides its text, in bytes. */
+/** The memory a queued Event takes on top of its JSON. */
 export const DELIVERY_OVERHEAD_BYTES = 128;
 
-/** Position of an Event, with its emitter. */
 export interface SourcePosition extends Position {
   readonly source: string;
 }
 
-/**
- * One Event at one ceiling. Created once per commit, and shared by every connection that gets it in
- * this form.
- */
+/** One Event at one ceiling, created once per commit. */
 export class SharedDelivery implements Delivery {
   wire: WireEvent;
-  /** The `full` Event, until its redacted copy has replaced `wire`, which is at `metadata`. */
+  /** The `full` Event, while redaction is pending. Until then, `wire` is at `metadata`. */
   original: WireEvent | undefined;
-  /** Resolves when the redaction has ended. Undefined until a consumer is about to need it. */
+  /** Resolves once the Event is redacted. Started lazily, by the first consumer that needs it. */
   redacting: Promise<void> | undefined;
-  /**
-   * Whether the log can deliver the Event again. If so, a queue may drop it, and catch up from the
-   * log later.
-   */
+  /** Whether the log can replay the Event, in which case a queue may drop it and catch up later. */
   readonly isInLog: boolean;
-  /**
-   * Unique among the deliveries of a committed batch, so that fan-out can recognise equal batches.
-   * 0 in a replay.
-   */
+  /** Unique within a commit, so that fan-out can recognize identical batches. 0 in a replay. */
   readonly number: number;
-  /**
-   * Number of batches that contain it. `frame` caches the encoded bytes only if there is more than
-   * one batch.
-   */
+  /** How many batches contain it. Frames are only cached if there are several. */
   shares = 0;
   #bytes: number | undefined;
   #frames: Map<Encoder, Uint8Array> | undefined;
@@ -56,27 +42,24 @@ export class SharedDelivery implements Delivery {
     this.number = number;
   }
 
-  /** Memory that it needs in a queue, in bytes. */
+  /** Its estimated memory use in a queue. */
   get bytes(): number {
     const { json } = this.original ?? this.wire;
     this.#bytes ??= Math.max(Buffer.byteLength(json), jsonWeight(json)) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
   }
 
-  /** Ends the redaction. Without a copy, the Event stays at `metadata`. */
+  /** Completes redaction. Without a copy, the Event stays at `metadata`. */
   finish(copy: WireEvent | undefined): void {
     this.wire = copy ?? this.wire;
     this.original = undefined;
   }
 
-  /**
-   * Whether a slow consumer may lose it for good, without a catch-up (AEP-0003 §8.4). Commands and
-   * acks must arrive.
-   */
+  /** Whether it may be shed for a slow consumer (AEP-0003 §8.4). Commands and acks never are. */
   get isDroppable(): boolean {
     const { event } = this.wire;
     const severity = severityOf(event);
-    // `control.` covers acks. `isCommand` adds the commands of vendors, which begin with `x.`.
+    // The prefix covers acks, and `isCommand` adds vendor commands, which start with `x.`.
     return (
       (severity === 'info' || severity === 'debug') &&
       !event.type.startsWith('control.') &&
@@ -84,7 +67,6 @@ export class SharedDelivery implements Delivery {
     );
   }
 
-  /** Returns the Event as the bytes that a binding sends. */
   frame(encoder: Encoder): Uint8Array {
     const cached = this.#frames?.get(encoder);
     if (cached !== undefined) return cached;
@@ -112,13 +94,13 @@ export class SharedBatch implements DeliveryBatch {
     for (const delivery of deliveries) delivery.shares++;
   }
 
-  /** Memory that it needs in a queue, in bytes. */
+  /** Its estimated memory use in a queue. */
   get bytes(): number {
     this.#bytes ??= this.deliveries.reduce((sum, { bytes }) => sum + bytes, 0);
     return this.#bytes;
   }
 
-  /** Whether it can be written: none of its Events waits for redaction. */
+  /** False while any of its Events is awaiting redaction. */
   get isReady(): boolean {
     this.#isReady ||= this.deliveries.every(({ original }) => original === undefined);
     return this.#isReady;
@@ -130,13 +112,13 @@ export class SharedBatch implements DeliveryBatch {
     return this.#latest;
   }
 
-  /** The Events that a slow consumer must not lose. The batch itself if that is all of them. */
+  /** The subset that a slow consumer must not lose. */
   get essential(): SharedBatch {
     this.#essential ??= this.#part((delivery) => !delivery.isDroppable);
     return this.#essential;
   }
 
-  /** The Events that the log cannot deliver again. The batch itself if that is all of them. */
+  /** The subset that the log can't replay. */
   get notInLog(): SharedBatch {
     this.#notInLog ??= this.#part((delivery) => !delivery.isInLog);
     return this.#notInLog;
@@ -168,10 +150,7 @@ export class SharedBatch implements DeliveryBatch {
   }
 }
 
-/**
- * Returns several batches as one write. Joins bytes that are encoded already, so sending a queue
- * encodes nothing again.
- */
+/** Combines batches into one write, reusing their encoded bytes. */
 export function joinBatches(parts: readonly SharedBatch[]): DeliveryBatch {
   if (parts[0] !== undefined && parts.length === 1) return parts[0];
   return {
@@ -180,10 +159,7 @@ export function joinBatches(parts: readonly SharedBatch[]): DeliveryBatch {
   };
 }
 
-/**
- * Returns the position of an Event and its source, or `undefined` if it has no place in the order
- * of a session.
- */
+/** Returns `undefined` for an unsequenced Event. */
 export function sourcePositionOf(wire: WireEvent): SourcePosition | undefined {
   const { source, session, epoch, seq } = headOf(wire);
   return session === undefined || seq === undefined ? undefined : { source, session, epoch, seq };

@@ -4,56 +4,45 @@ import type { Refused } from './contracts.js';
 
 /** HTTP status for each code (AEP-0003 §3.2, §3.3). */
 const STATUS = {
-  /** An entry of the batch is not a `WireEvent`. */
+  /** A batch entry isn't a `WireEvent`. */
   'invalid-event': 400,
-  /**
-   * The principal lacks the scope, or the role of the connection does not allow the request
-   * (AEP-0003 §8).
-   */
+  /** The principal lacks the scope, or the connection's role forbids the request (AEP-0003 §8). */
   unauthorized: 403,
   /**
-   * A command was not alone in its batch, did not come over a duplex connection such as a
-   * WebSocket, or was not passed on: see `refusal` (AEP-0004 §4.1).
+   * A command was batched with other Events, didn't arrive over a duplex connection, or couldn't be
+   * routed: see `refusal` (AEP-0004 §4.1).
    */
   'command-refused': 403,
-  /** An Event is for a session that belongs to another sender. See `Sender`. */
+  /** An Event is for a session that belongs to another sender. */
   'session-taken': 409,
-  /** `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5). */
+  /** A subscription's `filter`, `from`, `capture` or `id` is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,
-  /** A limit of the endpoint was reached. The detail names it (AEP-0003 §6.5). */
+  /** A limit was reached, and `detail` says which (AEP-0003 §6.5). */
   'limit-exceeded': 400,
-  /**
-   * The log did not confirm the batch. A shared log may have stored it anyway. Sending it again is
-   * harmless.
-   */
+  /** The log didn't confirm the batch, though a shared log may have stored it. Safe to retry. */
   unavailable: 503,
-  /** Too many bytes wait for their commit. Try again later. */
+  /** Too much data is waiting to be committed. Retry later. */
   overloaded: 503,
   /** The endpoint is shutting down. */
   closing: 503,
 } as const;
 
-/**
- * Code of a {@link HubError}. The set is closed, so callers can match on it. A batch is rejected as
- * a whole.
- */
+/** The closed set of {@link HubError} codes. */
 export type HubErrorCode = keyof typeof STATUS;
 
-/** Details of a {@link HubError}. */
 export interface HubErrorContext {
   /** Zero-based index of the Event in its batch. */
   readonly index?: number;
   /** For `session-taken`: all sessions in the batch that belong to other senders. */
   readonly sessions?: readonly string[];
-  /** Why a command was not passed on to an agent. */
+  /** Why a command wasn't delivered. */
   readonly refusal?: Refused;
-  /** The original error. */
   readonly cause?: unknown;
 }
 
 /**
- * Thrown when the hub rejects something. `instanceof` also recognises errors from another copy of
- * this package.
+ * Thrown when the hub rejects a request or a whole batch. `instanceof` also recognizes errors from
+ * another copy of this package.
  */
 export class HubError extends CodedError<HubErrorCode> {
   override readonly name = 'HubError';
@@ -67,7 +56,7 @@ export class HubError extends CodedError<HubErrorCode> {
   readonly index: number | undefined;
   /** For `session-taken`: all sessions in the batch that belong to other senders. */
   readonly sessions: readonly string[];
-  /** Why a command was not passed on to an agent. */
+  /** Why a command wasn't delivered. */
   readonly refusal: Refused | undefined;
 
   constructor(code: HubErrorCode, detail: string, context: HubErrorContext = {}) {
@@ -84,11 +73,11 @@ export class HubError extends CodedError<HubErrorCode> {
   }
 }
 
-/** Code of a {@link LogError}. Only `unavailable` is worth a retry. */
+/** Only `unavailable` is worth retrying. */
 export type LogErrorCode =
   'unavailable' | 'replay-evicted' | 'corrupt' | 'newer-schema' | 'older-schema' | 'closed';
 
-/** An error of a durable log. The hub adds its `advice` to a 503. */
+/** Thrown by a durable log. The hub includes its `advice` in the 503. */
 export class LogError<Code extends string = LogErrorCode> extends CodedError<Code> {
   override readonly name: string = 'LogError';
   /**
@@ -107,9 +96,7 @@ export class LogError<Code extends string = LogErrorCode> extends CodedError<Cod
   }
 }
 
-/**
- * Returns the error for a replay whose Events were deleted. A replay must not skip them silently.
- */
+/** The error to throw when a replay reaches deleted Events, which it must never skip silently. */
 export function evictedError(): LogError {
   return new LogError(
     'replay-evicted',

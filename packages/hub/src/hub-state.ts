@@ -14,97 +14,110 @@ import type { UncommittedBytes } from './uncommitted-bytes.js';
 
 const DEFAULT_LIMITS = {
   /**
-   * Maximum number of connections, of emitters and consumers alike. One caller gets three quarters
-   * of what the others leave. Default 10,000.
+   * Maximum number of connections, counting both emitters and consumers. A single caller can take
+   * three quarters of what the others leave free.
+   * @defaultValue 10_000
    */
   maxConnections: 10_000,
-  /** Maximum number of subscriptions of a connection. Default 100. */
+  /**
+   * Maximum subscriptions per connection.
+   * @defaultValue 100
+   */
   maxSubscriptions: 100,
-  /** Maximum number of positions in one `from`. Default 10,000. */
+  /**
+   * Maximum positions in one `from`.
+   * @defaultValue 10_000
+   */
   maxPositions: 10_000,
   /**
-   * Maximum size of the Events that wait for their commit, in bytes. Each character counts as one,
-   * and more in an Event that is mostly brackets.
-   * One caller gets only a share: see `FairBudget` in `@aepkit/access/fair-budget`.
-   * Default 64 MiB.
+   * Maximum size of the Events waiting to be committed. Each character counts as one byte, or more
+   * in bracket-heavy JSON. Each caller is limited to a share: see `FairBudget` in
+   * `@aepkit/access/fair-budget`.
+   * @defaultValue 64 MiB
    */
   maxUncommittedBytes: 67_108_864,
-  /** Maximum size of the Events that wait for one connection, in bytes. Default 4 MiB. */
+  /**
+   * Maximum bytes queued per connection.
+   * @defaultValue 4 MiB
+   */
   maxQueueBytes: 4_194_304,
   /**
-   * Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000.
+   * How long a replay may stall before its connection is closed, in milliseconds.
+   * @defaultValue 30_000
    */
   replayStallMs: 30_000,
   /**
-   * Approximate size of one write of a replay or of queued Events, in bytes. A binding with small
-   * messages needs less. Default 64 KiB.
+   * Target size of each write of replayed or queued Events. Lower it for transports with small
+   * messages.
+   * @defaultValue 64 KiB
    */
   replayWriteBytes: 65_536,
 };
 
-/**
- * An error that has no caller to be thrown to: a sink throws, a replay fails, or `commands` throws
- * while the hub reports a peer to it.
- */
+/** A background failure in a sink, a replay or the command router. */
 export interface HubIncident {
   readonly type: 'sink-failed' | 'replay-failed' | 'commands-failed';
   readonly connection: string;
   readonly error: unknown;
 }
 
-/** Options of a {@link Hub}. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   /**
-   * Storage of the endpoint. One that leaves senders to the hub can hand it the `owners` that it
-   * has restored.
+   * Where Events are stored. A log that doesn't track senders itself can supply restored `owners`.
    */
   readonly log: EventLog & { readonly owners?: SessionOwners };
   /**
-   * Identity of this endpoint. It must differ from that of every endpoint it's connected to.
-   * Default: a new id.
+   * Identifies this endpoint, and must differ from every endpoint it's connected to.
+   * @defaultValue a random id
    */
   readonly id?: string;
-  /** Role in the discovery document. Default `collector`. */
+  /**
+   * The role in the discovery document.
+   * @defaultValue 'collector'
+   */
   readonly role?: 'collector' | 'relay';
   /**
-   * Handles commands. Without it, every command is rejected, except those from an upstream, which
-   * are stored.
+   * Routes commands. Without it they're rejected, though those from an upstream are still stored.
    */
   readonly commands?: Commands;
-  /** Offer `from: "all"` (AEP-0003 §5). Default true. */
+  /**
+   * Whether to allow `from: "all"` (AEP-0003 §5).
+   * @defaultValue true
+   */
   readonly replayAll?: boolean;
-  /** `capabilities.experimental`, or a function that returns it. Default `{}`. */
+  /** Announced as `capabilities.experimental`. */
   readonly experimental?: JsonObject | (() => JsonObject);
-  /** `capabilities.control` (AEP-0004 §7). Default: not announced. */
+  /** Announced as `capabilities.control` (AEP-0004 §7). */
   readonly control?: JsonObject;
-  /** How long `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
+  /**
+   * How long `Hub.close` waits for commits and queues, in milliseconds.
+   * @defaultValue 2_000
+   */
   readonly closeTimeoutMs?: number;
   /**
-   * Returns whether a caller has lost its rights, as `Access.isRevoked` does. The hub then rejects
-   * everything that the caller sends or requests. `Hub.closeRevoked` ends its connections. Default:
-   * never.
+   * Whether a caller's access was revoked, typically `Access.isRevoked`. The hub rejects everything
+   * from such a caller, and `Hub.closeRevoked` ends its connections.
    */
   readonly isRevoked?: (principal: Principal) => boolean;
-  /** Called for each incident. Must not throw. `stats()` counts them as well. */
+  /** Called for each incident. Must not throw. */
   readonly onIncident?: (incident: HubIncident) => void;
 }
 
-/** Every option with its default filled in. */
 export type ResolvedOptions = HubOptions &
   Required<
     Omit<HubOptions, 'id' | 'commands' | 'control' | 'experimental' | 'isRevoked' | 'onIncident'>
   >;
 
-/** The counters of a hub, with their initial values. */
 export const INITIAL_COUNTERS = {
   /** Committed Events, duplicates included. */
   ingested: 0,
   /** This and the next three count committed Events by their `Admission`. */
   admitted: 0,
   duplicates: 0,
-  /** Events that are too old for the replay of their session. */
+  /** Events older than their session's replay window. */
   late: 0,
-  /** Events that have no place in the replay of a session, such as those without a session. */
+  /** Events that can't be replayed, such as those without a session. */
   unbuffered: 0,
   /** Batches that were rejected or could not be stored. */
   rejected: 0,
@@ -114,16 +127,13 @@ export const INITIAL_COUNTERS = {
   dropped: 0,
   /** Subscriptions that asked for stored Events. */
   replays: 0,
-  /** Gap markers that were sent: a consumer has missed Events that cannot be replayed. */
+  /** Gap markers sent. */
   gaps: 0,
   /** Number of {@link HubIncident}s. */
   incidents: 0,
-  /**
-   * Size of the Events that wait for their commit. It is the only one of these numbers that can
-   * decrease.
-   */
+  /** Bytes waiting to be committed. Unlike the rest, this is a gauge. */
   uncommittedBytes: 0,
-  /** Closed connections by `CloseReason`. `peer`: the binding has closed it. */
+  /** Closed connections by `CloseReason`, or `peer` if the binding closed them. */
   closed: {
     shutdown: 0,
     'slow-consumer': 0,
@@ -137,10 +147,9 @@ export const INITIAL_COUNTERS = {
   },
 };
 
-/** See {@link INITIAL_COUNTERS}. */
 export type Counters = typeof INITIAL_COUNTERS;
 
-/** Counters and current sizes of a hub. */
+/** A snapshot of a hub's counters and gauges. */
 export interface HubStats extends Readonly<Counters> {
   readonly connections: number;
   readonly subscriptions: number;
@@ -148,7 +157,6 @@ export interface HubStats extends Readonly<Counters> {
   readonly queuedBytes: number;
 }
 
-/** The state that all parts of a hub share. */
 export interface HubState {
   readonly options: ResolvedOptions;
   readonly counters: Counters;
@@ -157,22 +165,18 @@ export interface HubState {
   readonly cursors: Cursors;
   readonly policies: Policy[];
   redaction?: Redaction;
-  /**
-   * Offset after the latest batch that was passed to the fan-out. Later Events have not been handed
-   * to any consumer.
-   */
+  /** How far fan-out has got. No consumer has received Events beyond this offset. */
   offset: LogOffset;
-  /** Set when the shutdown has started. */
+  /** Set once shutdown has started. */
   closing: Promise<void> | undefined;
 }
 
-/** Counts an incident and passes it to `onIncident`. */
 export function reportIncident({ counters, options }: HubState, incident: HubIncident): void {
   counters.incidents++;
   options.onIncident?.(incident);
 }
 
-/** Runs `call`, unless `peer` or the option `commands` is missing. An error becomes an incident. */
+/** Tells the router about a peer, if both exist. Exceptions are reported as incidents. */
 export function notifyCommands(
   hub: HubState,
   peer: PeerConnection | undefined,
@@ -186,7 +190,6 @@ export function notifyCommands(
   }
 }
 
-/** Fills in the defaults. Throws a `TypeError` or `RangeError` for invalid options. */
 export function resolveOptions(options: HubOptions): ResolvedOptions {
   if (options.id !== undefined && !isNonEmptyString(options.id)) {
     throw new TypeError('id must be a string that is not empty');
@@ -200,14 +203,12 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
   };
 }
 
-/** Throws HubError `closing` if the shutdown has started. */
 export function checkNotClosing({ closing }: HubState): void {
   if (closing !== undefined) {
     throw new HubError('closing', 'the endpoint is shutting down. Try again later');
   }
 }
 
-/** Throws HubError `unauthorized` if a caller has lost its rights since it was admitted. */
 export function checkNotRevoked({ options }: HubState, principal: Principal): void {
   if (options.isRevoked?.(principal) === true) {
     throw new HubError('unauthorized', 'the token was revoked. Connect again with a valid token');

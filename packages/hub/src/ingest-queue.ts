@@ -7,15 +7,13 @@ import type { Ingress } from './contracts.js';
 import { HubError } from './errors.js';
 import type { Hub } from './hub.js';
 
-/** Limits of one batch. The Event that reaches `MAX_BATCH_CHARS` still belongs to the batch. */
+/** Limits on one batch. The Event that crosses `MAX_BATCH_CHARS` is still included. */
 const MAX_BATCH_EVENTS = 512;
 const MAX_BATCH_CHARS = 256 * 1024;
-/** Pause if the hub is overloaded, in milliseconds. */
 const OVERLOAD_WAIT_MS = 50;
 
-/** Options of {@link IngestQueue}. */
 export interface IngestQueueOptions {
-  /** Sender of all Events. */
+  /** Who the Events are attributed to. */
   readonly from: Ingress;
   /** Called for each Event that the hub rejects permanently. The others are still stored. */
   readonly onRejected: (error: unknown, event: WireEvent) => void;
@@ -36,9 +34,9 @@ export class IngestQueue {
   #hasGivenUp = false;
 
   /**
-   * Resolves to true when the hub has stored or rejected all Events that were added. Resolves to
-   * false if some were dropped, because the hub is closing or the signal has aborted. All later
-   * Events are then dropped, too. Never rejects.
+   * Resolves to true once the hub has stored or rejected every Event added so far. Resolves to
+   * false if the queue gave up because the hub is closing or the signal aborted, after which all
+   * further Events are dropped. Never rejects.
    */
   readonly flush: () => Promise<boolean> = coalesced(async () => {
     await setImmediate();
@@ -52,10 +50,7 @@ export class IngestQueue {
     this.#options = options;
   }
 
-  /**
-   * Adds an Event. If that fills the batch, it resolves after the commit. Wait for it before you
-   * add the next one.
-   */
+  /** Adds an Event. Await it for backpressure: when the batch is full, it waits for the commit. */
   async add(event: WireEvent): Promise<void> {
     this.#batch.push(event);
     this.#chars += event.json.length;
@@ -81,7 +76,7 @@ export class IngestQueue {
     }
   }
 
-  /** One bad Event must not cost the others. */
+  /** Retries a rejected batch one Event at a time, so a bad one doesn't fail the rest. */
   async #isolate(events: readonly WireEvent[], error: unknown): Promise<void> {
     for (const event of events) {
       if (events.length === 1) this.#options.onRejected(error, event);

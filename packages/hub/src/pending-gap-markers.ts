@@ -1,5 +1,3 @@
-// A gap marker tells a consumer that Events of a session are missing. A position is the epoch and
-// seq of an Event in its session.
 import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
 import { isNextPosition } from '@aepkit/envelope/internal';
 import { BoundedMap } from '@aepkit/utils';
@@ -8,7 +6,7 @@ import type { Delivery } from './contracts.js';
 import type { Exhausted } from './event-log.js';
 import type { LiveSubscription } from './fanout.js';
 
-/** Condition on the Event that a marker waits for. */
+/** Determines which Event triggers a pending marker. */
 export interface GapCondition {
   /**
    * The marker waits for an Event at or after this position. Earlier Events came before the loss.
@@ -23,13 +21,12 @@ export interface GapCondition {
 
 /** Maximum number of sessions with a pending marker. */
 export const MAX_GAP_SESSIONS = 20_000;
-/** Maximum length of their names, in UTF-16 units. */
+/** Maximum combined length of their names, in UTF-16 code units. */
 export const MAX_GAP_LENGTH: number = 8 * 1024 * 1024;
 
 /**
- * Gap markers that have no earliest position to name yet. Each is sent before the next Event of its
- * session, with the position of that Event. Otherwise the consumer would not notice the gap
- * (AEP-0003 §5).
+ * A gap marker tells a consumer that Events are missing, and names the earliest one available
+ * (AEP-0003 §5). If there is none yet, the marker waits here for the session's next Event.
  */
 export class PendingGapMarkers {
   readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition>>(MAX_GAP_SESSIONS, {
@@ -40,10 +37,7 @@ export class PendingGapMarkers {
   /** Number of uncertain markers, which are those with `after`. */
   #uncertain = 0;
 
-  /**
-   * @param maxUncertain maximum number of uncertain markers. Further ones are ignored, because a
-   *   consumer can name any number of unknown sessions.
-   */
+  /** @param maxUncertain caps uncertain markers, since a consumer can name any unknown session */
   constructor(maxUncertain: number) {
     this.#maxUncertain = maxUncertain;
   }
@@ -92,7 +86,6 @@ export class PendingGapMarkers {
     }
   }
 
-  /** Removes the markers of a subscription that has ended. */
   remove(subscription: LiveSubscription): void {
     for (const session of [...this.#bySession.keys()]) this.#delete(session, subscription);
   }
@@ -105,10 +98,7 @@ export class PendingGapMarkers {
   }
 }
 
-/**
- * Whether a marker is due no later than another one. Without a position it is due at the next
- * Event.
- */
+/** Whether `known` is due no later than `other`. Without a position, a marker is due at once. */
 function isDueFirst(known: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
   return known === undefined || (other !== undefined && comparePositions(known, other) <= 0);
 }

@@ -6,29 +6,20 @@ import type { SourcePosition } from './delivery.js';
 
 /** Maximum number of positions that `Sink.close` gets. */
 export const MAX_DELIVERED_POSITIONS = 300;
-/**
- * Maximum number of sources for one session name, besides the first. If more appear, the oldest of
- * them is forgotten.
- */
+/** Maximum additional sources per session name. Beyond that, the oldest is evicted. */
 const MAX_SOURCES = 64;
-/**
- * A subscription may exceed `maxSessions` by this many sessions. Then the excess is removed in one
- * step, because an LRU cache would slow each delivery.
- */
+/** Sessions are evicted this many at a time, because a true LRU would slow every delivery. */
 const SLACK = 64;
 
 const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.stamp;
 
 interface SessionEntry {
-  /** Id of the subscription. */
+  /** The subscription id. */
   readonly sub: string;
   readonly session: string;
-  /** Order of the last write: higher is later. */
+  /** Logical time of the last write. */
   stamp: number;
-  /**
-   * The first source, with its position as numbers: an update then creates no objects for the
-   * garbage collector.
-   */
+  /** The first source. Its position is inlined, so that updates don't allocate. */
   readonly source: string;
   epoch: number;
   seq: number;
@@ -37,9 +28,8 @@ interface SessionEntry {
 }
 
 /**
- * The last position written per subscription and session, which a consumer gets when it is closed
- * (AEP-0003 §3.5). If there are more sessions than `maxSessions`, those that were silent for
- * longest are left out.
+ * Tracks the last position written per subscription and session, which is reported when a consumer
+ * is closed (AEP-0003 §3.5). Only the `maxSessions` most recently active are kept.
  */
 export class DeliveredPositions {
   readonly #maxSessions: number;

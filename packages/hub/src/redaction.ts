@@ -1,5 +1,5 @@
 // A hub with a redaction pipeline is a redacting re-emitter (AEP-0001 §8.2(e), AEP-0003 §6.4). The
-// pipeline is asynchronous, so that it can run in a thread. This file keeps the order meanwhile.
+// pipeline is asynchronous so that it can run in a thread, which means preserving order here.
 import type { Principal } from '@aepkit/access';
 import { senderOf } from '@aepkit/access/principal';
 import { captureOf, type WireEvent } from '@aepkit/envelope';
@@ -9,7 +9,6 @@ import { withResolvers } from '@aepkit/utils';
 import type { Ceiling } from './contracts.js';
 import type { SharedBatch, SharedDelivery } from './delivery.js';
 
-/** Options of `Hub.redactWith`. */
 export interface RedactionOptions {
   /**
    * `fan-out`: the log stores `full` Events unchanged, and consumers with the ceiling `redacted`
@@ -18,10 +17,10 @@ export interface RedactionOptions {
    */
   readonly at: 'ingest' | 'fan-out';
   /**
-   * Returns a copy of each `full` Event at the level `redacted` or below, in the same order. If it
-   * rejects, a sender gets `unavailable`, and a consumer gets the Events at `metadata`.
+   * Returns a copy of each `full` Event at `redacted` or below, in the same order. If it rejects,
+   * senders get `unavailable`, and consumers get the Events at `metadata`.
    *
-   * @param caller the sender or consumer who waits for the result
+   * @param caller the sender or consumer that's waiting for the result
    */
   readonly redact: (
     events: readonly WireEvent[],
@@ -47,15 +46,14 @@ export class Redaction {
   }
 
   /**
-   * Passes a batch without verbatim content to `append`. The batches of one sender keep their
-   * order, and wait for no other sender.
+   * Redacts a batch, then appends it. Order is kept per sender, so senders don't block each other.
    */
   async store<T>(
     events: readonly WireEvent[],
     caller: Principal,
     append: (events: readonly WireEvent[]) => Promise<T>,
   ): Promise<T> {
-    // Content above the level that an Event states would pass the pipeline by.
+    // Content above an Event's declared level would otherwise bypass the pipeline.
     const honest = events.map((wire) => gate(wire, captureOf(wire.event)));
     const sender = senderOf(caller);
     const earlier = this.#latest.get(sender);
@@ -76,12 +74,12 @@ export class Redaction {
     return await commit;
   }
 
-  /** Returns the Events at the ceiling `redacted`. Rejects with the error of the pipeline. */
+  /** Lowers Events to `redacted`. Rejects if the pipeline does. */
   async redactAll(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
     const full = events.filter((wire) => needsPipeline(wire, 'redacted'));
     const copies = full.length === 0 ? [] : await this.#redact(full, caller);
     const copyOf = new Map(full.map((wire, index) => [wire, copies[index]]));
-    // The gate also stops what a faulty pipeline has left at `full`.
+    // Gate again, in case a faulty pipeline left something at `full`.
     return events.map((wire) => gate(copyOf.get(wire) ?? wire, 'redacted'));
   }
 

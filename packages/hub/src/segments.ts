@@ -1,5 +1,3 @@
-// The parts of a consumer's queue (consumer-queue.ts): live Events that wait in memory, and ranges
-// that are read from the log.
 import { setImmediate } from 'node:timers/promises';
 
 import type { WireEvent } from '@aepkit/envelope';
@@ -11,44 +9,33 @@ import { CEILINGS, type LiveSubscription, lower, type QueuedBatch, widest } from
 import type { HubState } from './hub-state.js';
 import { needsPipeline } from './redaction.js';
 
-/** One part of a consumer's queue. */
+/** Part of a `ConsumerQueue`: live Events held in memory, or a range to read from the log. */
 export type Segment = LiveSegment | ReplaySegment;
 
-/**
- * Events that are read from the log: the history that a subscription asked for, or a catch-up on
- * those that a live segment dropped.
- */
+/** A requested replay, or a catch-up on the Events that a live segment dropped. */
 export interface ReplaySegment {
   readonly type: 'replay' | 'catch-up';
   /** Subscriptions that get the Events. A replay has exactly one. */
   readonly wanted: readonly LiveSubscription[];
-  /**
-   * `undefined` if the subscription wants neither stored nor live Events. Its empty replay ends it.
-   */
+  /** Undefined for an empty replay. */
   readonly from: ReplayFrom | undefined;
   readonly upTo: LogOffset;
   /** The cursor for `upTo`, if a subscription wants it at the end. */
   readonly cursor?: string | undefined;
 }
 
-/**
- * Live Events after the offset `from`. They wait for the segments before them. The queue limits the
- * size.
- */
+/** Live Events after the offset `from`. The owning queue bounds its size. */
 export class LiveSegment {
   readonly type = 'live';
   from: LogOffset;
   /** `undefined` for the last segment, to which live Events are added. */
   to: LogOffset | undefined;
-  /**
-   * The Events that the log can replay (admitted ones) were dropped. A catch-up reads them between
-   * `from` and `to`.
-   */
+  /** Whether admitted Events between `from` and `to` were dropped, to be reread from the log. */
   needsCatchUp = false;
   /** The oldest batches, from which `thin` has removed all droppable Events. */
   readonly #thinned = new Fifo<QueuedBatch>();
   readonly #batches = new Fifo<QueuedBatch>();
-  /** Size of all Events in it, overhead included. */
+  /** Includes the per-Event overhead. */
   bytes = 0;
 
   constructor(from: LogOffset) {
@@ -71,10 +58,7 @@ export class LiveSegment {
     this.bytes += kept.batch.bytes;
   }
 
-  /**
-   * Takes batches from the front: at least one, and more while they stay within `maxBytes`. It
-   * stops before a batch that `accepts` rejects.
-   */
+  /** Dequeues up to `maxBytes`, but at least one batch. Stops at any that `accepts` rejects. */
   take(maxBytes: number, accepts?: (batch: SharedBatch) => boolean): readonly QueuedBatch[] {
     const taken: QueuedBatch[] = [];
     const before = this.bytes;
@@ -109,7 +93,7 @@ export class LiveSegment {
     return dropped;
   }
 
-  /** Drops the Events that the log can deliver again later, now and from now on. */
+  /** Drops the Events that the log can replay, and keeps doing so until the catch-up. */
   dropAdmitted(): void {
     this.needsCatchUp = true;
     // `push` now leaves them out.
@@ -129,8 +113,6 @@ export class LiveSegment {
 function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
   if (part === queued.batch) return queued;
   if (part.deliveries.length === 0) return undefined;
-  // `sole` is the only subscription of a connection. If `sole` is undefined, `matched[i]` lists the
-  // subscriptions that want delivery `i`.
   if (queued.sole !== undefined) return { ...queued, batch: part };
   const kept = new Set(part.deliveries);
   const { deliveries } = queued.batch;
@@ -160,18 +142,15 @@ function withoutSubscription(
   return { batch: part, sole, matched: others.filter(({ length }) => length > 0) };
 }
 
-/**
- * Events for one write, or a step of the log that is not an Event. `offset` is how far a replay
- * from an offset has come.
- */
+/** Events for one write, or a marker from the log. `offset` tracks an offset replay's progress. */
 export type ReplayStep =
   | (QueuedBatch & { readonly type: 'events'; readonly offset: LogOffset | undefined })
   | Exclude<Replayed, { readonly type: 'event' }>;
 
 /**
- * Reads a replay in batches of bounded size. Selects Events as fan-out would: once, at the widest
- * ceiling of the subscriptions that match (AEP-0003 §5, §6.5). Lets other work run between batches,
- * also if the filters reject most Events. Throws the errors of the log.
+ * Reads a replay in bounded batches, selecting Events as fan-out would: once each, at the widest
+ * matching ceiling (AEP-0003 §5, §6.5). Yields to the event loop between batches, even if the
+ * filters reject most Events.
  */
 export async function* readReplay(
   { options, fanout }: Pick<HubState, 'options' | 'fanout'>,
@@ -179,8 +158,7 @@ export async function* readReplay(
 ): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
   const sole = findSole(wanted);
-  // A log may put off parsing until `step.wire.event` is read. The empty filter matches every
-  // Event, so skip it and save the parsing.
+  // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
@@ -200,8 +178,7 @@ export async function* readReplay(
   for await (const chunk of options.log.replay(from, upTo, hint)) {
     for (const step of chunk) {
       if (step.type !== 'event') {
-        // A gap marker (`exhausted`) has to come after the Events of the previous session and
-        // before those of its own (AEP-0003 §5).
+        // A gap marker goes between the previous session's Events and its own (AEP-0003 §5).
         if (step.type === 'exhausted') yield take();
         if (step.type === 'exhausted' || step.gap === true) yield step;
         continue;
@@ -213,8 +190,7 @@ export async function* readReplay(
         deliveries.push(toDelivery(step.wire, widest(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);
       }
-      // Events that no filter wants count as well, so a batch can be empty. Characters stand in for
-      // bytes.
+      // Unmatched Events count too, so a batch can be empty.
       offset = step.offset;
       scannedChars += step.wire.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
@@ -254,8 +230,8 @@ function isLimited({ senders }: LiveSubscription): boolean {
 }
 
 /**
- * Returns a hint with only the sessions that a limited token may read. All subscriptions of a
- * connection have the same senders.
+ * Restricts a replay to the sessions a token may read. A connection's subscriptions all have the
+ * same senders.
  */
 async function limitToSenders(
   log: EventLog,
@@ -266,7 +242,6 @@ async function limitToSenders(
   return { ...rest, sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
 }
 
-/** Returns the subscription of a replay that has only one. */
 function findSole(wanted: readonly LiveSubscription[]): LiveSubscription | undefined {
   return wanted.length === 1 ? wanted[0] : undefined;
 }

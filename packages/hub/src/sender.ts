@@ -1,5 +1,5 @@
-// The first sender of a session owns it. The hub says who sends, and a durable log enforces the
-// rule in its commit, where two senders can't both be first. Other logs get `SessionOwners`.
+// A session belongs to its first sender. The hub identifies the sender, and a durable log enforces
+// the rule inside its commit, where there's no race. Other logs rely on `SessionOwners`.
 import { emitsAs, isTrusted, LOCAL_PROGRAMS, senderOf } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 
@@ -7,17 +7,16 @@ import type { Ingress } from './contracts.js';
 import { HubError } from './errors.js';
 import type { Sender } from './event-log.js';
 
-/** Returns the sender of a batch that the hub has accepted. */
 export function toSender(events: readonly WireEvent[], { principal, via }: Ingress): Sender {
-  // The router has authorised a command on a connection. Others are only recorded, and would forge
-  // who has answered.
+  // Only commands on a connection are authorized by the router. Others are merely recorded, and
+  // could be used to forge who answered.
   const isRouted =
     via === 'connection' &&
     events.every(({ event }) => isCommand(event.type) && event.seq === undefined);
   if (isRouted) return { name: senderOf(principal), mayAdopt: false, isExempt: () => true };
 
   const name = emitsAs(principal);
-  // Any agent can read the keys of local programs, so they get no say in the sessions of others.
+  // Any agent can read the keys of local programs, so those get no rights over other sessions.
   const hasStanding =
     principal.authenticated &&
     isTrusted(name) &&

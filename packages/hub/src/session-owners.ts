@@ -14,11 +14,12 @@ const MAX_ENDED_SESSIONS = 20_000;
 const MAX_KEY_LENGTH = 63;
 
 /**
- * Gives each session to its first sender, for a log that doesn't. It's independent of the log, so a
- * session keeps its owner after its Events were evicted.
+ * Assigns each session to its first sender, for logs that don't. Ownership outlives the eviction of
+ * a session's Events.
  *
- * Memory is bounded, but a flood mustn't free a live session. So ended sessions never displace open
- * ones, room is made at the cost of whoever has the most, and a connected agent keeps its claim.
+ * Memory is bounded, yet a flood must not free up a live session: ended sessions never displace
+ * open ones, eviction hits the sender with the most sessions, and a connected agent keeps its
+ * claim.
  */
 export class SessionOwners {
   readonly #open: OwnerTable;
@@ -35,7 +36,11 @@ export class SessionOwners {
     return this.#open.get(key) ?? this.#ended.get(key) ?? claims?.findClaimant?.(session);
   }
 
-  /** Records the sessions of a batch as its sender's, or throws HubError `session-taken`. */
+  /**
+   * Assigns a batch's sessions to its sender.
+   *
+   * @throws {@link HubError} `session-taken` if any belongs to another sender
+   */
   admit(events: readonly WireEvent[], sender: Sender, claims?: Claims): void {
     const { name } = sender;
     const taken = findWrittenSessions(events, sender).filter(
@@ -51,7 +56,7 @@ export class SessionOwners {
     for (const { event } of events) {
       if (event.session === undefined || event.seq === undefined) continue;
       const hasEnded = event.type === 'session.ended';
-      // Events come in runs of one session.
+      // Consecutive Events usually share a session.
       if (!hasEnded && event.session === lastOpen) continue;
       lastOpen = hasEnded ? undefined : event.session;
       const key = toKey(event.session);
@@ -66,7 +71,7 @@ export class SessionOwners {
   }
 }
 
-/** A digest is longer than any name that's kept as it is, so the two can't collide. */
+/** Digests are longer than any unhashed name, so the two can't collide. */
 function toKey(session: string): string {
   return session.length > MAX_KEY_LENGTH ? hash('sha256', session) : session;
 }
@@ -77,7 +82,7 @@ interface Owner {
   readonly sessions: BoundedMap<true>;
 }
 
-/** When it's full, it forgets the quietest session of the sender that has the most. */
+/** When full, evicts the least recently used session of the sender that has the most. */
 class OwnerTable {
   readonly #maxSessions: number;
   readonly #bySession = new Map<string, Owner>();

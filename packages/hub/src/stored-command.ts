@@ -3,8 +3,8 @@ import { lowerData } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 
 /**
- * Returns a command without anything that a person has typed, which could be a password. The option
- * that they chose stays. Other Events are returned as they are.
+ * Strips typed text from a command, since it could be a password, but keeps the chosen option.
+ * Other Events are returned unchanged.
  */
 export function withoutAnswerText(wire: WireEvent): WireEvent {
   const { type, agent, data } = wire.event;

@@ -16,28 +16,20 @@ import type { ReplayFrom } from './event-log.js';
 import { CEILINGS, type LiveSubscription } from './fanout.js';
 import type { ResolvedOptions } from './hub-state.js';
 
-/** A valid subscription request. */
 interface CheckedRequest extends Pick<
   LiveSubscription,
   'id' | 'filter' | 'senders' | 'rank' | 'live'
 > {
-  /** `undefined`: no replay. */
+  /** Undefined if there's nothing to replay. */
   readonly from: ReplayFrom | undefined;
 }
 
-/** Maximum length of a subscription's id, in UTF-16 units. */
 const MAX_ID_LENGTH = 256;
 const MATCH_ALL: Filter = compileFilter({});
-/**
- * Positions such as `[{"session":…}]` have two levels. More are parsed, so that the error can name
- * the real problem.
- */
+/** Valid positions nest two levels deep. Allowing more gives a better error message. */
 const FROM_DEPTH = 8;
 
-/**
- * Checks a subscription request. It is accepted or rejected as a whole (AEP-0003 §6.5). Throws
- * {@link HubError} with `invalid-filter`, `limit-exceeded` or `unauthorized`.
- */
+/** Validates a subscription request as a whole (AEP-0003 §6.5), or throws a {@link HubError}. */
 export function checkRequest(
   request: SubscribeRequest,
   options: ResolvedOptions,
@@ -54,14 +46,12 @@ export function checkRequest(
     );
   }
 
-  // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's
-  // and the token's counts.
+  // The stricter of the two ceilings wins.
   const rank = Math.min(
     CEILINGS.indexOf(checkCapture(request.capture)),
     CEILINGS.indexOf(principal.ceiling),
   );
-  // An unknown ceiling has the rank -1. `lower` in fanout.ts would take that as no ceiling, and
-  // send the Events as they are stored.
+  // Fail closed: `lower` would treat rank -1 as no ceiling at all.
   if (rank < 0) {
     throw new HubError(
       'unauthorized',
@@ -99,10 +89,7 @@ function checkFilter(request: FilterRequest): Filter {
   }
 }
 
-/**
- * Narrows a filter to the agents and sessions of a token. So live Events, replays and gap markers
- * all obey the restriction.
- */
+/** Folds a token's restriction into the filter, so it covers live Events, replays and gaps. */
 function restrict(filter: Filter, only: Restriction | undefined): Filter {
   if (only === undefined) return filter;
   const value: Record<string, unknown> = { ...filter.source };
@@ -152,7 +139,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   return { type: 'positions', positions: [...lowest.values()] };
 }
 
-/** Returns the unchecked value of a `FromRequest`, whichever form that has. */
+/** Unwraps any form of `FromRequest`, without validating it. */
 function unwrapFrom(from: unknown): unknown {
   if (!isObject(from)) return from;
   if (typeof from.text === 'string') return from.text === 'all' ? 'all' : parsePositions(from.text);
@@ -160,8 +147,8 @@ function unwrapFrom(from: unknown): unknown {
 }
 
 /**
- * Parses `from` of a URL. Only `all` without quotes is valid there, so the JSON string `"all"`
- * becomes undefined, which `checkFrom` rejects.
+ * Parses `from` in a URL, where `all` must be unquoted. The JSON string `"all"` becomes undefined,
+ * which `checkFrom` rejects.
  */
 function parsePositions(text: string): unknown {
   try {
@@ -186,7 +173,7 @@ function checkPosition(position: unknown, i: number): Position {
   return {
     session,
     epoch: checkCount(position, 'epoch', path),
-    // The reference's clients write -1 for the position before seq 0 (O-73).
+    // The reference clients use -1 for the position before seq 0 (O-73).
     seq: own(position, 'seq') === -1 ? -1 : checkCount(position, 'seq', path),
   };
 }

@@ -1,10 +1,10 @@
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
 
-/** A larger batch counts as this size, so that it fits if nothing else waits: 16 MiB. */
+/** Larger batches are only charged this much, so that they always fit into an empty budget. */
 const MAX_BATCH_BYTES = 16_777_216;
 
-/** Divides the room for Events that wait for their commit, so that no caller can take it all. */
+/** Shares the budget for uncommitted Events, so that no caller can exhaust it. */
 export class UncommittedBytes {
   readonly #maxBatchBytes: number;
   readonly #budget: FairBudget;
@@ -18,7 +18,7 @@ export class UncommittedBytes {
     return this.#budget.hasRoom(caller, Math.min(bytes, this.#maxBatchBytes));
   }
 
-  /** Counts a batch that {@link hasRoom} has accepted. Returns the function that ends this. */
+  /** Reserves room for a batch that passed {@link hasRoom}, and returns a release function. */
   take(caller: Principal, bytes: number): () => void {
     const amount = Math.min(bytes, this.#maxBatchBytes);
     const isTaken = this.#budget.take(caller, amount);

@@ -5,7 +5,7 @@ export interface BatchLimits {
   readonly maxEventBytes: number;
   /** Maximum size of the request in bytes, after decompression. */
   readonly maxBodyBytes: number;
-  /** Maximum number of its Events. */
+  /** Maximum Events per request. */
   readonly maxLines: number;
 }
 

@@ -1,14 +1,17 @@
-// Entry `@aepkit/plugin/doctor`: what a plugin needs for its part of `aep doctor`.
+// `@aepkit/plugin/doctor`: helpers for a plugin's `aep doctor` checks.
 
 /** What a plugin's or store's `doctor` knows about the current `aep doctor` run. */
 export interface DoctorContext {
-  /** Address of the collector, and a token that can read. Undefined if it isn't responding. */
+  /** The collector's URL and a read token, or undefined if it isn't responding. */
   readonly collector: { readonly url: string; readonly token: string } | undefined;
-  /** The collector that `AEP_URL` names instead. It may not answer. Default: none. */
+  /** The remote collector in `AEP_URL`, if any. It may be unreachable. */
   readonly remote?: { readonly url: string; readonly token: string | undefined } | undefined;
-  /** Folder in which the command runs. Undefined if it was removed. */
+  /** The command's working directory, or undefined if it was deleted. */
   readonly cwd?: string | undefined;
-  /** Whether a sandbox may make folders look read-only. Default false. */
+  /**
+   * Whether a sandbox may make folders look read-only.
+   * @defaultValue false
+   */
   readonly mayBeSandboxed?: boolean;
 }
 

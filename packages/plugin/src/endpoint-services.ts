@@ -8,15 +8,19 @@ import { defineService, type Service } from './service.js';
 export interface SettingsControl {
   /** Where the settings come from. */
   readonly sources: SettingSources;
-  /** Reads the settings file now, and applies the live settings. Rejects if they are invalid. */
+  /**
+   * Rereads the settings file, and applies the live settings.
+   *
+   * @throws ConfigError or EndpointError if they're invalid
+   */
   reload(): Promise<unknown>;
   /** Returns every plugin's settings with `editable: true`, with their current values. */
   editable(): readonly EditableSetting[];
   /**
-   * Changes settings with `editable: true`: it runs the plugins' checks, writes the settings file,
-   * and applies the values. If it rejects, the old values stay. Call it only for the owner.
+   * Validates, saves and applies changes to `editable` settings. Only call it on the owner's
+   * behalf.
    *
-   * @throws ConfigError, EndpointError
+   * @throws ConfigError or EndpointError if a change is rejected. The old values stay in effect
    */
   change(changes: SettingChanges): Promise<void>;
 }
@@ -25,7 +29,7 @@ export interface SettingsControl {
 export interface EditableSetting {
   readonly key: string;
   readonly setting: Setting;
-  /** Name of its plugin. Undefined for a setting of the endpoint. */
+  /** The plugin that defines it, or undefined for the endpoint's own settings. */
   readonly plugin: string | undefined;
   readonly value: Setting['default'];
   readonly origin: ConfigOrigin;
@@ -39,9 +43,9 @@ export interface ServiceWorkers {
   /** Lets browsers on other machines install the script at this path. */
   allow(path: string): void;
   /**
-   * Adds a listener for when a browser on this machine has a worker for this origin. Only another
-   * program can have installed it, so that browser's secrets are no longer safe. If the listener
-   * rejects, the worker stays and is reported again. It gets the Host header of the request.
+   * Calls `listener` with the Host header when a local browser has a service worker on this origin.
+   * Only another program can have installed it, so that browser's secrets are compromised. If the
+   * listener rejects, the worker stays and is reported again.
    */
   onForeign(listener: (host: string) => Promise<void>): void;
 }
@@ -55,10 +59,10 @@ export const SERVICE_WORKERS: Service<ServiceWorkers> = defineService(
 export interface RouteRejection {
   readonly code: AccessErrorCode;
   readonly method: string;
-  /** The pattern of the route, such as `/hooks/:agent`. */
+  /** The route pattern, such as `/hooks/:agent`. */
   readonly path: string;
 }
 
-/** Adds a listener for requests that the access rules refuse at a path of `Host.route`. */
+/** Lets a plugin listen for denied requests to any `Host.route`. */
 export const ROUTE_REJECTIONS: Service<(listener: (rejection: RouteRejection) => void) => void> =
   defineService('@aepkit/plugin/route-rejections');

@@ -11,25 +11,25 @@ import type { Ignored } from './ignored.js';
 import type { Service } from './service.js';
 import type { Notices, StateStore } from './state.js';
 
-/** Options of {@link Host.route}. */
 export interface RouteOptions {
   /**
    * Admits tokens that are restricted to their own sessions. The handler must then honor the
-   * caller's `only.sender`: see `mayAccessSender` in `@aepkit/access`. Default `false`.
+   * caller's `only.sender`: see `mayAccessSender` in `@aepkit/access`.
+   * @defaultValue false
    */
   readonly obeysSenders?: boolean;
 }
 
 /** The endpoint, as a plugin sees it. Built-in plugins get nothing more than yours does. */
 export interface Host {
-  /** Identity of the endpoint. */
+  /** The endpoint's id. */
   readonly id: string;
   /** Stores Events, and sends them to consumers. It enforces scopes and revoked tokens. */
   readonly hub: Hub;
-  /** Decides who a caller is. It also counts requests for the rate limit. */
+  /** Authenticates callers, and enforces the rate limit. */
   readonly access: Access;
   readonly log: Log;
-  /** Keeps what a plugin must remember across restarts. */
+  /** Persists plugin state across restarts. */
   readonly state: StateStore;
   readonly notices: Notices;
   /** Report any input here that you accept and then don't store. */
@@ -37,13 +37,14 @@ export interface Host {
   readonly store: HostStore;
 
   /**
-   * Adds a route. `scope` is the scope that callers need, or `open` for anyone whose Host and
-   * Origin are accepted. Other methods get 405.
+   * Adds a route. Callers need `scope`, or with `open`, just an accepted Host and Origin. Other
+   * methods get a 405.
    *
-   * If `handle` throws a `RouteError`, that is the response. Any other error is logged and results
-   * in a 500. A token that is restricted to some agents or sessions can only use routes with the
-   * scope `emit`, where the hub checks each Event. So can a token that is limited to its own
-   * sessions, unless `options` lets it in.
+   * A `RouteError` thrown by `handle` becomes the response, and any other error is logged and
+   * becomes a 500. Tokens restricted to certain agents or sessions can only use `emit` routes,
+   * where the hub checks each Event. The same goes for tokens limited to their own sessions, unless
+   * you set `obeysSenders`.
+   *
    * @throws TypeError if the path already has one of the methods
    */
   route(
@@ -53,7 +54,7 @@ export interface Host {
     handle: RouteHandler,
     options?: RouteOptions,
   ): void;
-  /** Adds the routes of a Hono app below a path. The app must check its callers with `access`. */
+  /** Mounts a Hono app under a path. The app must check its own callers with `access`. */
   mount(path: string, app: Hono): void;
   /**
    * Handles requests to upgrade to a protocol, such as `websocket`, at a path. The handler must
@@ -61,7 +62,7 @@ export interface Host {
    * @throws TypeError if the path already has a handler
    */
   upgrade(path: string, protocol: string, handle: UpgradeHandler): void;
-  /** Lets `map` turn the errors it recognises into responses, on every route. */
+  /** Registers a function that turns the errors it recognizes into responses, on every route. */
   mapErrors(map: (error: unknown) => RouteError | undefined): void;
 
   /**
@@ -81,23 +82,23 @@ export interface Host {
    */
   announce(name: string, read: () => JsonValue): void;
 
-  /** Adds a row to `GET /metrics`. */
+  /** Adds a metric to `GET /metrics`. */
   metric(metric: Metric): void;
   /**
-   * Logs a message that your binding has rejected, and counts it in `GET /metrics` and in
-   * {@link Host.ignored}. Each kind is a warning once a minute, so a client that retries can't
-   * flood the log.
+   * Logs a message that your binding rejected, and counts it in `GET /metrics` and
+   * {@link Host.ignored}. Warnings are throttled to one per kind per minute, so a retrying client
+   * can't flood the log.
    *
-   * @param caller who sent it, if that is known yet
+   * @param caller who sent it, if known
    * @example
    * host.reportRejection('mqtt', toRejection(error).describe(error), caller);
    */
   reportRejection(binding: string, rejection: RejectedRequest, caller?: Principal): void;
 
   /**
-   * Sets the value of a service for later plugins.
+   * Provides a service to later plugins.
    *
-   * @throws TypeError unless the service is in `provides` of the plugin
+   * @throws TypeError if the service isn't listed in the plugin's `provides`
    */
   provide<T>(service: Service<T>, value: NoInfer<T>): void;
 }
@@ -115,22 +116,22 @@ export type UpgradeHandler = (
 /** A log without the methods that write. To add Events, go through the hub. */
 export type ReadableLog = Omit<EventLog, 'append' | 'missed'>;
 
-/** What every store tells a plugin. */
+/** A plugin's read-only view of the store. */
 export interface HostStore {
   /** The log itself. Unlike the hub, it applies neither a token's restrictions nor its ceiling. */
   readonly events: ReadableLog;
   /** Maximum number of sessions in a full replay. */
   readonly sessions: number;
-  /** Returns how far each session is stored from earlier runs. */
+  /** Returns each session's last position from earlier runs. */
   positions(): Promise<readonly StoredSession[]>;
   /**
-   * Only present if several processes share the store. It resolves when this process has all Events
-   * that the others have acknowledged.
+   * Present if several processes share the store. Resolves once this one has caught up with every
+   * Event that the others have acknowledged.
    */
   readonly sync?: (() => Promise<void>) | undefined;
 }
 
-/** The position of the last stored Event of a session. */
+/** The position of a session's last stored Event. */
 export interface StoredSession extends Position {
   readonly source: string;
 }
@@ -149,7 +150,7 @@ export interface Metric {
 
 type MetricValue = number | Readonly<Record<string, number>> | undefined;
 
-/** The log of an endpoint. Never log a token, a query string or an Event's content. */
+/** The endpoint's logger. Never log a token, a query string or an Event's content. */
 export interface Log {
   info(info: object, message: string): void;
   warn(info: object, message: string): void;

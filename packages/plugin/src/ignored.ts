@@ -2,13 +2,16 @@
 
 /** Input that was ignored or rejected. No member may hold a secret or the content of an Event. */
 export interface IgnoredInput {
-  /** Who sent it: `senderOf` its caller, or `unknown`. A caller must not be able to choose this. */
+  /** `senderOf(caller)`, or `unknown`. Must not be under the caller's control. */
   readonly sender: string;
   /** What else identifies the source, such as the name of a service, a folder or an address. */
   readonly origin?: string | undefined;
   /** What is counted, as a singular noun such as `span` or `line`. */
   readonly unit: string;
-  /** Default: 1. With 0, nothing is recorded. */
+  /**
+   * With 0, nothing is recorded.
+   * @defaultValue 1
+   */
   readonly count?: number;
   /** What happened and why, such as `skipped: not an Event`. */
   readonly reason: string;
@@ -21,7 +24,7 @@ export interface IgnoredInput {
 /** All input with the same sender, origin, unit and reason. */
 export interface IgnoredTotal extends IgnoredInput {
   readonly count: number;
-  /** When it last happened, in milliseconds since 1970. */
+  /** When it last happened, in epoch milliseconds. */
   readonly at: number;
 }
 
@@ -33,6 +36,6 @@ export interface IgnoredTotal extends IgnoredInput {
 export interface Ignored {
   /** Counts input. It logs nothing, and is cheap enough to call for every bad line. */
   add(input: IgnoredInput): void;
-  /** Returns the totals, the latest first. */
+  /** Returns the totals, most recent first. */
   list(): readonly IgnoredTotal[];
 }

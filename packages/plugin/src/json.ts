@@ -1,4 +1,4 @@
-/** Returns a JSON response that is not cached. The default status is 200. */
+/** Returns a JSON response with caching disabled. */
 export function json(
   body: object,
   status = 200,

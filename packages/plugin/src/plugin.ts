@@ -18,7 +18,7 @@ export type PluginValues<S extends Settings> = Values<S> & EndpointValues;
  * starts listening and runs each {@link Lifecycle}.
  */
 export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> {
-  /** Name in messages. Lower-case letters, digits and dashes. It must be unique in an endpoint. */
+  /** A unique name for messages, made of lowercase letters, digits and dashes. */
   readonly name: string;
   /**
    * Its settings, made with `@aepkit/config`. The key `line-port` also defines the flag

@@ -6,11 +6,11 @@ export interface Service<T = unknown> {
   readonly name: string;
   /** Whether a plugin that needs this service can start without it. */
   readonly isOptional?: true;
-  /** Carries the type of the value. It is never set. */
+  /** A phantom field that carries the value's type. */
   readonly type?: () => T;
 }
 
-/** The services that a plugin needs, by the names under which its `setup` gets them. */
+/** The services a plugin needs, keyed by the names that `setup` receives them under. */
 export type Needs = Readonly<Record<string, Service>>;
 
 /** The values of {@link Needs}. */

@@ -1,5 +1,5 @@
-// Entry `@aepkit/plugin/state-files`: the files behind `host.state`. Commands and a plugin's
-// `doctor` use it directly, since they run outside the endpoint.
+// `@aepkit/plugin/state-files`: the files behind `host.state`. Commands and a plugin's `doctor` use
+// them directly, since they run outside the endpoint.
 import { chmod, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
@@ -16,7 +16,7 @@ import type { StateDefinition } from './state.js';
 
 const MAX_BYTES = 64 * 1024 ** 2;
 const NAME = /^[a-z\d][a-z\d-]{0,63}$/;
-/** These say nothing about the file, so it must not be discarded for them. */
+/** These don't mean that the file is damaged, so they must not cause it to be discarded. */
 const TRANSIENT_ERRORS = ['EMFILE', 'ENFILE', 'ENOMEM', 'EBUSY', 'EAGAIN', 'EIO'];
 
 type Stored<T> = Pick<StateDefinition<T>, 'name' | 'schema'>;
@@ -34,7 +34,7 @@ export function pluginStateFolder(data: string): string {
 }
 
 /**
- * Returns the file of a state.
+ * Returns the path of a state file.
  *
  * @throws TypeError if the name is invalid
  */
@@ -45,7 +45,11 @@ export function stateFile(data: string, name: string): string {
   return join(pluginStateFolder(data), `${name}.json`);
 }
 
-/** Reads and validates a state. Rejects only if the system fails, such as with `EMFILE`. */
+/**
+ * Reads and validates a state file. Damage is reported in the result.
+ *
+ * @throws the system's error if it's transient, such as `EMFILE`
+ */
 export async function readState<T>(
   data: string,
   { name, schema }: Stored<T>,
@@ -65,7 +69,7 @@ export async function readState<T>(
   return await validateState(schema, parsed);
 }
 
-/** Checks a stored value against the schema of its state. */
+/** Validates a stored value against its schema. */
 export async function validateState<T>(
   schema: Stored<T>['schema'],
   parsed: unknown,
@@ -76,7 +80,7 @@ export async function validateState<T>(
   return result.issues === undefined ? { value: result.value } : invalid;
 }
 
-/** A copied file often loses its mode. That is harmless unless others could have written it. */
+/** Repairs the mode of a copied file, unless other users could have written to it. */
 async function readOwnFile(file: string): Promise<string> {
   try {
     return await readPrivateFile(file, MAX_BYTES);
@@ -88,8 +92,10 @@ async function readOwnFile(file: string): Promise<string> {
 }
 
 /**
- * Replaces a state atomically and durably, or removes it if `value` is undefined. A running
- * endpoint doesn't see the change. Rejects as `State.save` does.
+ * Replaces a state file atomically and durably, or removes it if `value` is undefined. A running
+ * endpoint doesn't see the change.
+ *
+ * @throws RangeError if the value exceeds 64 MiB, or the file system's error
  */
 export async function writeState<T>(
   data: string,

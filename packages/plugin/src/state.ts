@@ -20,7 +20,7 @@ type SchemaResult<T> =
  * `session`. Those entries are removed when the session is deleted, even while your plugin is off.
  */
 export interface StateDefinition<T> {
-  /** Lower-case letters, digits and dashes, at most 64. Prefix it with your plugin's name. */
+  /** Up to 64 lowercase letters, digits and dashes. Prefix it with your plugin's name. */
   readonly name: string;
   /** A Standard Schema or a type guard. A stored value that fails it counts as damaged. */
   readonly schema: StandardSchema<T> | ((value: unknown) => value is T);
@@ -28,10 +28,14 @@ export interface StateDefinition<T> {
   readonly ifLost: string;
   /**
    * Keeps the value in the database if collectors share one. Changes then take effect once they're
-   * stored, and reach the other collectors within about a second. Default `false`.
+   * stored, and reach the other collectors within about a second.
+   * @defaultValue false
    */
   readonly shared?: boolean;
-  /** Never writes the value to the data folder, so only a database keeps it. Default `false`. */
+  /**
+   * Never writes the value to the data folder, so it only persists in a shared database.
+   * @defaultValue false
+   */
   readonly ephemeral?: boolean;
 }
 
@@ -40,15 +44,17 @@ export interface State<T> {
   /** The latest value. Undefined if none was saved, or if the saved one was damaged. */
   readonly value: T | undefined;
   /**
-   * Replaces the value at once, and resolves when it would survive a power cut. `undefined` removes
-   * it. Rejects with the error of the file system, or with a RangeError above 64 MiB. A file
-   * that can't be written is tried again until it works, and the owner sees a notice meanwhile.
+   * Replaces the value immediately, and resolves once it's durable. `undefined` removes it. A
+   * failed write is retried in the background, and the owner sees a notice until it succeeds.
+   *
+   * @throws RangeError if the value exceeds 64 MiB, or the file system's error
    */
   save(value: T | undefined): Promise<void>;
   /**
-   * Changes the value atomically, even across replicas, and resolves with the value it replaced.
-   * `change` may run several times, and must not modify its argument. If it returns that argument,
-   * nothing is written. Rejects as `save` does, or with the error of the database.
+   * Changes the value atomically, even across replicas, and resolves with the previous value.
+   * `change` may run several times, and must not mutate its argument. Return it to skip the write.
+   *
+   * @throws the same errors as `save`, or the database's error
    */
   update(change: (value: T | undefined) => T | undefined): Promise<T | undefined>;
   /** Resolves when `value` has all changes that other replicas have made so far. */
@@ -66,8 +72,8 @@ export interface SessionRef {
 }
 
 /**
- * Keeps the state of plugins in the data folder, where only its owner can read it. It is not part
- * of a backup of the history. An endpoint without a data folder keeps it in memory.
+ * Keeps plugin state in the data folder, readable only by its owner, or in memory if there is no
+ * data folder. History backups don't include it.
  */
 export interface StateStore {
   /**
@@ -97,6 +103,6 @@ export interface Notices {
   add(notice: Notice): Promise<void>;
   /** Never rejects. */
   remove(id: string): Promise<void>;
-  /** Returns at most 50, oldest first. `at` is in milliseconds since 1970. */
+  /** Returns at most 50, oldest first. `at` is in epoch milliseconds. */
   list(): readonly (Notice & { readonly at: number })[];
 }

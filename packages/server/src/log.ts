@@ -18,13 +18,12 @@ export const SILENT_LOG: Readonly<Record<keyof Log | 'info', Log['warn']>> = {
   debug: ignore,
 };
 
-/** Each kind of rejection is a warning at most this often, in milliseconds. */
 const WARN_INTERVAL_MS = 60_000;
 const MAX_KINDS = 1000;
 
 /**
- * Returns a function that logs a binding's rejections. Anyone can cause those, so each kind is a
- * warning only once a minute. Repeats go to `debug`, and the next warning counts them in `repeats`.
+ * Creates a logger for rejected requests. Anyone can trigger those, so it warns at most once a
+ * minute per kind. Repeats go to `debug`, and are counted in the next warning's `repeats`.
  */
 export function rejectionLogger(log: Log): (binding: string, rejection: RejectedRequest) => void {
   const kinds = new BoundedMap<{ readonly warnedAt: number; repeats: number }>(MAX_KINDS);

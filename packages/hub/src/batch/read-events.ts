@@ -1,4 +1,3 @@
-// Finds and parses the Events in a request body.
 import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
@@ -9,36 +8,38 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { type EventLocation, toRejection } from './rejection.js';
 
-/** Form of a body: one Event, or one Event per line. */
+/** Whether a body holds a single Event, or one Event per line. */
 export type BodyShape = 'single' | 'batch';
 
-/** Default limits of Events. */
+/** The default limits on the Events in one request. */
 export const EVENT_LIMITS = {
-  /** Maximum size of an Event in bytes. Default: 1 MiB. */
+  /**
+   * Maximum Event size in bytes.
+   * @defaultValue 1 MiB
+   */
   maxEventBytes: 1_048_576,
   /**
-   * Maximum number of Events in one request. Blank lines are counted separately, with the same
-   * limit. Default: 10,000.
+   * Maximum Events per request. Blank lines are counted separately, against the same limit.
+   * @defaultValue 10_000
    */
   maxLines: 10_000,
   /**
-   * Maximum number of sessions in one request. A batch is stored in one commit, which blocks all
-   * other senders, and each session adds to that time. Default: 500.
+   * Maximum sessions per request. Each one lengthens the commit, which blocks all other senders.
+   * @defaultValue 500
    */
   maxSessions: 500,
 };
 
-/** Limits of the Events in one body. */
+/** Limits on the Events in one request. */
 export type EventBounds = Readonly<typeof EVENT_LIMITS>;
 
-/** Where an Event is in its body. */
 interface Line {
   readonly start: number;
   readonly end: number;
   readonly line: number;
 }
 
-/** Bytes that are parsed in one tick. A large body must not make other clients wait. */
+/** Parsing yields to the event loop after this many bytes, so large bodies don't block others. */
 const TICK_BYTES = 131_072;
 /** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
 const MAX_BATCH_VALUES = 1_500_000;
@@ -50,9 +51,10 @@ const SPACE = 0x20;
 const TAB = 0x09;
 
 /**
- * Returns the Events of a body with their line numbers, or rejects with {@link RouteError} for the
- * whole body (AEP-0003 §3.2). Checks the sizes of all lines before it parses any, so 413 takes
- * precedence over 400.
+ * Parses a request body into Events and their line numbers (AEP-0003 §3.2). All sizes are checked
+ * before anything is parsed, so 413 takes precedence over 400.
+ *
+ * @throws {@link RouteError} if any Event is invalid or a limit is exceeded
  */
 export async function readEvents(
   bytes: Buffer,
@@ -105,16 +107,14 @@ async function parseLines(
   return events;
 }
 
-/**
- * Each line becomes a string of its own. So a stored Event does not keep the memory of its batch.
- */
+/** Decodes each line separately, so that a stored Event doesn't retain its whole batch. */
 function lineParser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line) => WireEvent {
-  // The size was checked before. `parseEvent` is faster without options, so pass some only if its
+  // Sizes are already checked, and `parseEvent` is faster without options, so only pass them if its
   // default limit is too low.
   const options = maxEventBytes <= DEFAULT_MAX_BYTES ? undefined : { maxBytes: Infinity };
   // ASCII is decoded fastest as Latin-1.
   const encoding = isAscii(bytes) ? 'latin1' : 'utf8';
-  // If the body is not UTF-8, `parseEvent` gets bytes and finds the invalid line.
+  // Given raw bytes, `parseEvent` reports which line isn't valid UTF-8.
   if (encoding === 'utf8' && !isUtf8(bytes)) {
     return ({ start, end }) => parseEvent(bytes.subarray(start, end), options);
   }

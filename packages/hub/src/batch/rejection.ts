@@ -5,16 +5,15 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { HubError } from '../errors.js';
 
-/** Location of an Event in its request: `index` from 0, `line` from 1. */
+/** Where an Event is in its request. `index` is zero-based, and `line` is one-based. */
 export interface EventLocation {
   readonly index: number;
   readonly line: number;
 }
 
 /**
- * Returns the error response for an error, with the location of the Event in the request. An
- * unknown error becomes a 500 without details. Its body is
- * `{ error: code, detail: message, ...members }`.
+ * Maps an error to an HTTP rejection, whose body is `{ error: code, detail: message, ...members }`.
+ * Unknown errors become a 500 without details.
  */
 export function toRejection(error: unknown, location?: EventLocation): RouteError {
   if (error instanceof RouteError) return error;

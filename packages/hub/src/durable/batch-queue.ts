@@ -4,31 +4,31 @@ import { Fifo } from '@aepkit/utils';
 
 import type { Admission, Sender } from '../event-log.js';
 
-/** Limits of one commit, unless a single batch is larger. */
+/** Limits on one commit. A single larger batch still goes through. */
 const GROUP_EVENTS = 1000;
 const GROUP_CHARS = 4 * 1024 ** 2;
 
-/** The sender of a batch that is appended without one. */
+/** Used when `append` is called without a sender. */
 export const DEFAULT_SENDER: Sender = { name: OWNER, mayAdopt: true, isExempt: () => true };
 
-/** A call of `append` that waits for its commit. */
+/** An `append` call that's waiting to be committed. */
 export interface Waiting {
   readonly events: readonly WireEvent[];
   readonly sender: Sender;
-  /** Counts the batches in the order of their arrival. */
+  /** Arrival order. */
   readonly number: number;
   readonly resolve: (admissions: readonly Admission[]) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /**
- * Batches that wait for a commit. Those of one sender keep their order. Senders take turns, so that
- * a flood delays another sender by a few commits, and not by all of its own.
+ * Groups batches into commits. Each sender's batches stay in order, and senders are served
+ * round-robin, so a flood from one only delays the others by a few commits.
  */
 export class BatchQueue {
-  /** Number of Events in all batches. */
+  /** The total number of queued Events. */
   events = 0;
-  /** By name of the sender. The first one has the next turn. */
+  /** In round-robin order. */
   readonly #bySender = new Map<string, Fifo<Waiting>>();
   #added = 0;
 
@@ -69,7 +69,7 @@ export class BatchQueue {
   }
 }
 
-/** Returns the part of a commit that a batch fills. */
+/** Returns the fraction of a commit that a batch fills. */
 function estimateLoad(events: readonly WireEvent[]): number {
   const chars = events.reduce((sum, { json }) => sum + json.length, 0);
   return Math.max(events.length / GROUP_EVENTS, chars / GROUP_CHARS);

@@ -1,4 +1,4 @@
-// Entry `@aepkit/hub/durable`: the parts that logs in a database have in common.
+// `@aepkit/hub/durable`: building blocks for database-backed logs.
 export { evictedError, LogError, type LogErrorCode } from '../errors.js';
 export { BatchQueue, DEFAULT_SENDER, type Waiting } from './batch-queue.js';
 export { LogEvent } from './log-event.js';

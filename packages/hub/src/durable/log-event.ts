@@ -4,10 +4,7 @@ import { parseStored } from '@aepkit/envelope/internal';
 import { LogError } from '../errors.js';
 import type { LogOffset } from '../event-log.js';
 
-/**
- * An Event from the store. It is parsed at the first read of `event`, because a consumer without a
- * filter needs only `json`.
- */
+/** A stored Event. It's parsed lazily, because a consumer without a filter only needs `json`. */
 export class LogEvent implements WireEvent {
   readonly json: string;
   readonly offset: LogOffset;

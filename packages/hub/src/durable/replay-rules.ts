@@ -1,71 +1,62 @@
-// Which Events a replay of a session returns (AEP-0003 §5). Every log in a database follows the
-// same rules. A foreign-emitter Event, such as a command, has no position. It is stored at that of
-// its anchor: the highest Event of the session at its arrival. An evicted Event is still stored,
-// but too far back to be replayed.
+// The replay rules that all database-backed logs share (AEP-0003 §5). Here, an "evicted" Event is
+// still stored, but too far back to be replayed.
 import { comparePositions, type SeqPosition, type StoredPosition } from '@aepkit/envelope';
 import { compareStored } from '@aepkit/envelope/internal';
 
 import type { Replayed } from '../event-log.js';
 
-/** Defaults of the options `buffer` and `sessions`. */
+/** Defaults for the `buffer` and `sessions` options. */
 export const REPLAY_LIMITS = { buffer: 10_000, sessions: 1000 };
 
-/** Values of `events.kind`. A sequenced Event has a position of its own. */
+/** The `events.kind` of an Event with its own position. */
 export const SEQUENCED = 0;
 /**
- * A foreign-emitter Event, such as a command, is about the session of another source and has no
- * position. It gets `epoch` and `seq` of its anchor: the highest Event of the session at its
- * arrival (AEP-0003 §5).
+ * The kind of a foreign-emitter Event, such as a command. It has no position, so it's stored at
+ * that of its anchor: the session's highest Event when it arrived (AEP-0003 §5).
  */
 export const ANCHORED = 1;
-/**
- * A foreign-emitter Event of a session that had no Events yet. Queries find it, but replays do not.
- */
+/** The kind of a foreign-emitter Event in an empty session. Queries find it, but replays don't. */
 export const UNANCHORED = 2;
 
-/** No offset, time or position is higher. */
+/** An upper bound for any offset, time or position. */
 export const NEWEST: number = Number.MAX_SAFE_INTEGER;
 
-/** A place before all rows. */
+/** Sorts before every row. */
 export const START: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
 
-/** Limits of a replay. */
 export interface ReplayBounds {
   /** Replay depth: Events per session. */
   readonly buffer: number;
-  /** Number of sessions in a replay of everything. */
+  /** Maximum number of sessions in a `from: "all"` replay. */
   readonly sessions: number;
   /**
    * Highest offset to replay. The replay depth is counted back from here, so later commits cannot
    * evict Events during the replay.
    */
   readonly upTo: number;
-  /** Names of the only sessions that the consumer wants. */
+  /** If set, only these sessions are replayed. */
   readonly wanted: ReadonlySet<string> | undefined;
-  /** As in `ReplayHint`. */
+  /** If set, the log may skip Events whose type has none of these prefixes. */
   readonly typePrefixes?: readonly string[] | undefined;
 }
 
-/** Position and offset of an Event. Null or undefined if the session has no such Event. */
+/** An Event's position and offset, if the session has such an Event. */
 type Landmark = StoredPosition | null | undefined;
 
 /** The part of one `(source, session)` that can be replayed. */
 export interface ReplayWindow {
-  /** Id of the session in the database. */
+  /** The session's row id. */
   readonly session: number;
   /** The earliest Event, unless it is known to be the start of the session. */
   readonly unknownBefore: Landmark;
   /** The first Event within the replay depth, and the last evicted one. */
   readonly first: Landmark;
   readonly evicted: Landmark;
-  /**
-   * The last evicted foreign-emitter Event. These Events are counted separately, with the same
-   * replay depth.
-   */
+  /** The last evicted foreign-emitter Event. These have their own window, of the same depth. */
   readonly evictedForeign: Landmark;
 }
 
-/** The Events of one kind in a session, after a row. */
+/** A range scan: a session's Events of one kind, after the given row. */
 export interface ReplayRun extends StoredPosition {
   readonly session: number;
   /** `SEQUENCED` for Events with their own position, `ANCHORED` for foreign-emitter Events. */
@@ -92,8 +83,8 @@ export function planRuns(
 }
 
 /**
- * Returns whether Events after a position are missing. If the start of a session is not known, the
- * position has to directly precede its earliest Event.
+ * Whether any Events after a position are missing. If the session's start is unknown, the position
+ * must be no earlier than just before its earliest Event.
  */
 export function isExhausted(
   { evicted, unknownBefore }: ReplayWindow,
@@ -113,8 +104,8 @@ export function highest(...rows: readonly Landmark[]): StoredPosition {
 }
 
 /**
- * Ends the replay of a session of which nothing is stored. A gap marker needs a position, so the
- * hub waits for the next Event of the session.
+ * Ends the replay of a session with no stored Events. A gap marker needs a position, so the hub
+ * waits for the session's next Event.
  */
 export function endOfUnknown(
   session: string,
