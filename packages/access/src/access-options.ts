@@ -5,10 +5,8 @@ import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from 
 import type { Scope } from './principal.js';
 import { isScopeList, type TokenEntry } from './tokens.js';
 
-/** Scopes that a caller without a token can have. */
 const ANONYMOUS_SCOPES: readonly Scope[] = ['emit', 'observe'];
 
-/** Options of {@link Access}. */
 export interface AccessOptions {
   /**
    * Address the server binds to. Anything but loopback needs a token, and TLS or
@@ -23,31 +21,38 @@ export interface AccessOptions {
    */
   readonly tokens?: TokenEntry | readonly TokenEntry[];
   /**
-   * Token for whoever runs the endpoint. It grants every scope including `owner`, which only works
-   * for requests from this machine to a loopback address. It isn't enough to listen on other
-   * addresses; that requires `tokens`. Default: nobody has the `owner` scope.
+   * The token of whoever runs the endpoint. It grants every scope including `owner`, which only
+   * works for requests from this machine to a loopback address. To listen on other addresses, you
+   * still need `tokens`.
    */
   readonly ownerToken?: string | undefined;
   /**
    * A second owner token that can only emit and observe. This is the one to write to a file, since
-   * agents can read their user's files. Default: none.
+   * agents can read their user's files.
    */
   readonly limitedOwnerToken?: string | undefined;
   /**
    * Scopes granted to local callers without a token: `emit`, `observe` or both, but never `control`
    * (AEP-0004 §4.1). A wrong token is still rejected. An endpoint that allows anonymous callers
-   * refuses requests from other machines. Default: none if there are tokens, otherwise `emit` and
-   * `observe`.
+   * refuses requests from other machines.
+   * @defaultValue none if there are tokens, otherwise `['emit', 'observe']`
    */
   readonly anonymous?: readonly Scope[];
   /**
-   * Highest capture level that anonymous callers can read. Default `metadata`, so other users on
-   * the machine see names and numbers but no text.
+   * The highest capture level that anonymous callers can read. At `metadata`, other users on the
+   * machine see names and numbers but no text.
+   * @defaultValue 'metadata'
    */
   readonly anonymousCeiling?: Capture | undefined;
-  /** Whether the server terminates TLS itself. Default `false`. */
+  /**
+   * Whether the server terminates TLS itself.
+   * @defaultValue false
+   */
   readonly tls?: boolean;
-  /** Whether a proxy in front of the server terminates TLS. Default `false`. */
+  /**
+   * Whether a proxy in front of the server terminates TLS.
+   * @defaultValue false
+   */
   readonly tlsTerminatedByProxy?: boolean;
   /**
    * Absolute URLs that clients use to reach the endpoint. Their hosts are accepted as `Host` and
@@ -60,17 +65,21 @@ export interface AccessOptions {
    * `chrome-extension://id`.
    */
   readonly allowedOrigins?: readonly string[];
-  /** Whether `?access_token=` is accepted on the routes that allow it. Default `true`. */
+  /**
+   * Whether `?access_token=` is accepted on the routes that allow it.
+   * @defaultValue true
+   */
   readonly queryTokens?: boolean;
-  /** Whether discovery needs no token. Default `true`. */
+  /**
+   * Whether the discovery document can be read without a token.
+   * @defaultValue true
+   */
   readonly publicDiscovery?: boolean;
 }
 
-/** {@link AccessOptions} with their defaults, without the tokens. */
 export interface ResolvedAccess {
-  /** Address that the server binds to. */
   readonly bound: ParsedHost;
-  /** Address and port, for errors. */
+  /** The address and port, for error messages. */
   readonly place: string;
   readonly hasTlsProxy: boolean;
   readonly publicHosts: ReadonlySet<string>;
@@ -78,16 +87,15 @@ export interface ResolvedAccess {
   readonly allowedOrigins: ReadonlySet<string>;
   readonly queryTokens: boolean;
   readonly publicDiscovery: boolean;
-  /** Scopes of a caller without a token. */
   readonly anonymous: readonly Scope[];
-  /** Whether requests from other machines are accepted. Then every caller needs a token. */
+  /** Whether other machines are served, in which case every caller needs a token. */
   readonly servesOthers: boolean;
-  /** Whether a public URL alone has opened the endpoint, and no token was ever configured. */
+  /** Whether the endpoint is only exposed through a public URL, with no tokens ever configured. */
   readonly isOpenedByUrl: boolean;
 }
 
 function webUrl(text: string): URL | undefined {
-  // Callers in JavaScript can pass any type.
+  // JavaScript callers can pass anything.
   if (typeof text !== 'string' || !URL.canParse(text)) return undefined;
   const url = new URL(text);
   return /^https?:$/.test(url.protocol) && url.username === '' && url.password === ''
@@ -109,8 +117,7 @@ function publicUrl(
       `publicUrls[${index}] must be an absolute http or https URL`,
     );
   }
-  // With a public URL, other machines can reach the endpoint, whatever its address is (AEP-0003
-  // §8.1).
+  // A public URL exposes the endpoint regardless of its bind address (AEP-0003 §8.1).
   const isRemote = !isLoopback(host) && !host.name.endsWith('.localhost');
   if (isRemote && !hasTokens) {
     throw new AccessConfigError(
@@ -128,7 +135,7 @@ function publicUrl(
 }
 
 function allowedOrigin(text: string, index: number): string {
-  // URL converts host names with non-ASCII characters.
+  // Going through URL converts international host names to Punycode.
   const url = webUrl(text);
   const isOrigin = url?.pathname === '/' && url.search === '' && url.hash === '';
   const key = typeof text === 'string' ? originKey(isOrigin ? url.origin : text) : undefined;
@@ -141,7 +148,6 @@ function allowedOrigin(text: string, index: number): string {
   return key;
 }
 
-/** Returns the option `tokens` as a list. */
 export function listTokens(tokens: AccessOptions['tokens'] = []): readonly TokenEntry[] {
   return [tokens].flat();
 }
@@ -173,7 +179,7 @@ function checkExposure({ tls, tlsTerminatedByProxy }: AccessOptions, servesOther
   }
 }
 
-/** Callers in JavaScript often pass a single value, such as an environment variable. */
+/** JavaScript callers often pass a single value, such as an environment variable. */
 function toList(values: readonly string[] = []): readonly string[] {
   return [values].flat();
 }
@@ -183,7 +189,7 @@ function formatAddress({ kind, name }: ParsedHost, port: number | undefined): st
   return port === undefined ? host : `${host}:${port}`;
 }
 
-/** Checks the options and fills in defaults. Throws {@link AccessConfigError}. */
+/** Validates the options and fills in defaults, or throws an {@link AccessConfigError}. */
 export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
   if (bound === undefined) {
@@ -194,7 +200,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
   }
 
   const anonymous = anonymousScopes(options);
-  // If some callers need no token, other machines must not reach the endpoint (AEP-0003 §8.1).
+  // Anonymous access is only safe if other machines can't reach the endpoint (AEP-0003 §8.1).
   const servesOthers = listTokens(options.tokens).length > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) checkExposure(options, servesOthers);
@@ -202,7 +208,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const urls = toList(options.publicUrls).map((text, index) =>
     publicUrl(text, index, servesOthers || options.ownerToken !== undefined),
   );
-  // A tunnel may hide that a request comes from elsewhere. So no caller counts as local any more.
+  // A tunnel can make remote requests look local, so it rules out anonymous access.
   const hasTunnel = urls.some(({ isRemote }) => isRemote);
   return {
     bound,

@@ -2,22 +2,21 @@ import { CodedError, isStatusError } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 /**
- * Reasons to reject a request. Adding a code is a breaking change.
+ * Why a request was rejected. Adding a code is a breaking change.
  *
  * - `missing-token`: the request needs a token (401).
  * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is
  *   unknown or has expired (401).
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
- * - `insufficient-scope`: the caller does not have the required scope (403).
- * - `proof-needed`: the token from the file of the owner can only emit and observe (403).
+ * - `insufficient-scope`: the caller lacks the required scope (403).
+ * - `proof-needed`: the token in the `owner-token` file can only emit and observe (403).
  * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
- * - `origin-not-allowed`: a page of another website sent the request (403).
- * - `proxied-without-token`: the endpoint accepts callers without a token, so it serves only this
- *   machine. The request comes from another one (403).
+ * - `origin-not-allowed`: the request came from another website (403).
+ * - `proxied-without-token`: the request came from another machine, but the endpoint allows
+ *   anonymous callers and so only serves this one (403).
  */
 export type AccessErrorCode = keyof typeof STATUS;
 
-/** HTTP status of an {@link AccessError}. */
 export type AccessStatus = (typeof STATUS)[AccessErrorCode];
 
 const STATUS = {
@@ -54,7 +53,7 @@ export class AccessError extends CodedError<AccessErrorCode> {
   }
 }
 
-/** Returns the error for a caller with the limited owner token who wants to do more. */
+/** The error for an action that the limited owner token doesn't allow. */
 export function proofNeeded(): AccessError {
   return new AccessError(
     'proof-needed',
@@ -63,8 +62,8 @@ export function proofNeeded(): AccessError {
 }
 
 /**
- * Returns the error response for an error before a stream or a WebSocket opens: `unauthorized` for
- * an {@link AccessError} (AEP-0003 §6.5). An unknown error becomes a 500 without details.
+ * Maps an error thrown before a stream or WebSocket opens to a response. An {@link AccessError}
+ * becomes `unauthorized` (AEP-0003 §6.5), and unknown errors become a 500 without details.
  */
 export function streamRejection(thrown: unknown): RouteError {
   if (thrown instanceof RouteError) return thrown;

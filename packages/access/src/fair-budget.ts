@@ -1,11 +1,13 @@
 import { OWNER, type Principal, senderOf } from './principal.js';
 
-/** Part of the room that others leave, which one caller can take. */
+/** The fraction of the remaining capacity that one caller can take. */
 const SHARE = 0.75;
 
-/** Options of {@link FairBudget}. */
 export interface FairBudgetOptions {
-  /** Amount that a caller can always take while there is room. Default 1. */
+  /**
+   * The amount a caller can always take, as long as there's capacity.
+   * @defaultValue 1
+   */
   readonly minShare?: number;
 }
 
@@ -21,9 +23,9 @@ export interface FairBudgetOptions {
 export class FairBudget {
   readonly #limit: number;
   readonly #minShare: number;
-  /** By sender. One that has nothing is not listed. */
+  /** Usage by sender. Entries are removed when they reach zero. */
   readonly #taken = new Map<string, number>();
-  /** Sum of all senders except the owner. */
+  /** Total usage, excluding the owner's. */
   #shared = 0;
 
   constructor(limit: number, { minShare = 1 }: FairBudgetOptions = {}) {

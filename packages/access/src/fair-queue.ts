@@ -1,4 +1,4 @@
-// Not the global: like the timers below, it has to stay real when a plugin's test fakes the clock.
+// Imported, like the timers below, so that it stays real when a plugin's test fakes the clock.
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
@@ -6,11 +6,11 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { OWNER, type Principal, senderOf } from './principal.js';
 
-/** Tasks of one caller that run at the same time. With two, one slow task holds up nothing. */
+/** Concurrent tasks per caller. With two, a single slow task doesn't block the rest. */
 const MAX_RUNNING = 2;
-/** Tasks of one caller that wait. More are rejected. */
+/** Queued tasks per caller. */
 const MAX_WAITING = 256;
-/** A task that keeps the thread busy for less than this needs no gap, in milliseconds. */
+/** Tasks that block the thread for less than this aren't followed by a pause. */
 const QUICK_MS = 10;
 const MAX_GAP_MS = 200;
 
@@ -18,25 +18,27 @@ interface CallerTasks {
   running: number;
   /** Each function starts a task. */
   readonly waiting: (() => void)[];
-  /** End of the gap, as `performance.now()`. */
+  /** When the current pause ends, on the `performance.now()` clock. */
   notBefore: number;
 }
 
 /**
- * Stops one caller from starving the others with main-thread work such as queries. Each caller's
- * tasks run one at a time, and a long task is followed by an equally long pause. The owner's tasks
- * never wait.
+ * Stops one caller from starving the others with main-thread work such as queries. Each caller runs
+ * at most two tasks at a time, and a long task is followed by an equally long pause, up to 200 ms.
+ * The owner's tasks never wait.
+ *
  * @example
  * const reports = new FairQueue();
  * const report = await reports.run(caller, () => buildReport(query));
  */
 export class FairQueue {
-  /** By sender. One without tasks is not listed. */
+  /** By sender. Idle callers are removed. */
   readonly #callers = new Map<string, CallerTasks>();
 
   /**
-   * Runs a task when it's the caller's turn. Rejects with RouteError `rate-limited` (429) if that
-   * caller already has 256 tasks waiting.
+   * Runs a task when it's the caller's turn.
+   *
+   * @throws {@link RouteError} `rate-limited` (429) if the caller already has 256 tasks queued
    */
   async run<T>(caller: Principal, task: () => Promise<T>): Promise<T> {
     const sender = senderOf(caller);
@@ -68,9 +70,9 @@ async function takeTurn(tasks: CallerTasks): Promise<void> {
     throw new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
   }
 
-  // Without this tick, a task that never pauses would end before the next request is even read.
+  // Yield first, or a synchronous task would finish before the next request is even read.
   await setImmediate();
-  // The other running task can begin a new gap during this one.
+  // The caller's other running task may extend the pause.
   while (tasks.notBefore > performance.now()) {
     await setTimeout(Math.max(0, tasks.notBefore - performance.now()));
   }

@@ -1,10 +1,7 @@
 import { isIPv4, isIPv6 } from 'node:net';
 
-/** Host with an optional port. */
 export interface ParsedHost {
-  /**
-   * Lower-case name, dotted IPv4 address, or shortest form of an IPv6 address, without brackets.
-   */
+  /** A lowercase name, a dotted IPv4 address, or a canonical IPv6 address without brackets. */
   readonly name: string;
   readonly kind: 'name' | 'ipv4' | 'ipv6';
   readonly port: number | undefined;
@@ -12,12 +9,12 @@ export interface ParsedHost {
 
 // Enough for the longest name (253 characters) with a port.
 const MAX_HOST_CHARS = 262;
-// Checked before the conversion to lower case, which turns some non-ASCII letters into ASCII ones.
+// Checked before lowercasing, which maps some non-ASCII letters to ASCII.
 const PRINTABLE = /^[\x21-\x7e]+$/;
 const AUTHORITY = /^(?:\[(?<address>[0-9a-f:.]+)\]|(?<name>[^[\]:]+))(?::(?<digits>[0-9]{1,5}))?$/;
 const NAME = /^[a-z0-9_-]+(?:\.[a-z0-9_-]+)*$/;
-// Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as
-// names. So `parseHost` rejects them.
+// Rejected, because resolvers disagree on whether `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1`
+// are addresses or names.
 const ENDS_IN_NUMBER = /(?:^|\.)(?:[0-9]+|0x[0-9a-f]*)$/;
 
 /** Returns the shortest form of an IPv6 address (RFC 5952). */
@@ -47,12 +44,12 @@ export function parseHost(text: string): ParsedHost | undefined {
  * brackets. A port is not allowed.
  */
 export function parseAddress(text: string): ParsedHost | undefined {
-  // Removes the zone of an IPv6 address, such as `%eth0`.
+  // Strip an IPv6 zone, such as `%eth0`.
   const host = parseHost(isIPv6(text) ? `[${text.replace(/%.*$/, '')}]` : text);
   return host?.port === undefined ? host : undefined;
 }
 
-// ::ffff:127.0.0.0/104: a dual-stack socket shows IPv4 clients like this.
+// ::ffff:127.0.0.0/104, which is how a dual-stack socket reports IPv4 loopback clients.
 const MAPPED_LOOPBACK = /^::ffff:7f[0-9a-f]{2}:[0-9a-f]{1,4}$/;
 const UNSPECIFIED: ReadonlySet<string> = new Set(['0.0.0.0', '::', '::ffff:0:0']);
 
@@ -62,7 +59,7 @@ export function isLoopback({ kind, name }: ParsedHost): boolean {
   return name === 'localhost' || name === '::1' || MAPPED_LOOPBACK.test(name);
 }
 
-/** Returns whether an address to bind to means all network interfaces. */
+/** Returns whether a bind address means all interfaces. */
 export function isUnspecified(host: ParsedHost): boolean {
   return UNSPECIFIED.has(host.name);
 }
@@ -83,19 +80,13 @@ export function isLoopbackHost(host: string): boolean {
 /** An origin whose scheme is not `http` or `https`, such as `chrome-extension://id`. */
 const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
 
-/**
- * Returns the {@link originKey} of a host with the scheme `http` or `https`. It is only compared,
- * and is not a URL.
- */
+/** Returns the {@link originKey} for an HTTP(S) host. It's only for comparison, and isn't a URL. */
 export function webOriginKey(scheme: string, { name, port }: ParsedHost): string {
   const defaultPort = scheme === 'https' ? 443 : 80;
   return `${scheme}://${name} ${port ?? defaultPort}`;
 }
 
-/**
- * Returns a string that is equal for equal origins. Undefined for the origin `null`, an origin with
- * a path, and a list of origins.
- */
+/** Normalizes an origin for comparison. Returns undefined for `null`, a path or a list. */
 export function originKey(text: string): string | undefined {
   if (!/^https?:/i.test(text)) return OPAQUE_ORIGIN.test(text) ? text : undefined;
   const match = /^(?<scheme>https?):\/\/(?<authority>.*)$/.exec(text);

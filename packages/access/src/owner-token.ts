@@ -16,27 +16,25 @@ export interface OwnerToken {
    * every right. Both change each time the endpoint starts.
    */
   readonly token: string;
-  /** Process of the endpoint. */
+  /** The endpoint's process id. */
   readonly pid: number;
 }
 
-/** Path at which an endpoint trades a write proof for the token with all rights. */
+/** Where an endpoint exchanges a write proof for the full owner token. */
 export const WRITE_PROOF_PATH = '/write-proof';
-/** Header with the secret of a write proof. */
+/** The header that carries a write proof's secret. */
 export const WRITE_PROOF_HEADER = 'aep-write-proof';
 
 const FILE_NAME = 'owner-token';
 const MAX_BYTES = 4096;
 const PROOF_TIMEOUT_MS = 10_000;
 
-/** Returns the file with the owner's token in the data folder of a collector. */
+/** Returns the path of the owner token file in a collector's data folder. */
 export function ownerTokenFile(folder: string): string {
   return join(folder, FILE_NAME);
 }
 
-/**
- * Returns the URL for this machine. An endpoint that listens on all addresses is also on loopback.
- */
+/** Replaces a wildcard address in a URL with the matching loopback address. */
 export function localUrl(url: string): string {
   return url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
 }
@@ -50,8 +48,8 @@ export function createOwnerToken(): string {
  * Writes the private token file for an endpoint that has just started, replacing the one from any
  * earlier run.
  *
- * Unless the file is named `owner-token`, it rejects if the file has other content or is readable
- * by other users. File system errors are passed on.
+ * @throws Error if writing fails, or if a file that isn't named `owner-token` has other content or
+ * is readable by other users
  */
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
   // A relay takes the path from a setting, and a wrong one must not destroy an unrelated file.
@@ -92,18 +90,18 @@ export async function readOwnerToken(
   { url, isRunning = false }: { readonly url?: string | URL; readonly isRunning?: boolean } = {},
 ): Promise<OwnerToken | undefined> {
   const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
-  // Signal 0 only checks that the process exists. It also fails if a process of another user now
-  // has this pid. In both cases the endpoint has ended.
   if (owner === undefined) return undefined;
   if (!isRunning && !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
 }
 
-/** Options of {@link proveOwner}. */
 export interface ProveOwnerOptions {
   /** The address to connect to, if the endpoint's certificate is only valid for that name. */
   readonly url?: string | undefined;
-  /** Sends the request. It must not follow redirects. Default: the global `fetch`. */
+  /**
+   * Sends the request. Must not follow redirects.
+   * @defaultValue the global `fetch`
+   */
   readonly fetch?: (
     address: string,
     init: { method: 'POST'; headers: Record<string, string>; signal: AbortSignal },
@@ -128,7 +126,7 @@ export async function proveOwner(
   const secret = createOwnerToken();
   const proof = proofFile(file, secret);
   try {
-    // An empty file also fits on a full disk, where the owner has to be able to delete.
+    // An empty file fits even on a full disk, when the owner most needs to delete data.
     await writeFile(proof, '', { flag: 'wx', mode: 0o600 });
     const response = await fetch(new URL(WRITE_PROOF_PATH, url ?? owner.url).href, {
       method: 'POST',
@@ -163,7 +161,7 @@ export async function takeWriteProof(file: string, secret: string): Promise<bool
   }
 }
 
-/** The name has only the hash of the secret. So watching the folder is of no use to a reader. */
+/** Only the secret's hash is in the name, so watching the folder reveals nothing. */
 function proofFile(file: string, secret: string): string {
   return `${file}.${hash('sha256', secret)}`;
 }

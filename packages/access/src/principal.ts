@@ -1,9 +1,13 @@
 import type { Capture } from '@aepkit/envelope';
 
 /**
- * Something a caller is allowed to do. `emit`: send Events. `observe`: read them. `control`: send
- * commands to agents. `metrics`: read the endpoint's metrics, which `observe` includes. `owner`:
- * change the endpoint's settings and stored data.
+ * What a caller is allowed to do.
+ *
+ * - `emit`: send Events.
+ * - `observe`: read Events and metrics.
+ * - `control`: send commands to agents.
+ * - `metrics`: read only metrics.
+ * - `owner`: change the endpoint's settings and stored data.
  */
 export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 
@@ -19,42 +23,43 @@ export const OWNER = 'owner';
 export const LOCAL_PROGRAMS = 'local:agents';
 /** Name and sender of all callers without a token. */
 export const ANONYMOUS = 'anonymous';
-/** Sender of Events that a history stored before it recorded senders. */
+/** The sender of Events that were stored before the history recorded senders. */
 export const UNKNOWN = 'unknown';
 
 /** Restricts a caller to certain Events. If both lists are set, an Event must match both. */
 export interface Restriction {
-  /** Allowed values of `agent`. Default: all. */
+  /** If set, the only allowed values of `agent`. */
   readonly agent?: readonly string[];
-  /** Allowed values of `session`. Default: all. */
+  /** If set, the only allowed values of `session`. */
   readonly session?: readonly string[];
 }
 
 /** A token's {@link Restriction}, plus any limit to its own sessions. */
 export interface CallerRestriction extends Restriction {
-  /** Senders whose sessions the caller can read and control. Default: all. */
+  /** If set, the caller can only read and control these senders' sessions. */
   readonly sender?: readonly string[];
 }
 
 /** The caller behind a request. It contains no secrets. */
 export interface Principal {
-  /** Name of the token, or `anonymous`. */
+  /** The token's name, or `anonymous`. */
   readonly name: string;
-  /** The sender that the caller acts for, as a browser does for its token. Default: `name`. */
+  /**
+   * The sender that the caller acts for, as a browser does for its token.
+   * @defaultValue `name`
+   */
   readonly sender?: string | undefined;
   /** The caller's rights. `control` needs a token (AEP-0004 §4.1). */
   readonly scopes: ReadonlySet<Scope>;
   /** Whether the caller sent a known token. */
   readonly authenticated: boolean;
-  /** Highest capture level that the caller can read. Default: Events as stored. */
+  /** The highest capture level the caller can read, if it's limited. */
   readonly ceiling?: Capture | undefined;
-  /**
-   * The only Events that the caller can send, read and control. The hub enforces it. Default: all.
-   */
+  /** Restricts which Events the caller can send, read and control. Enforced by the hub. */
   readonly only?: CallerRestriction | undefined;
   /** Identifies the configured token. A new token with the same name gets a different id. */
   readonly tokenId?: string;
-  /** Events or requests per second that this token may send. Default: the endpoint's limit. */
+  /** Overrides the endpoint's rate limit, in Events or requests per second. */
   readonly rate?: number | undefined;
   /** Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
   readonly needsProof?: true;
@@ -103,7 +108,10 @@ export function emitsAs(principal: Principal): string {
   return sender === OWNER && principal.isHook !== true ? LOCAL_PROGRAMS : sender;
 }
 
-/** Returns a stored sender, unless it's the owner. Secrets are remembered under this name. */
+/**
+ * Returns the sender, or undefined if it's the owner or unknown. Redaction uses this to keep the
+ * secrets it learns from other senders separate from the owner's.
+ */
 export function toStranger(sender: string | undefined): string | undefined {
   return sender === OWNER || sender === UNKNOWN ? undefined : sender;
 }
@@ -159,7 +167,7 @@ export function hasRightsOf(current: Principal | undefined, granted: Principal):
   );
 }
 
-/** Compares two lists of a {@link Restriction}. A missing list stands for all values. */
+/** A missing list stands for all values. */
 function includesAll(
   outer: readonly string[] | undefined,
   inner: readonly string[] | undefined,

@@ -1,6 +1,5 @@
 /**
- * The parts of Node's `IncomingMessage` that are read here. Packages for browsers import types from
- * this file, and lack the types of Node.
+ * A subset of Node's `IncomingMessage`, since browser packages import this without Node's types.
  */
 interface NodeRequest {
   readonly headers: Readonly<Record<string, unknown>>;
@@ -23,9 +22,7 @@ export interface RequestInfo {
   readonly queryToken?: string | undefined;
   /** Whether the connection itself uses TLS. Headers do not count. */
   readonly encrypted: boolean;
-  /**
-   * IP address of the client. Without one, the caller does not count as local, and needs a token.
-   */
+  /** The client's IP address. Without it, the caller isn't considered local, and needs a token. */
   readonly remoteAddress?: string | undefined;
   /** The underlying Node request, which lets an endpoint find the streams of a revoked token. */
   readonly incoming?: object;
@@ -51,7 +48,7 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
   const { headers, rawHeaders, socket } = request;
   const header = (name: string): string | undefined => {
     if (headers[name] === undefined) return undefined;
-    // `headers` has only the first `Host` and `Authorization`.
+    // Scan the raw headers, because `headers` drops a repeated `Host` or `Authorization`.
     let value: string | undefined;
     for (let at = 0; at < rawHeaders.length; at += 2) {
       const raw = rawHeaders[at];
@@ -75,7 +72,7 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
 export interface ConnectionDetails {
   /** The token that the caller has sent, if any. */
   readonly token?: string | undefined;
-  /** IP address of the caller. Without one, it does not count as local. */
+  /** The caller's IP address. Without it, the caller isn't considered local. */
   readonly remoteAddress: string | undefined;
   /** Whether the connection uses TLS. */
   readonly encrypted: boolean;
@@ -99,7 +96,7 @@ export function connectionInfo({
   return { header: (name) => headers.get(name), remoteAddress, encrypted };
 }
 
-/** What the servers of Node, Deno and Bun pass to a Hono app as `env`. */
+/** What Node, Deno and Bun pass to a Hono app as `env`. */
 interface ServerBindings {
   readonly incoming?: NodeRequest;
   readonly remoteAddr?: { readonly hostname?: string };

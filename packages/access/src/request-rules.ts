@@ -11,7 +11,7 @@ import {
 } from './host.js';
 import type { RequestInfo } from './request-info.js';
 
-/** Headers that only a proxy writes. One of them means that the caller is not on this machine. */
+/** Only proxies set these headers, so any of them marks the caller as remote. */
 const PROXY_HEADERS: ReadonlySet<string> = new Set([
   'forwarded',
   'via',
@@ -30,13 +30,11 @@ const PROXY_HEADERS: ReadonlySet<string> = new Set([
   'fastly-client-ip',
 ]);
 
-/** {@link memoizeLast} does not remember longer strings. */
 const MAX_CHARS = 512;
 
 const parseHostCached: (text: string) => ParsedHost | undefined = memoizeLast(parseHost);
 const isLocalPeer: (address: string) => boolean = memoizeLast(isLoopbackHost);
 
-/** Returns the value of a header. Undefined if the request does not have it. */
 export function headerOf(request: RequestInfo, name: string): string | undefined {
   return request.header(name) ?? undefined;
 }
@@ -50,10 +48,7 @@ export function isLocal(request: RequestInfo): boolean {
   return host !== undefined && isLoopback(host) && !isFromElsewhere(request);
 }
 
-/**
- * Returns whether a request may come from another machine or through a proxy. A binding that does
- * not pass the address on must not make the whole network local.
- */
+/** Returns whether a request may be remote or proxied. An unknown address fails closed. */
 function isFromElsewhere(request: RequestInfo): boolean {
   const remote = request.remoteAddress;
   if (remote === undefined || !isLocalPeer(remote)) return true;
@@ -63,29 +58,26 @@ function isFromElsewhere(request: RequestInfo): boolean {
   );
 }
 
-/** Returns the origins under which a page of this endpoint has this host, as {@link originKey}s. */
+/** Returns the {@link originKey}s that the endpoint's own pages can have on this host. */
 function ownOrigins(request: RequestInfo, host: ParsedHost, access: ResolvedAccess): string[] {
-  // Host and port must be equal: another port is another web application.
+  // The port must match too, since a different port is a different application.
   const direct = webOriginKey(request.encrypted ? 'https' : 'http', host);
   return access.hasTlsProxy ? [direct, webOriginKey('https', host)] : [direct];
 }
 
-/** Returns whether this is an address of ours that DNS rebinding cannot imitate. */
+/** Returns whether this is one of our addresses that DNS rebinding can't spoof. */
 function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
   if (isLoopback(host) || host.name === access.bound.name) return true;
-  // If we listen on all interfaces, we cannot list our addresses. But an attacker can only rebind a
-  // name, not an IP address.
+  // We can't enumerate a wildcard bind's addresses, but only names can be rebound, not IPs.
   return isUnspecified(access.bound) && host.kind !== 'name';
 }
 
 /**
- * Checks `Host` and `Origin` (AEP-0003 §8.1). A page of another website can reach a local port in
- * two ways. If it does so directly, the browser sends its `Origin`. If its own name resolves to
- * 127.0.0.1, that name is the `Host`.
+ * Checks `Host` and `Origin` (AEP-0003 §8.1). A website can reach a local port either directly,
+ * which shows in `Origin`, or through DNS rebinding, which shows in `Host`.
  */
 export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
-  // Listening on loopback is not enough: other machines can reach it through a proxy. So their
-  // requests are rejected if no token is configured.
+  // Binding to loopback isn't enough, because a proxy can still expose the port.
   if (!access.servesOthers) checkFromHere(request);
 
   const host = parseHostCached(headerOf(request, 'host') ?? '');
@@ -126,10 +118,7 @@ function checkFromHere(request: RequestInfo): void {
   );
 }
 
-/**
- * Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only
- * opening a link is accepted.
- */
+/** Cross-site images, scripts and frames send no `Origin`. Only top-level navigation is allowed. */
 function checkFetchSite(request: RequestInfo): void {
   const site = headerOf(request, 'sec-fetch-site');
   if (site === undefined || site === 'same-origin' || site === 'none') return;
@@ -140,10 +129,7 @@ function checkFetchSite(request: RequestInfo): void {
   );
 }
 
-/**
- * Returns a function that remembers the last result of `compute`. Successive requests of a client
- * have the same `Host`. Callers must not change the result.
- */
+/** Caches the last result, since consecutive requests usually share a `Host`. Don't mutate it. */
 export function memoizeLast<T>(compute: (text: string) => T): (text: string) => T {
   let last: { readonly text: string; readonly result: T } | undefined;
   return (text) => {

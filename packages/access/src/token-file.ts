@@ -13,18 +13,20 @@ import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
 export const NO_TOKENS_LINE = '# no tokens';
 
 /**
- * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs.
- * `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
- * `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand for
- * a caller authenticated by its transport. Restrictions can follow: `agent=a,b`, `session=a,b`
- * (percent-encoded), `expires=TIME`, `rate=N` (Events or requests per second), `person=NAME` and
- * `only=own` (only the sessions of this token and of its person). Empty lines and lines that start
+ * Parses a token file into entries that hold hashes instead of tokens. It's up to you to read the
+ * file and check that it's private.
+ *
+ * Each line is `name scopes token`, separated by spaces or tabs. Blank lines and lines that start
  * with `#` are skipped.
  *
- * It's up to your program to read the file and check that it's private. The returned entries
- * contain hashes instead of tokens.
- * @throws AccessConfigError with the line: `invalid-line`, `invalid-name`, `invalid-scope`,
- *   `invalid-token`, `invalid-limit`, `duplicate-name`, `duplicate-token`, `too-many-tokens`.
+ * - `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
+ * - `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand
+ *   for a caller authenticated by its transport.
+ * - Restrictions can follow: `agent=a,b`, `session=a,b` (percent-encoded), `expires=TIME`, `rate=N`
+ *   (Events or requests per second), `person=NAME` and `only=own` (only the sessions of this token
+ *   and its person).
+ *
+ * @throws {@link AccessConfigError} if a line is invalid or a duplicate, or there are too many
  * @example
  * parseTokenFile('laptop-hooks emit c3VwZXItc2VjcmV0LTE agent=codex\n');
  */
@@ -59,7 +61,7 @@ function parseLine(content: string, line: number): TokenEntry {
   };
   const seen = new Set<string>();
   for (const word of words) {
-    // If a misspelt limit were ignored, the token would have more rights than intended.
+    // Ignoring a misspelled restriction would grant more rights than intended.
     const match = /^(?<limit>agent|session|expires|rate|person|only(?==own$))=(?<value>.*)$/.exec(
       word,
     );
@@ -84,9 +86,9 @@ function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry 
 }
 
 /**
- * Returns the line of a token file for an entry. It contains only the hash of the token.
+ * Formats an entry as a token file line, with the token hashed.
  *
- * @throws AccessConfigError `invalid-name`, `invalid-scope`, `invalid-token`, `invalid-limit`
+ * @throws {@link AccessConfigError} if the entry is invalid
  */
 export function tokenLine(entry: TokenEntry): string {
   const checked = checkEntry(entry, 'invalid token');

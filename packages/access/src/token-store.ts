@@ -1,4 +1,4 @@
-// Entry `@aepkit/access/token-store`: reads and changes a token file on disk.
+// `@aepkit/access/token-store`: reads and edits a token file on disk.
 import { randomBytes } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,17 +9,15 @@ import { errorCode, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 import type { TokenEntry } from './tokens.js';
 
-/** Longest wait for another process that changes the file, in milliseconds. */
 const WAIT_MS = 10_000;
-/** Time between two attempts to get the lock, in milliseconds. */
 const RETRY_MS = 50;
 
 /**
- * Why a token file could not be read or changed.
+ * Why a token file couldn't be read or changed.
  *
- * - `unusable-file`: the token file is invalid, not private, or cannot be read. See `cause`.
- * - `locked`: another process has been changing the token file for 10 seconds, or was killed.
- * - `name-taken`: a token has this name already.
+ * - `unusable-file`: the file is invalid, unreadable or not private. See `cause`.
+ * - `locked`: another process has held the lock for 10 seconds, or died holding it.
+ * - `name-taken`: a token with this name already exists.
  * - `unknown-name`: no token has this name.
  */
 export type TokenStoreErrorCode = 'unusable-file' | 'locked' | 'name-taken' | 'unknown-name';
@@ -35,9 +33,9 @@ export function createToken(): string {
 }
 
 /**
- * Returns the entries of a token file. A missing file has none.
+ * Returns a token file's entries, or none if the file is missing.
  *
- * @throws {@link TokenStoreError} `unusable-file`
+ * @throws {@link TokenStoreError} if the file is unusable
  */
 export async function listTokens(file: string): Promise<readonly TokenEntry[]> {
   return (await readTokenFile(file)).entries;
@@ -45,7 +43,9 @@ export async function listTokens(file: string): Promise<readonly TokenEntry[]> {
 
 /**
  * Adds a token's hash to a file, whose folder must exist. Returns the new number of tokens.
- * @throws {@link TokenStoreError} `name-taken`, `locked`, `unusable-file`; and `AccessConfigError`
+ *
+ * @throws {@link TokenStoreError} if the name is taken, or the file is locked or unusable
+ * @throws AccessConfigError if the entry is invalid
  */
 export async function addToken(file: string, entry: TokenEntry): Promise<number> {
   const line = tokenLine(entry);
@@ -60,7 +60,8 @@ export async function addToken(file: string, entry: TokenEntry): Promise<number>
 
 /**
  * Removes a token from a file, leaving other lines untouched. Returns the new number of tokens.
- * @throws {@link TokenStoreError} `unknown-name`, `locked`, `unusable-file`
+ *
+ * @throws {@link TokenStoreError} if the name is unknown, or the file is locked or unusable
  */
 export function removeToken(file: string, name: string): Promise<number> {
   return changeTokenFile(file, ({ text, entries }) => {

@@ -13,11 +13,9 @@ import {
   UNKNOWN,
 } from './principal.js';
 
-/** Minimum length of a token in characters. */
 export const MIN_TOKEN_CHARS = 16;
-/** Maximum length of a token in characters. */
 export const MAX_TOKEN_CHARS = 1024;
-/** Maximum number of tokens. Each request is compared with all of them. */
+/** Bounded because every request is compared against all tokens. */
 export const MAX_TOKENS = 1000;
 
 /** A token with its scopes. */
@@ -27,11 +25,11 @@ export interface TokenEntry {
    * `owner`, `anonymous` or `unknown`.
    */
   readonly name: string;
-  /** Who the token belongs to, with the same rules as `name`. Default: none. */
+  /** Who the token belongs to. Follows the same rules as `name`. */
   readonly person?: string | undefined;
   /**
-   * Whether the token reads and controls only its own sessions, and those of the other tokens of
-   * its `person`. Default `false`.
+   * Limits reading and control to the sessions of this token, and of its `person`'s other tokens.
+   * @defaultValue false
    */
   readonly ownSessions?: boolean | undefined;
   /**
@@ -40,30 +38,24 @@ export interface TokenEntry {
    */
   readonly token: string;
   readonly scopes: readonly Scope[];
-  /** Default: all agents and sessions. A list has 1 to 100 values, without `*`. */
+  /** Restricts the token to some agents or sessions: 1 to 100 of each, without wildcards. */
   readonly only?: Restriction | undefined;
-  /** When the token expires, in milliseconds since the Unix epoch. Default: never. */
+  /** When the token expires, if ever, in epoch milliseconds. */
   readonly expiresAt?: number | undefined;
-  /**
-   * Events or requests per second. `@aepkit/endpoint` enforces it. Default: the endpoint's limit.
-   */
+  /** Overrides the rate limit of `@aepkit/endpoint`, in Events or requests per second. */
   readonly rate?: number | undefined;
 }
 
-// RFC 6750 §2.1, b64token. It has no comma, so two `Authorization` headers that were joined with a
-// comma are rejected.
+// The b64token of RFC 6750 §2.1. It excludes commas, so repeated headers are rejected.
 const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
-/** Spaces that are accepted between `Bearer` and a token of the maximum length. */
+/** Slack for the spaces after `Bearer`, when bounding the header's length. */
 const MAX_SPACES = 8;
 
-/** Returns whether a string has the form of a bearer token. */
 export function isTokenText(text: string): boolean {
   return text.length <= MAX_TOKEN_CHARS && TOKEN.test(text);
 }
 
-/**
- * Returns the token of an `Authorization` header. Undefined unless it is exactly one bearer token.
- */
+/** Returns undefined unless the `Authorization` header holds exactly one bearer token. */
 export function parseBearer(header: string): string | undefined {
   if (header.length > 'Bearer'.length + MAX_SPACES + MAX_TOKEN_CHARS) return undefined;
   const match = /^bearer +(\S+)$/i.exec(header);
@@ -73,9 +65,9 @@ export function parseBearer(header: string): string | undefined {
 
 /**
  * Creates an entry with all scopes for a single token, such as the value of `AEP_TOKEN`. The entry
- * contains only a hash of the token.
+ * holds only the token's hash.
  *
- * @throws AccessConfigError `invalid-token`
+ * @throws {@link AccessConfigError} if the token is too short, too long or malformed
  */
 export function singleToken(token: string): TokenEntry {
   return checkEntry({ name: 'default', token, scopes: SCOPES }, 'token');
@@ -86,7 +78,7 @@ const MAX_RESTRICTED_VALUES = 100;
 const HASHED = /^sha256:([0-9a-f]{64})$/;
 const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and is none of: ${OWNER}, ${ANONYMOUS}, ${UNKNOWN}`;
 
-/** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
+/** Validates a token and returns it as `sha256:<hex>`. */
 function hashToken(token: string, place: string, line?: number): string {
   if (HASHED.test(token)) return token;
   if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) {
@@ -97,8 +89,8 @@ function hashToken(token: string, place: string, line?: number): string {
 }
 
 /**
- * Checks an entry. `place` names it in errors. Errors quote no property: after a mistake in a token
- * file, any of them could contain the token.
+ * Validates and normalizes an entry. Errors name its location but never quote a value, since a typo
+ * in a token file could put the token in any field.
  */
 export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
   const { name, person = name, token, scopes, only, expiresAt, rate } = entry;
@@ -129,11 +121,10 @@ export function checkEntry(entry: TokenEntry, place: string, line?: number): Tok
   };
 }
 
-/** Returns whether a value is a list that has only allowed scopes. */
 export const isScopeList = (value: unknown, allowed: readonly Scope[]): boolean =>
   Array.isArray(value) && value.every((scope: Scope) => allowed.includes(scope));
 
-/** The values become part of filters, which allow no `*` in `agent` and `session`. */
+/** These values end up in filters, which don't allow `*` in `agent` or `session`. */
 function isValueList(values: unknown): boolean {
   if (!Array.isArray(values) || values.length === 0 || values.length > MAX_RESTRICTED_VALUES) {
     return false;
@@ -141,7 +132,6 @@ function isValueList(values: unknown): boolean {
   return values.every((value) => typeof value === 'string' && value !== '' && !value.includes('*'));
 }
 
-/** The rights of an entry, and their end in milliseconds since 1970. */
 interface Grant {
   readonly principal: Principal;
   readonly expiresAt: number;
@@ -163,7 +153,7 @@ function unlessExpired(grant: Grant | undefined): Principal | undefined {
   return grant !== undefined && Date.now() < grant.expiresAt ? grant.principal : undefined;
 }
 
-/** The owner with the rights that an agent may have, too: it can emit and observe. */
+/** The owner, limited to the rights that are safe for their agents to have. */
 export const LIMITED_OWNER: Principal = Object.freeze({
   name: OWNER,
   authenticated: true,
@@ -204,7 +194,6 @@ export function checkUnique(
   }
 }
 
-/** The two tokens of the owner. */
 export interface OwnerTokens {
   readonly ownerToken?: string | undefined;
   readonly limitedOwnerToken?: string | undefined;
@@ -223,17 +212,17 @@ function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): Stor
   return stored;
 }
 
-/** Returns the name of a token, and those of the other tokens of its person. */
+/** Returns the names of all tokens that belong to the same person, including this one. */
 function findOwnSenders({ name, person }: TokenEntry, all: readonly TokenEntry[]): string[] {
   if (person === undefined) return [name];
   return all.filter((other) => other.person === person).map((other) => other.name);
 }
 
-/** Tokens of an endpoint. It stores only their hashes. */
+/** An endpoint's tokens, stored as hashes. */
 export class TokenTable {
-  /** Hashes of the configured tokens. They serve as secrets, so no peer is among them. */
+  /** These are used as secrets, so peer placeholders are excluded. */
   readonly hashes: readonly string[];
-  /** Person of each configured token, by its name. */
+  /** Maps each token's name to its person. */
   readonly people: ReadonlyMap<string, string | undefined>;
   readonly #byId = new Map<string, Grant>();
   readonly #peers = new Map<string, Grant>();
@@ -250,8 +239,7 @@ export class TokenTable {
         entry.ownSessions === true
           ? { ...entry.only, sender: findOwnSenders(entry, checked) }
           : entry.only;
-      // `token` is a hash already, but a secret one: see `Access.tokenHashes`. The id is not
-      // secret, so it gets a hash of that hash.
+      // The token's hash is itself secret (see `Access.tokenHashes`), so hash it again for the id.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
       const principal = { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate };
       const grant = { principal: Object.freeze(principal), expiresAt };
@@ -275,14 +263,14 @@ export class TokenTable {
   }
 
   /**
-   * Returns the principal of a token. It always compares all hashes, each in constant time. So the
-   * time shows neither how much of a token was right, nor which token it was. Throws AccessError if
-   * the token has expired.
+   * Looks up a token. Every hash is compared in constant time, so timing reveals neither a partial
+   * match nor which token matched.
+   *
+   * @throws {@link AccessError} if the token has expired
    */
   find(token: string): Principal | undefined {
     const presented = hash('sha256', token, 'buffer');
-    // Tokens are numbered from 1, and at most one matches. Arithmetic finds its number without a
-    // branch.
+    // At most one token matches, so summing yields its one-based index without branching.
     let found = 0;
     let number = 0;
     for (const { digest } of this.#all) {

@@ -1,23 +1,22 @@
 import type { ClientOptions } from './client.js';
 import { ClientError } from './errors.js';
 
-/** Where an endpoint is, and its token. */
+/** An endpoint's base URL and token. */
 export interface Address {
-  /** Base URL. */
   readonly url: string | URL;
-  /** Default: the option `token`. */
+  /** @defaultValue the client's `token` option */
   readonly token?: string | undefined;
 }
 
 /**
- * Returns the address before each connection attempt or request, for a token or port that can
- * change. If it rejects, the attempt fails with that error's message, and is retried.
+ * Called before each connection attempt or request, for a token or port that can change. If it
+ * rejects, the attempt fails with that error's message and is retried.
  */
 export type AddressLookup = () => Promise<Address>;
 
 /**
- * Derives a client's target from a base URL: at once if it's fixed, so that a mistake throws, or
- * else at each call of the returned function, which rejects with {@link ClientError} `network`.
+ * Resolves a fixed URL eagerly, so that mistakes throw right away. For a lookup, returns a function
+ * that resolves it on each call, and reports failures as `network` errors.
  */
 export function resolveTarget<Target extends object>(
   base: string | URL | AddressLookup,

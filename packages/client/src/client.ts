@@ -4,10 +4,9 @@ import type { MemoryOptions } from './resume/memory.js';
 import type { ReconnectOptions } from './resume/reconnector.js';
 import type { SubscribeOptions, Subscription } from './resume/subscription.js';
 
-/** One or several Events. The text of a `WireEvent` is sent unchanged. */
+/** One or more Events. A `WireEvent` is sent byte for byte. */
 export type Sendable = WireEvent | AepEvent | readonly (WireEvent | AepEvent)[];
 
-/** Options of `send`, with any transport. */
 export interface SendOptions {
   /** Aborts the call, which fails with `aborted`. Events in flight may still arrive. */
   readonly signal?: AbortSignal | undefined;
@@ -15,9 +14,17 @@ export interface SendOptions {
 
 /** What `connect(url, options)` returns, with any transport. `await using` closes it. */
 export interface Client extends AsyncDisposable {
-  /** Subscribes to Events. Read them with `for await`. Throws `ClientError` `closed`. */
+  /**
+   * Subscribes to Events. Read them with `for await`.
+   *
+   * @throws ClientError `closed` if the client has been closed
+   */
   subscribe(options?: SubscribeOptions): Subscription;
-  /** Resolves when the endpoint has stored the Events. Rejects with `ClientError`. */
+  /**
+   * Resolves once the endpoint has stored the Events.
+   *
+   * @throws ClientError if they're rejected or can't be delivered
+   */
   send(events: Sendable, options?: SendOptions): Promise<unknown>;
   /** Ends all subscriptions. Pending `send` calls fail with `closed`. */
   close(): Promise<void>;
@@ -30,9 +37,9 @@ export interface Endpoints {
   readonly socket?: string;
 }
 
-/** Options of `connect` that WebSocket and HTTP have in common. */
+/** The `connect` options that WebSocket and HTTP have in common. */
 export interface ClientOptions extends MemoryOptions, ReconnectOptions {
-  /** Access token. Never part of a status, an error or a frame. Default: none. */
+  /** The access token. It never appears in a status, an error or a frame. */
   readonly token?: string | undefined;
   /** Extra request headers. A browser's WebSocket can't send any. */
   readonly headers?: Readonly<Record<string, string>>;
@@ -40,7 +47,8 @@ export interface ClientOptions extends MemoryOptions, ReconnectOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * URLs for an endpoint with custom paths, such as those that `discover` returns. They can be
-   * relative to the base URL. Default: `events`, `stream` and `socket` below the base URL.
+   * relative to the base URL.
+   * @defaultValue `events`, `stream` and `socket` under the base URL
    */
   readonly endpoints?: Endpoints;
 }

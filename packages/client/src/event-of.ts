@@ -1,4 +1,3 @@
-// Types only: what a filter on `type` says about the Events that match it.
 import type { AepEvent } from '@aepkit/envelope';
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 
@@ -20,7 +19,7 @@ export type EventOf<Type extends string> = Type extends PayloadType
 type Attributes = { [Name in keyof AepEvent as Exclude<Name, 'type' | 'data'>]: AepEvent[Name] };
 type OrAnyEvent<Event> = [Event] extends [never] ? AepEvent : Event;
 
-/** Options of `subscribe` whose filter names types or patterns. */
+/** `subscribe` options whose filter narrows the Event type. */
 export interface TypeFilter<Type extends string> {
   readonly filter: { readonly type: Type | readonly Type[] };
 }

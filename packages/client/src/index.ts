@@ -1,4 +1,4 @@
-// Entry `@aepkit/client`: the client over WebSocket.
+// `@aepkit/client`: the WebSocket client.
 export { ClientError } from './errors.js';
 export { connect } from './socket/socket-client.js';
 

@@ -6,10 +6,7 @@ import type { Endpoints } from './client.js';
 const LAST_ROUTE = /\/(?:events|stream|socket)$/;
 const SCHEMES = ['http', 'https', 'ws', 'wss'];
 
-/**
- * Returns the URL of a route with the scheme `http` or `https`. The path and the query of the base
- * URL are kept. Throws `TypeError`, whose message never contains a URL.
- */
+/** Returns a route's HTTP(S) URL, keeping the base URL's path and query. Errors never quote it. */
 export function routeUrl(base: string | URL, route: keyof Endpoints, endpoints?: Endpoints): URL {
   const folder = endpointUrl(base, SCHEMES);
   folder.pathname = `${folder.pathname.replace(LAST_ROUTE, '').replace(/\/$/, '')}/`;

@@ -16,7 +16,7 @@ export class Advertised {
   }
 
   readonly advertise: Host['advertise'] = (name, reference) => {
-    // The document is served at two paths, so a relative reference would have two meanings.
+    // The document is served at two paths, so a relative reference would be ambiguous.
     const isPath = reference.startsWith('/') && !reference.startsWith('//');
     if (!isPath && !URL.canParse(reference)) {
       throw new TypeError(`the reference for ${name} must start with "/" or be a full URL`);
@@ -37,8 +37,8 @@ export class Advertised {
   };
 
   /**
-   * Returns `capabilities.experimental`. A member whose plugin fails is left out, because no client
-   * can connect without discovery and `hello`.
+   * Builds `capabilities.experimental`, skipping members whose plugin throws, because no client
+   * could connect if discovery and `hello` failed.
    */
   readonly experimental = (): JsonObject => {
     const members: [name: string, value: JsonValue][] = [];

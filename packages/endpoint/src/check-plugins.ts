@@ -1,16 +1,16 @@
-// Checks of plugins that run none of their code. So `aep config check` can make them, too.
+// Static checks that run no plugin code, so `aep config check` can use them too.
 import { type Plugin, ROUTE_REJECTIONS, SERVICE_WORKERS, SETTINGS } from '@aepkit/plugin';
 import { isObject } from '@aepkit/utils';
 
 import type { EndpointDefinition } from './definition.js';
 import { EndpointError } from './errors.js';
 
-/** Form of the name of a plugin, and of the key of a setting. */
+/** Applies to both plugin names and setting keys. */
 const NAME = /^[a-z][a-z\d]*(?:-[a-z\d]+)*$/;
 
 type Properties = Readonly<Record<string, unknown>>;
 
-/** Returns a value as a plugin. Throws TypeError if it has another shape. */
+/** Throws a TypeError unless `value` is shaped like a plugin. */
 export function checkShape(value: unknown): Plugin {
   if (!isObject(value)) {
     throw new TypeError('it must be an object with a name and a function setup');
@@ -44,7 +44,7 @@ export function checkShape(value: unknown): Plugin {
   return value as unknown as Plugin;
 }
 
-/** Throws TypeError unless `setup` has returned nothing, or an object whose steps are functions. */
+/** Validates what `setup` returned. */
 export function checkLifecycle(value: unknown): void {
   if (value === undefined) return;
   const steps = ['start', 'ready', 'describe', 'reload', 'stop', 'close'];
@@ -55,11 +55,7 @@ export function checkLifecycle(value: unknown): void {
   );
 }
 
-/**
- * Checks that names are unique, and that each needed service has exactly one earlier provider.
- *
- * @throws EndpointError `plugin-unusable`
- */
+/** Checks that names are unique, and that each required service has one earlier provider. */
 export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
   const names = new Set<string>();
   const given = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];

@@ -1,5 +1,4 @@
-// Everything that happens before an endpoint changes anything: it loads plugins and settings, and
-// checks them.
+// Loads and validates plugins and settings, before the endpoint has any side effects.
 import { once } from 'node:events';
 import { access, constants } from 'node:fs/promises';
 import { createServer } from 'node:net';
@@ -35,23 +34,22 @@ import { createOwner, type Owner } from './owner.js';
 import { loadTls, type TlsPair } from './tls.js';
 import { checkTokenFile, type TokenFile } from './token-file.js';
 
-/** The values of all settings of an endpoint and its plugins. */
 export type AllValues = EndpointValues & Values<Settings>;
 
-/** A definition with all its plugins, and its settings. */
+/** An endpoint definition with its plugins loaded and its settings resolved. */
 export interface Configuration extends EndpointDefinition, Resolved<Settings> {
   readonly settings: Settings;
   readonly values: AllValues;
   readonly sources: SettingSources;
 }
 
-/** Keys that flags of the command line use for something else. */
+/** These are taken by command-line flags. */
 const RESERVED_KEYS = ['config', 'help', 'version'];
 
 /**
- * Returns the settings of the endpoint, its store and its plugins in one table.
+ * Merges the settings of the endpoint, its store and its plugins.
  *
- * @throws EndpointError `plugin-unusable` if two of them have the same key or variable
+ * @throws {@link EndpointError} `plugin-unusable` if two share a key or variable
  */
 export function collectSettings({ store, plugins }: EndpointDefinition): Settings {
   const all: Record<string, Setting> = { ...store.settings, ...endpointSettings };
@@ -75,8 +73,10 @@ export function collectSettings({ store, plugins }: EndpointDefinition): Setting
 }
 
 /**
- * Returns a definition minus the plugins in the `disable-plugins` setting, plus those in `plugins`.
- * @throws EndpointError `plugin-unusable`, ConfigError
+ * Applies the `disable-plugins` and `plugins` settings to a definition.
+ *
+ * @throws {@link EndpointError} `plugin-unusable` if a plugin can't be loaded or disabled
+ * @throws ConfigError if either setting is invalid
  */
 export async function resolvePlugins(options: EndpointOptions): Promise<EndpointDefinition> {
   const { role, store, sources = {} } = options;
@@ -87,9 +87,10 @@ export async function resolvePlugins(options: EndpointOptions): Promise<Endpoint
 }
 
 /**
- * Loads the plugins and the settings of an endpoint.
+ * Loads an endpoint's plugins and settings.
  *
- * @throws EndpointError `plugin-unusable`, ConfigError
+ * @throws {@link EndpointError} `plugin-unusable` if a plugin can't be loaded or conflicts
+ * @throws ConfigError if a setting is invalid
  */
 export async function loadConfiguration(options: EndpointOptions): Promise<Configuration> {
   const definition = await resolvePlugins(options);
@@ -100,10 +101,7 @@ export async function loadConfiguration(options: EndpointOptions): Promise<Confi
   return { ...definition, settings, sources, values: values as AllValues, origins, warnings };
 }
 
-/**
- * The value of a setting must be text. So the plugins in the option are left out, and their names
- * stay.
- */
+/** Drops plugin objects from the `plugins` option, since the setting can only hold strings. */
 function withPluginNames(sources: SettingSources): SettingSources {
   const items = sources.options?.plugins;
   if (!Array.isArray(items)) return sources;
@@ -111,19 +109,18 @@ function withPluginNames(sources: SettingSources): SettingSources {
   return { ...sources, options: { ...sources.options, plugins } };
 }
 
-/** What the checks have read and built. The start uses it, so that it cannot differ from them. */
+/** What validation read and built. Startup reuses it, so it runs with exactly what was checked. */
 export interface Prepared {
-  /** Settings in force. All parts share this object, so they see what a reload changes. */
+  /** The effective settings. This object is shared, and updated in place on reload. */
   readonly values: AllValues;
   readonly tls: TlsPair | undefined;
-  /** The file of tokens that counts. */
   readonly tokenFile: TokenFile | undefined;
   readonly owner: Owner | undefined;
   readonly watermarks: Watermarks;
   readonly access: EndpointAccess;
 }
 
-/** Runs all checks. It changes nothing. */
+/** Runs all checks, without side effects. */
 export async function prepare(configuration: Configuration, log: Log): Promise<Prepared> {
   const { store, plugins } = configuration;
   const values = { ...configuration.values };
@@ -148,7 +145,6 @@ export async function prepare(configuration: Configuration, log: Log): Promise<P
   return { values, tls, tokenFile, owner, watermarks, access };
 }
 
-/** Calls the `check` of a plugin. */
 export async function checkValues(
   plugin: Configuration['plugins'][number],
   values: AllValues,
@@ -159,9 +155,10 @@ export async function checkValues(
 }
 
 /**
- * A dry run that rejects the way startup would. It doesn't bind the port or lock the store, because
- * the endpoint may already be running.
- * @throws EndpointError, ConfigError, AccessConfigError
+ * A dry run of startup. It doesn't bind the port or lock the store, because the endpoint may
+ * already be running.
+ *
+ * @throws {@link EndpointError}, ConfigError or AccessConfigError if startup would fail
  */
 export async function checkConfiguration(options: EndpointOptions): Promise<Configuration> {
   const configuration = await loadConfiguration(options);
@@ -173,7 +170,7 @@ export async function checkConfiguration(options: EndpointOptions): Promise<Conf
   return configuration;
 }
 
-/** Listens on a free port for a moment, to see whether this machine has the address. */
+/** Briefly binds a free port, to verify that this machine has the address. */
 async function checkHost(host: string): Promise<void> {
   const server = createServer((socket) => socket.destroy());
   await wrapErrors('address-unusable', `cannot listen on ${host}`, () =>
@@ -182,7 +179,7 @@ async function checkHost(host: string): Promise<void> {
   await once(server.close(), 'close');
 }
 
-/** A data folder is created at the start, but the folder of any other owner token must exist. */
+/** Startup only creates the data folder, so any other folder for the token must already exist. */
 async function checkOwnerFolder(file: string): Promise<void> {
   await wrapErrors('owner-token-unusable', `cannot write the token of the owner to ${file}`, () =>
     access(dirname(file), constants.W_OK),

@@ -1,4 +1,3 @@
-// What a program passes to an endpoint: a store, and a list of plugins.
 import type { EndpointValues, Settings, SettingSources, Values } from '@aepkit/config';
 import type { RouterOptions } from '@aepkit/control';
 import type { Commands, EventLog } from '@aepkit/hub';
@@ -21,18 +20,15 @@ export interface EndpointDefinition {
   readonly store: Store;
   /** In startup order. Plugins from the `plugins` setting come after these. */
   readonly plugins: readonly Plugin[];
-  /** Names of the plugins that the `disable-plugins` setting may turn off. Default: none. */
+  /** The names of the plugins that `disable-plugins` may turn off. */
   readonly optional?: readonly string[];
 }
 
-/** A definition, with the settings and the log of one run. */
+/** A definition, plus the settings and logger for one run. */
 export interface EndpointOptions extends EndpointDefinition {
-  /**
-   * Where the settings come from. `options.plugins` can also contain plugins themselves. Default:
-   * all settings have their defaults.
-   */
+  /** Where the settings come from. `options.plugins` also accepts plugin objects. */
   readonly sources?: SettingSources;
-  /** Default: nothing is logged. */
+  /** @defaultValue no logging */
   readonly log?: Log | undefined;
 }
 
@@ -41,9 +37,9 @@ export interface EndpointOptions extends EndpointDefinition {
  */
 export interface Store<S extends Settings = Settings> {
   readonly settings?: S;
-  /** Services that the open store has for plugins. */
+  /** The services it provides to plugins once it's open. */
   readonly provides?: readonly Service[];
-  /** Returns the files for tokens. Default: none. */
+  /** Returns where the endpoint keeps its tokens. */
   tokenFiles?(values: PluginValues<S>): TokenFiles;
   /** Throws if the store cannot open with these values. It must have no side effects. */
   check?(values: PluginValues<S>): void | Promise<void>;
@@ -56,18 +52,17 @@ export interface Store<S extends Settings = Settings> {
   open(values: PluginValues<S>, log: Log): OpenStore | Promise<OpenStore>;
 }
 
-/** Files of an endpoint that contain tokens. */
 interface TokenFiles {
-  /** File of tokens if the setting `token-file` names none. It may be missing. */
+  /** The fallback for the `token-file` setting. It doesn't have to exist. */
   readonly tokens?: string;
   /**
-   * File for the owner token, which can emit and observe. The endpoint creates a new one at each
-   * start. A caller who can also write beside this file gets all rights: see `proveOwner`.
+   * Where to write the limited owner token, which is regenerated at each start. A caller who can
+   * also write next to this file gets full rights: see `proveOwner`.
    */
   readonly ownerToken?: string | undefined;
 }
 
-/** The log of an endpoint. If several processes share it, commands need its own router. */
+/** An endpoint's log. One that several processes share must bring its own command router. */
 export interface EndpointEvents extends EventLog {
   readonly createRouter?: (options: RouterOptions) => Commands;
 }
@@ -82,20 +77,25 @@ export interface StateTable {
   write(name: string, json: string, version: string | undefined): Promise<boolean>;
 }
 
-/** A store that is open. */
 export interface OpenStore {
-  /** Identity of the endpoint, for consumers and for endpoints that subscribe to it. */
+  /** Identifies the endpoint to consumers and downstream endpoints. */
   readonly id: string;
   readonly events: EndpointEvents;
-  /** Where `shared` plugin state goes. Default: the data folder, like all other state. */
+  /**
+   * Where `shared` plugin state goes.
+   * @defaultValue the data folder, like all other state
+   */
   readonly states?: StateTable | undefined;
-  /** The values for {@link Store.provides}, by the name of the service. */
+  /** The values for {@link Store.provides}, by service name. */
   readonly services?: Readonly<Record<string, unknown>>;
-  /** What the owner should know about the opening, such as that the history was lost. */
+  /** Anything the owner should know about opening the store, such as a lost history. */
   readonly notices?: readonly Notice[];
-  /** Maximum number of sessions in a full replay. Default: 0, for unknown. */
+  /** Maximum number of sessions in a full replay, if known. */
   readonly sessions?: number;
-  /** Returns how far each session is stored from earlier runs. Default: what a replay shows. */
+  /**
+   * Returns each session's last position from earlier runs.
+   * @defaultValue derived from a full replay
+   */
   readonly positions?: () => Promise<readonly StoredSession[]>;
   /** Rejects if Events cannot be read. The health checks call it. */
   readonly checkHealth?: () => Promise<unknown>;
@@ -110,11 +110,11 @@ export function defineStore<S extends Settings = Empty>(store: Store<S>): Store<
   return store;
 }
 
-/** The values of all settings of a definition. */
+/** The values of every setting in a definition. */
 export type DefinitionValues<D extends EndpointDefinition> = EndpointValues &
   Intersection<OwnValues<D['store'] | D['plugins'][number]>>;
 
-/** Settings that a program passes in code. It can pass plugins themselves, and their settings. */
+/** Settings passed in code, which may include plugin objects and their settings. */
 export type GivenValues<D extends EndpointDefinition> = Partial<
   Omit<DefinitionValues<D>, 'plugins'>
 > & {

@@ -1,4 +1,3 @@
-// The rule behind the setting `disable-plugins`.
 import { isDeepStrictEqual } from 'node:util';
 
 import {
@@ -16,10 +15,9 @@ import { EndpointError } from './errors.js';
 const KEY = 'disable-plugins';
 
 /**
- * Returns the plugins of a definition that stay on.
+ * Applies the `disable-plugins` setting.
  *
- * @throws EndpointError `plugin-unusable` if the setting names a plugin that isn't `optional`, or
- *   one that an enabled plugin needs. ConfigError
+ * @throws {@link EndpointError} if it names a plugin that isn't `optional`, or is still needed
  */
 export function enabledPlugins(
   { role, plugins, optional = [] }: EndpointDefinition,
@@ -46,9 +44,8 @@ export function enabledPlugins(
 }
 
 /**
- * Returns the settings of disabled plugins, changed so that they accept only their defaults. If
- * they were dropped instead, a variable such as `AEP_IDENTITY_REQUIRED` would be ignored, and the
- * user would rely on a check that never runs.
+ * Locks the settings of disabled plugins to their defaults. Dropping them would silently ignore a
+ * variable such as `AEP_IDENTITY_REQUIRED`, leaving the user to rely on a check that never runs.
  */
 export function lockedSettings(disabled: readonly Plugin[]): Settings {
   return Object.fromEntries(

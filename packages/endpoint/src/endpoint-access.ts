@@ -20,16 +20,13 @@ import type { Owner } from './owner.js';
 const ADMITTED = Symbol('admitted');
 const NEEDED = Symbol('needed');
 
-/**
- * A request of Node remembers how it was admitted. A WeakMap would slow down every garbage
- * collection.
- */
+/** Stored on the Node request itself, because a WeakMap would slow down garbage collection. */
 interface Incoming {
   [ADMITTED]?: Principal;
   [NEEDED]?: Scope;
 }
 
-/** Returns who has made a request and which scope it needed, as far as it got. */
+/** Returns a request's caller and required scope, if it got far enough to have them. */
 export function admissionOf(incoming: object): {
   principal: Principal | undefined;
   scope: Scope | undefined;
@@ -38,18 +35,11 @@ export function admissionOf(incoming: object): {
   return { principal, scope };
 }
 
-/**
- * The access rules of an endpoint. All routes and bindings use this class, so rate limits and
- * revocation need no code there.
- */
+/** Adds rate limits and load shedding to {@link Access}, so every route and binding gets them. */
 export class EndpointAccess extends Access {
   readonly rates: RateLimits;
-  /** Watches disk and memory. Its `problem` says why the endpoint accepts no Events now. */
   readonly #watermarks: Watermarks;
 
-  /**
-   * @throws AccessConfigError
-   */
   constructor(
     values: EndpointValues,
     { tokens, areLost }: { readonly tokens: readonly TokenEntry[]; readonly areLost: boolean },
@@ -58,13 +48,12 @@ export class EndpointAccess extends Access {
   ) {
     super({
       host: values.host,
-      // Error messages name the port, but 0 only asks for a free one.
+      // Port 0 would be misleading in error messages.
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
       ownerToken: owner?.token,
       limitedOwnerToken: owner?.limitedToken,
-      // Without tokens, local callers may emit and read by default. With tokens they may do
-      // neither, so `off` has nothing to take away.
+      // With tokens, anonymous callers have no rights to begin with.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
       ...(areLost ? { anonymous: [] } : {}),
       anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
@@ -81,7 +70,7 @@ export class EndpointAccess extends Access {
     );
   }
 
-  /** Also throws RouteError `rate-limited`. */
+  /** @throws RouteError `rate-limited`, in addition to the usual errors */
   override authenticate(request: RequestInfo, options?: AdmitOptions): Principal {
     const principal = super.authenticate(request, options);
     this.rates.countRequest(principal);
@@ -91,10 +80,7 @@ export class EndpointAccess extends Access {
     return principal;
   }
 
-  /**
-   * Also throws RouteError `overloaded`. The hub would reject the Events as well, but only after
-   * they have taken memory.
-   */
+  /** Sheds load early: the hub would reject the Events too, but only after they're in memory. */
   override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
     if (request.incoming !== undefined) (request.incoming as Incoming)[NEEDED] = scope;
     const principal = super.admit(request, scope, options);
@@ -102,7 +88,6 @@ export class EndpointAccess extends Access {
     return principal;
   }
 
-  /** Also throws RouteError `rate-limited` and `overloaded`, as `admit` does. */
   override admitPeer(peer: ProvedPeer, scope: Scope): Principal {
     const principal = super.admitPeer(peer, scope);
     this.rates.countRequest(principal);
@@ -110,10 +95,7 @@ export class EndpointAccess extends Access {
     return principal;
   }
 
-  /**
-   * Returns whether the caller of an open request no longer has the rights with which it was
-   * admitted.
-   */
+  /** Whether an in-flight request's caller has lost any rights since it was admitted. */
   isRequestRevoked(incoming: object): boolean {
     const principal = (incoming as Incoming)[ADMITTED];
     return principal !== undefined && this.isRevoked(principal);
@@ -127,20 +109,12 @@ export class EndpointAccess extends Access {
   }
 }
 
-/**
- * Returns the tokens in the text of a token file, and that of the setting `token`. @throws
- * AccessConfigError
- */
+/** Combines a token file's contents with the `token` setting. */
 export function parseTokens(text: string, token: string | undefined): readonly TokenEntry[] {
   return [...parseTokenFile(text), ...(token === undefined ? [] : [singleToken(token)])];
 }
 
-/**
- * Rejects a token that the settings file has in plain text. It may control, and agents can read
- * that file.
- *
- * @throws ConfigError `invalid-value`
- */
+/** Rejects a plaintext token in the settings file: it grants control, and agents can read it. */
 export function checkTokenSetting({ values, origins }: Resolved<Settings>): void {
   const { token } = values;
   if (origins.token !== 'file' || typeof token !== 'string' || token.startsWith('sha256:')) return;
@@ -152,7 +126,11 @@ export function checkTokenSetting({ values, origins }: Resolved<Settings>): void
   );
 }
 
-/** Reads a file of tokens. @throws EndpointError `token-file-unusable`. */
+/**
+ * Reads a private token file. Returns an empty string if `file` is undefined.
+ *
+ * @throws {@link EndpointError} `token-file-unusable` if it's unreadable or not private
+ */
 export async function readTokenFile(
   file: string | undefined,
   { mayBeMissing = false }: { mayBeMissing?: boolean } = {},

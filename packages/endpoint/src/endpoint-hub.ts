@@ -11,50 +11,39 @@ import { describeStoreError } from './errors.js';
 import type { Watermarks } from './limits.js';
 
 /**
- * How long a failed commit makes the endpoint not ready, in milliseconds. It has to expire by time:
- * a load balancer sends no Events to an endpoint that is not ready.
+ * How long a failed commit marks the endpoint as not ready. It can't wait for the next successful
+ * one, because a load balancer stops sending Events.
  */
 const FAILED_MS = 10_000;
 
-/** Dependencies of an endpoint that most others need. */
 export interface EndpointDeps {
-  /** Settings in force. A reload changes this object. */
+  /** The effective settings, updated in place on reload. */
   readonly values: EndpointValues;
   readonly access: EndpointAccess;
-  /** Watches whether disk or memory are almost full. */
   readonly watermarks: Watermarks;
   readonly log: Log;
 }
 
-/** Options of {@link EndpointHub}. */
 export interface EndpointHubOptions extends EndpointDeps {
   readonly id: string;
   /** Returns `capabilities.experimental`. */
   readonly experimental: () => JsonObject;
   readonly role: 'collector' | 'relay';
   readonly events: EndpointEvents;
-  /** Whether there can be tokens. Without authentication, no command is routed (AEP-0004 §4.1). */
+  /** Whether the endpoint supports tokens, which commands require (AEP-0004 §4.1). */
   readonly authenticates: boolean;
 }
 
-/**
- * The hub of an endpoint, which also rejects Events beyond a rate limit, or if disk or memory are
- * almost full.
- */
+/** A hub that also enforces rate limits, and sheds Events when disk or memory runs low. */
 export class EndpointHub extends Hub {
   state: 'starting' | 'running' | 'stopping' = 'starting';
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
-  /**
-   * Connections and subscriptions that the plugins made at the start. The metrics leave them out.
-   */
+  /** What plugins opened during setup, which the metrics exclude. */
   ofPlugins = { connections: 0, subscriptions: 0 };
-  /** Called with the time from accepting a batch to its commit. */
+  /** Called with each batch's commit latency. */
   onStored: ((seconds: number) => void) | undefined;
-  /**
-   * Number of error responses, by HTTP status. The usual ones start at 0, so that the metrics have
-   * them before the first error.
-   */
+  /** Error responses by status. Common ones are seeded, so their series exist from the start. */
   readonly rejections: Record<number, number> = {
     400: 0,
     401: 0,
@@ -91,7 +80,7 @@ export class EndpointHub extends Hub {
     this.#deps = { values, access, watermarks, log };
   }
 
-  /** Why the endpoint is not ready for Events. Undefined if it is. */
+  /** Why the endpoint isn't ready for Events, if it isn't. */
   get problem(): string | undefined {
     if (this.state !== 'running') return `the endpoint is ${this.state}`;
     const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
@@ -101,7 +90,6 @@ export class EndpointHub extends Hub {
     );
   }
 
-  /** Counts an error response. */
   countRejection(status: number): void {
     this.rejections[status] = (this.rejections[status] ?? 0) + 1;
   }
@@ -131,15 +119,14 @@ export class EndpointHub extends Hub {
 
   #checkRoom(): void {
     const { problem } = this.#deps.watermarks;
-    // A link to an upstream retries after `overloaded`. During a shutdown it must get `closing`, or
-    // it would never stop.
+    // Upstream links retry on `overloaded`, so during shutdown they need `closing` to stop.
     if (problem !== undefined) {
       throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
     }
   }
 
   #noteFailure(error: HubError): void {
-    // Logs only the first of a series of failures.
+    // Log only the first in a run of failures.
     if (this.problem === undefined) this.#deps.log.error({ err: error }, 'cannot store Events');
     this.#failedAt = performance.now();
     this.#failure = error.cause;

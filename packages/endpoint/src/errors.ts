@@ -1,23 +1,21 @@
 import { CodedError, ownString, systemTimers, within } from '@aepkit/utils';
 
 /**
- * Why an endpoint did not start.
+ * Why an endpoint failed to start.
  *
- * - `config-unreadable`: the program cannot use the value of a setting, or the setting names a file
- *   that cannot be read.
- * - `token-file-unusable`: a file of tokens cannot be read, or other users can read it.
- * - `tls-unusable`: certificate or key are missing, unreadable, or do not belong together.
- * - `data-unusable`: the data folder cannot be created or opened, for example because another
- *   collector uses it.
- * - `address-unusable`: the server cannot listen at its address, most often because the port is in
- *   use.
- * - `owner-token-unusable`: the file for the owner token cannot be written.
- * - `plugin-unusable`: a plugin is missing, has the wrong shape, or does not fit the other plugins.
- * - `plugin-failed`: a plugin has thrown an error, or has not started in time.
- * - `upstream-unusable`: the URL of an upstream or its token cannot be used.
+ * - `config-unreadable`: a setting's value is unusable, or names a file that can't be read.
+ * - `token-file-unusable`: a token file is unreadable, or readable by other users.
+ * - `tls-unusable`: the certificate or key is missing or unreadable, or they don't match.
+ * - `data-unusable`: the data folder can't be created or opened, perhaps because another collector
+ *   is using it.
+ * - `address-unusable`: the server can't listen, usually because the port is in use.
+ * - `owner-token-unusable`: the owner token file can't be written.
+ * - `plugin-unusable`: a plugin is missing, malformed or conflicts with another.
+ * - `plugin-failed`: a plugin threw or timed out.
+ * - `upstream-unusable`: an upstream's URL or token is unusable.
  *
- * A setting of the wrong type or range is a `ConfigError`. An address that needs a token or TLS is
- * an `AccessConfigError`.
+ * A setting of the wrong type or range is a `ConfigError` instead, and an address that needs a
+ * token or TLS is an `AccessConfigError`.
  */
 export type EndpointErrorCode =
   | 'config-unreadable'
@@ -36,10 +34,9 @@ export class EndpointError extends CodedError<EndpointErrorCode> {
 }
 
 /**
- * Returns the result of a step. If the step throws or rejects, its error becomes an EndpointError
- * with the message `problem: reason`.
+ * Runs `step`, and wraps any failure in an EndpointError with the message `problem: reason`.
  *
- * @param describe returns the reason for people. Default: the message of the error
+ * @param describe supplies the reason, in place of the error's message
  */
 export function wrapErrors<T>(
   code: EndpointErrorCode,
@@ -60,14 +57,14 @@ export function wrapErrors<T>(
   }
 }
 
-/** Returns the message of an error. */
+/** Returns the message of any thrown value. */
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
 /**
- * Errors whose message already names the setting and the remedy. A plugin may have its own copy of
- * their class.
+ * Errors that already name the setting and the fix. They're matched by name, since a plugin may
+ * have its own copy of the class.
  */
 const READABLE_ERRORS: ReadonlySet<string> = new Set([
   'EndpointError',
@@ -75,16 +72,10 @@ const READABLE_ERRORS: ReadonlySet<string> = new Set([
   'AccessConfigError',
 ]);
 
-/**
- * Timeout for one step of one plugin, in milliseconds. It only has to catch a step that hangs: a
- * busy machine can take minutes to start, and giving up would not help it.
- */
+/** Generous, because it only has to catch hangs, and a busy machine can take minutes to start. */
 const MAX_STEP_MS = 600_000;
 
-/**
- * Runs code of a plugin within its time limit. An unexpected error becomes an EndpointError of one
- * line that names the plugin.
- */
+/** Runs plugin code with a timeout, and wraps unexpected errors in a one-line EndpointError. */
 export async function callPlugin<T>(
   code: EndpointErrorCode,
   problem: string,
@@ -106,8 +97,8 @@ export async function callPlugin<T>(
 }
 
 /**
- * Describes an error of the store for callers without a token. Its message can name files and
- * hosts, so they get only its `advice`, if it has one.
+ * Describes a store error to anonymous callers, using only its `advice`, because its message can
+ * name files and hosts.
  */
 export function describeStoreError(what: string, error: unknown): string {
   const advice = ownString(error, 'advice');

@@ -7,25 +7,24 @@ import type { Listening } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
 import { checkTokenFile, type TokenFile } from './token-file.js';
 
-/** Options of {@link createHousekeeping}. */
 export interface HousekeepingOptions extends EndpointDeps {
-  /** The token file as it was at the start. */
+  /** The token file as read at startup. */
   readonly tokenFile: TokenFile | undefined;
   readonly recordTokens: (file: TokenFile) => Promise<void>;
-  /** Content of the TLS files at the start. */
+  /** The TLS files as read at startup. */
   readonly tls: TlsPair | undefined;
-  /** Returns the server, once it listens. */
+  /** Returns the server once it's listening. */
   readonly listening: () => Listening | undefined;
   readonly hub: EndpointHub;
 }
 
 /**
- * Returns the function that an endpoint calls once a second. A call reads tokens and TLS files,
- * ends requests whose token no longer works, and measures disk and memory. It resolves with the
- * reasons why files could not be loaded, and never rejects.
+ * Creates the endpoint's once-a-second task, which reloads tokens and TLS files, ends requests
+ * whose token was revoked, and measures disk and memory. It resolves with any loading problems, and
+ * never rejects.
  *
- * Each call compares the content of the files, because file watchers miss a symbolic link that gets
- * a new target, as with certbot and Kubernetes.
+ * Files are polled rather than watched, because watchers miss a retargeted symlink, which is how
+ * certbot and Kubernetes update them.
  */
 export function createHousekeeping({
   values,
@@ -38,7 +37,7 @@ export function createHousekeeping({
   hub,
   log,
 }: HousekeepingOptions): () => Promise<readonly string[]> {
-  // `reload` of the endpoint changes `values` in place, so the token is copied for comparison.
+  // Copy the token for comparison, since a reload mutates `values`.
   const loaded = { tokenText: tokenFile?.text ?? '', token: values.token, tls };
   let problems: readonly string[] = [];
 
@@ -62,7 +61,6 @@ export function createHousekeeping({
     log.info({}, 'loaded the new TLS files');
   }
 
-  // Rounds never overlap. Calls during one round share the next one.
   return coalesced(async () => {
     const found: string[] = [];
     const report = (subject: string) => (error: unknown) =>
@@ -76,7 +74,7 @@ export function createHousekeeping({
     hub.closeRevoked();
     await reloadTls().catch(report('TLS files'));
     await watermarks.measure();
-    // A problem lasts for many rounds, and is logged once.
+    // Log each problem once, however long it lasts.
     for (const problem of found) if (!problems.includes(problem)) log.error({}, problem);
     problems = found;
     return problems;

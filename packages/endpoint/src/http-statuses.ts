@@ -1,7 +1,6 @@
-// To add an HTTP status, add a row to STATUSES and throw `httpError(code, message)`. `binding-http`
-// has such a table for `POST /events`. Routes of other packages throw
-// `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status,
-// from the `errors.ts` of their package.
+// To add an error response, add a row to STATUSES and throw `httpError(code, message)`.
+// `binding-http` has its own table for `POST /events`, and other packages' routes throw a
+// `RouteError`. Hub, access and envelope errors carry their own status.
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
@@ -9,7 +8,6 @@ import { json } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
-/** HTTP status of each error that the server itself answers with. */
 const STATUSES = {
   'invalid-request': 400,
   'method-not-allowed': 405,
@@ -19,7 +17,7 @@ const STATUSES = {
   overloaded: 503,
 } as const;
 
-/** Status, code and message by the code of Node's parser. */
+/** Keyed by the error codes of Node's HTTP parser. */
 const PARSER_ERRORS: Readonly<
   Record<string, readonly [status: number, code: string, message: string]>
 > = {
@@ -28,7 +26,7 @@ const PARSER_ERRORS: Readonly<
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
 };
 
-/** Returns an error with the status of its code. The client sees the message. */
+/** Creates an error whose message is sent to the client. */
 export function httpError(
   code: keyof typeof STATUSES,
   message: string,
@@ -45,14 +43,12 @@ export function parserError({ code = '' }: NodeJS.ErrnoException): RouteError {
     : new RouteError(...known);
 }
 
-/** Returns the response to an error of a plugin, or `undefined` if it does not know the error. */
+/** Maps a plugin's error to a response, or returns `undefined` if it doesn't recognize it. */
 export type ErrorMapper = (error: unknown) => RouteError | undefined;
 
 /**
- * Creates an app that turns the errors of its routes into responses. An unknown error becomes a 500
- * without details.
- *
- * @param onError called with each unknown error
+ * Creates a Hono app that turns route errors into responses. Unknown errors are passed to
+ * `onError`, and become a 500 without details.
  */
 export function createApp(mapError?: ErrorMapper, onError?: (error: unknown) => void): Hono {
   const app = new Hono();
@@ -64,7 +60,6 @@ export function createApp(mapError?: ErrorMapper, onError?: (error: unknown) => 
   return app;
 }
 
-/** Returns the response to an error. An unknown error becomes a 500 without details. */
 export function toRouteError(error: unknown, mapError?: ErrorMapper): RouteError {
   return (
     mapKnownError(error) ??

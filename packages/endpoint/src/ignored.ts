@@ -12,7 +12,7 @@ const MAX_SENDERS = 50;
 const MAX_TOTALS_PER_SENDER = 20;
 const MAX_CHARS = 200;
 const LIFETIME_MS = 86_400_000;
-/** The sender of input that has not passed authentication. */
+/** The sender of unauthenticated input. */
 const UNKNOWN = 'unknown';
 
 const WRONG_PATH = 'Give the sender the base URL of this endpoint, without a path.';
@@ -28,9 +28,7 @@ const REMEDIES: Readonly<Record<number, string>> = {
   429: 'Senders usually retry. If this one needs more, raise rate-limit.',
 };
 
-/**
- * Implements {@link Ignored}. Each sender has its own share, so none can hide another's entries.
- */
+/** Each sender has its own quota, so none can crowd out another's entries. */
 export class IgnoredList implements Ignored {
   readonly #senders = new BoundedMap<Map<string, IgnoredTotal>>(MAX_SENDERS);
 
@@ -73,7 +71,7 @@ export class IgnoredList implements Ignored {
   addResponse(request: IncomingMessage, status: number): void {
     const { principal, scope } = admissionOf(request);
     const isMisdirected = scope === undefined && (status === 404 || status === 405);
-    // After a 412, the sender repeats the request without its condition.
+    // A 412 loses nothing: the sender retries without its precondition.
     if (request.method !== 'POST' || status === 412 || !(scope === 'emit' || isMisdirected)) return;
 
     const [path = ''] = (request.url ?? '').split('?', 1);

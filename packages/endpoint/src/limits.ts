@@ -9,18 +9,17 @@ import { type RouteError } from '@aepkit/utils/http';
 
 import { httpError } from './http-statuses.js';
 
-/** After a pause, a token can use the allowance of this many seconds in one burst. */
+/** A bucket holds this many seconds' worth of the rate. */
 const BURST_SECONDS = 10;
 const MB = 1024 ** 2;
-/** Share of the available memory that an endpoint uses by default. */
+/** The default memory limit, as a fraction of what's available. */
 const MEMORY_SHARE = 0.9;
-/** Shortest time between two forced garbage collections, in milliseconds. */
+/** Minimum interval between forced garbage collections. */
 const COLLECT_MS = 10_000;
 
 /**
- * Limits how fast each configured token can send. A request counts as one, or as the number of its
- * Events. A large batch is accepted whole, and the sender then waits longer. Otherwise no retry of
- * that batch could succeed.
+ * A token bucket for each configured token. A request costs one, or one per Event. Large batches
+ * may overdraw the bucket, since they could otherwise never succeed.
  */
 export class RateLimits {
   readonly #buckets = new BoundedMap<{ readonly left: number; readonly at: number }>(MAX_TOKENS);
@@ -31,21 +30,17 @@ export class RateLimits {
     this.#readRate = readRate;
   }
 
-  /** @throws RouteError `rate-limited` */
+  /** @throws RouteError `rate-limited` if the bucket is empty */
   countRequest(principal: Principal): void {
     const seconds = this.#take(principal, { cost: 1, needed: 1 });
     if (seconds > 0) throw rateLimited(seconds);
   }
 
-  /**
-   * @throws RouteError `rate-limited`. For a WebSocket it throws HubError `overloaded`, which
-   *   pauses the sender.
-   */
+  /** @throws RouteError `rate-limited`, or HubError `overloaded` to pause a duplex connection */
   countEvents(count: number, { principal, via }: Ingress): void {
-    // `countRequest` has counted the first Event of a request already.
+    // `countRequest` has already charged for a request's first Event.
     const isRequest = via !== 'connection';
-    // `needed: 0` accepts a batch of any size, unless an earlier one has left the allowance below
-    // 0.
+    // `needed: 0` admits a batch of any size, unless the bucket is already overdrawn.
     const seconds = this.#take(principal, {
       cost: isRequest ? Math.max(0, count - 1) : count,
       needed: 0,
@@ -57,10 +52,7 @@ export class RateLimits {
     }
   }
 
-  /**
-   * If at least `needed` of the allowance is left, subtracts the cost and returns 0. Otherwise
-   * returns the seconds until the next request is allowed.
-   */
+  /** Charges `cost` and returns 0 if at least `needed` is left, or else the seconds to wait. */
   #take(
     { tokenId }: Principal,
     { cost, needed }: { readonly cost: number; readonly needed: number },
@@ -85,10 +77,9 @@ function rateLimited(seconds: number): RouteError {
   );
 }
 
-/** Settings of {@link Watermarks}. */
 export interface WatermarkValues {
   readonly 'max-memory-mb': number;
-  /** Folder of the store, if it is on disk. */
+  /** The store's folder, if it's on disk. */
   readonly data?: string;
   readonly 'min-free-mb'?: number;
 }
@@ -98,14 +89,11 @@ export interface WatermarkValues {
  * kills the process. Senders keep rejected Events.
  */
 export class Watermarks {
-  /**
-   * Why no Events are accepted now. It contains no numbers, because `/readyz` shows it without a
-   * token.
-   */
+  /** Why Events are being rejected. It omits figures, because `/readyz` is public. */
   problem: string | undefined;
-  /** Free space on the disk of the store. */
+  /** Free space on the store's disk. */
   freeBytes: number | undefined;
-  /** Memory of the process, on Linux without mapped files. */
+  /** The process's memory use, excluding mapped files on Linux. */
   memoryBytes = 0;
   readonly #values: WatermarkValues;
   readonly #log: Log;
@@ -159,8 +147,8 @@ export class Watermarks {
 }
 
 /**
- * Without new Events, V8 would keep its garbage for minutes, and the endpoint would reject Events
- * for that long. An inspector session opens no port.
+ * An idle V8 holds on to its garbage for minutes, and the endpoint would reject Events for that
+ * long. An in-process inspector session doesn't open a port.
  */
 async function collectGarbage(): Promise<void> {
   const { Session } = await import('node:inspector/promises');
@@ -171,10 +159,7 @@ async function collectGarbage(): Promise<void> {
   setImmediate(() => session.disconnect());
 }
 
-/**
- * The resident size includes up to gigabytes of the mapped history. Linux takes those pages back
- * when it needs them, so they do not count.
- */
+/** RSS can include gigabytes of memory-mapped history, which Linux reclaims on demand. */
 async function ownMemoryBytes(): Promise<number> {
   const status = process.platform === 'linux' ? await readFile('/proc/self/status', 'utf8') : '';
   const kilobytes = /^RssAnon:\s+(\d+)/m.exec(status)?.[1];

@@ -21,58 +21,49 @@ import { httpError, parserError, toRouteError } from './http-statuses.js';
 import type { Upgrade } from './router.js';
 import type { TlsPair } from './tls.js';
 
-/**
- * Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so
- * that a client gets their more exact error messages.
- */
+/** Higher than the bindings' own limits, so that clients get their more specific errors. */
 const MAX_HEAD_BYTES = 98_304;
-/** Time between two looks for idle connections during a shutdown, in milliseconds. */
+/** Poll interval for idle connections during shutdown. */
 const IDLE_CHECK_MS = 20;
 
-/** Options of {@link listen}. */
 export interface ListenOptions {
   readonly app: Hono;
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsPair | undefined;
   /**
-   * Whether the server may replace the global `Request` and `Response` by the lighter ones of Hono.
-   * That saves a fifth of the time of a small request, but a program that embeds us may not want
-   * it.
+   * Whether to replace the global `Request` and `Response` with Hono's lighter versions. That cuts
+   * a fifth off small requests, but an embedding program may not want it.
    */
   readonly ownsProcess: boolean;
-  /** Handlers for upgrades, by path. */
+  /** Upgrade handlers, by path. */
   readonly upgrades: ReadonlyMap<string, Upgrade>;
   /** Called with unexpected errors. The server continues. */
   readonly onError: (error: unknown) => void;
-  /** Called with the status of each error response of the app. */
+  /** Called for each error response from the app. */
   readonly onRejected: (status: number, request: IncomingMessage) => void;
   /** Called for each connection that starts in HTTP/2, which the server does not speak. */
   readonly onHttp2: (socket: Socket) => void;
-  /** Returns whether the app responds to this request for the script of a service worker. */
+  /** Whether a service worker script request is for one of the app's own workers. */
   readonly isOwnWorker: (request: IncomingMessage) => boolean;
-  /**
-   * Called when a browser asks for the script of any other service worker. If the promise resolves,
-   * the worker is removed. Otherwise the request gets 403.
-   */
+  /** Called for any other worker, which is removed if this resolves, and gets a 403 otherwise. */
   readonly onForeignWorker: (request: IncomingMessage) => Promise<void>;
 }
 
-/** A server that listens. */
 export interface Listening {
   readonly port: number;
   readonly url: string;
-  /** Returns the requests whose response or WebSocket has not ended. */
+  /** Returns the requests in flight, including open WebSockets. */
   requests(): readonly IncomingMessage[];
-  /** Uses another certificate for new connections. */
+  /** Swaps the certificate for new connections. */
   setTls(pair: TlsPair): void;
-  /** Accepts no more connections. Settles when the last one has ended, WebSockets included. */
+  /** Stops accepting connections, and resolves once all have ended, including WebSockets. */
   drain(): Promise<void>;
   /** Ends all connections. */
   destroy(): void;
 }
 
-/** Starts a server. @throws {@link EndpointError} `address-unusable` */
+/** @throws {@link EndpointError} `address-unusable` if the address can't be bound */
 export async function listen({
   app,
   host,
@@ -134,7 +125,7 @@ export async function listen({
     () => once(server.listen(port, host), 'listening'),
     describe,
   );
-  // The process must survive a connection that fails, for example if no file descriptor is left.
+  // Survive failures to accept a connection, such as running out of file descriptors.
   server.on('error', onError);
   const address = server.address() as AddressInfo;
   const hostname = address.family === 'IPv6' ? `[${address.address}]` : address.address;
@@ -159,7 +150,7 @@ export async function listen({
   };
 }
 
-/** Other upgrades are ordinary requests: `curl --http2` asks for one each time. */
+/** Unknown upgrades are treated as plain requests, since `curl --http2` always asks for one. */
 function findUpgrade(
   upgrades: ListenOptions['upgrades'],
   { url = '', headers }: IncomingMessage,
@@ -170,10 +161,7 @@ function findUpgrade(
   return upgrade !== undefined && protocols.includes(upgrade.protocol) ? upgrade : undefined;
 }
 
-/**
- * Passes upgrades to their handlers. Returns those that are open, because the server no longer
- * knows them.
- */
+/** Dispatches upgrades, and returns a live set of the open ones, which Node stops tracking. */
 function handleUpgrades(
   server: Server,
   upgrades: ListenOptions['upgrades'],
@@ -181,8 +169,7 @@ function handleUpgrades(
 ): ReadonlySet<IncomingMessage> {
   const open = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    // Node has removed its `error` listener from this socket. Without one, an error would end the
-    // process.
+    // Node has removed its own `error` listener, so an error would crash the process.
     socket.on('error', () => socket.destroy());
     const upgrade = findUpgrade(upgrades, request);
     if (upgrade === undefined) {
@@ -203,7 +190,7 @@ function handleUpgrades(
     handle().catch((error: unknown) => {
       const response = toRouteError(error);
       if (response.status === 500) onError(error);
-      // After the handler has begun to respond, an HTTP response would be garbage to the client.
+      // Once the handler has written anything, it's too late for an HTTP response.
       if (request.socket.bytesWritten > bytesBefore) socket.destroy();
       else rejectUpgrade(socket, response);
     });
@@ -213,10 +200,7 @@ function handleUpgrades(
 
 type PendingResponses = ReadonlyMap<Duplex, ReadonlySet<ServerResponse>>;
 
-/**
- * Returns the responses of each connection that have not ended. A client can send requests without
- * waiting, so there can be several.
- */
+/** Tracks each connection's unfinished responses. With pipelining, there can be several. */
 function trackResponses(server: Server, onRejected: ListenOptions['onRejected']): PendingResponses {
   const pending = new Map<Duplex, Set<ServerResponse>>();
   server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
@@ -231,7 +215,7 @@ function trackResponses(server: Server, onRejected: ListenOptions['onRejected'])
   return pending;
 }
 
-/** Rejects requests that Node does not pass to the app, in the same form as the app does. */
+/** Gives requests that never reach the app the same error format. */
 function rejectBrokenRequests(
   server: Server,
   pending: PendingResponses,
@@ -239,10 +223,9 @@ function rejectBrokenRequests(
 ): void {
   server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) => {
     if (error.code === 'HPE_PAUSED_H2_UPGRADE' && socket instanceof Socket) onHttp2(socket);
-    // If a response has begun, the bytes of another one would become part of it.
+    // Writing now would corrupt a response that has already started.
     const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);
     if (hasBegun || !socket.writable || error.code === 'ECONNRESET') socket.destroy();
-    // `rejectUpgrade` writes an error response to any bare socket.
     else rejectUpgrade(socket, parserError(error));
   });
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
@@ -269,9 +252,8 @@ function rejectBrokenRequests(
 }
 
 /**
- * Script that removes a service worker and loads its pages again. If a browser asks for a worker
- * that is not ours, another program has served this address before, and its worker would still
- * answer in our place.
+ * A service worker that unregisters itself and reloads its pages. It replaces one left by another
+ * program that used this address, which would otherwise keep intercepting our requests.
  */
 const WORKER_SCRIPT = `self.addEventListener('install', () => self.skipWaiting());
 self.addEventListener('activate', (event) => event.waitUntil((async () => {
@@ -280,7 +262,6 @@ self.addEventListener('activate', (event) => event.waitUntil((async () => {
 })()));
 `;
 
-/** Replaces a service worker of another program, whatever the path of its script is. */
 function removeWorker(response: ServerResponse): void {
   response.writeHead(200, {
     'content-type': 'text/javascript',

@@ -19,7 +19,6 @@ import type { AllValues, Configuration } from './configuration.js';
 import { checkTokenSetting } from './endpoint-access.js';
 import type { PluginRunner } from './plugin-runner.js';
 
-/** How often the endpoint looks whether the settings file has changed, in milliseconds. */
 const WATCH_MS = 1000;
 
 /** Applies the settings with `live: true` while an endpoint runs. */
@@ -48,15 +47,11 @@ export class LiveSettings implements SettingsControl {
     return this.#configuration.sources;
   }
 
-  /** The values in force. */
   get values(): AllValues {
     return this.#values;
   }
 
-  /**
-   * Reads the settings, and applies the live ones. Resolves with all values that it has read.
-   * Rejects if they are invalid.
-   */
+  /** Applies the live settings, and resolves with every value it read, live or not. */
   reload(): Promise<AllValues> {
     return this.#inOrder(() => this.#reload());
   }
@@ -85,7 +80,7 @@ export class LiveSettings implements SettingsControl {
         throw new ConfigError('setting-fixed', '', 'file', 'this program has no settings file');
       }
 
-      // A file that a plugin rejects would keep the endpoint from starting the next time.
+      // Validate before saving, or a rejected value would break the next startup.
       await saveSettings(settings, name, changes, async (text) => {
         const loaded = resolveSettings(settings, { ...sources, file: { text, name } });
         const next = this.#withLive(loaded);
@@ -101,7 +96,7 @@ export class LiveSettings implements SettingsControl {
     });
   }
 
-  /** Reloads after each change of the settings file. Returns a function that ends this. */
+  /** Reloads whenever the settings file changes. Returns a function that stops watching. */
   watch(): () => void {
     const file = configPath(this.#configuration.sources);
     if (file === undefined || this.#keys.length === 0) return () => undefined;
@@ -128,7 +123,7 @@ export class LiveSettings implements SettingsControl {
     return loaded.values as AllValues;
   }
 
-  /** Returns the values in force, with the live ones of those that were read. */
+  /** Overlays the live settings from `loaded` on the current values. */
   #withLive(loaded: Resolved<Settings>): AllValues {
     checkTokenSetting(loaded);
     const live = Object.fromEntries(this.#keys.map((key) => [key, loaded.values[key]]));
@@ -137,7 +132,7 @@ export class LiveSettings implements SettingsControl {
     return next;
   }
 
-  /** The messages of `@aepkit/access` name options, but people know settings. */
+  /** Rephrases errors from `@aepkit/access` in terms of settings rather than options. */
   #checkPublicUrls(urls: readonly string[]): void {
     try {
       this.#access.checkPublicUrls(urls);
@@ -151,7 +146,7 @@ export class LiveSettings implements SettingsControl {
     }
   }
 
-  /** A caller who cannot read a secret must not get it by having it sent to another server. */
+  /** Stops a caller from exfiltrating a stored secret by changing the server it's sent to. */
   #checkSecretsStay(changes: SettingChanges, next: AllValues): void {
     for (const [key, { sentTo }] of Object.entries(this.#configuration.settings)) {
       if (sentTo === undefined || !Object.hasOwn(changes, sentTo)) continue;
@@ -163,7 +158,7 @@ export class LiveSettings implements SettingsControl {
     }
   }
 
-  /** Returns the value that the file has, or null. Throws if the setting cannot be changed. */
+  /** Returns the value in the file, or null. Throws if the setting isn't editable. */
   #findSaved(key: string): SettingChanges[string] {
     const found = this.editable().find((each) => each.key === key);
     if (found === undefined) {

@@ -1,6 +1,5 @@
-// Finds and imports the plugins that the setting `plugins` names. A plugin runs with all rights of
-// the user. So nothing in the working folder can become one by accident: it may be a stranger's
-// project.
+// Plugins run with the user's full rights, and the working directory may be an untrusted project,
+// so nothing in it must ever be loaded by accident.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
@@ -19,19 +18,19 @@ import { errorCode } from '@aepkit/utils/files';
 import { checkShape } from './check-plugins.js';
 import { callPlugin } from './errors.js';
 
-/** The name of a package, with or without an entry such as `/plugin`. No part can be `..`. */
+/** A package name with an optional subpath, such as `/plugin`. No segment can be `..`. */
 const PACKAGE = /^((?:@\w[\w.-]*\/)?\w[\w.-]*)(?:\/\w[\w.-]*)*$/;
 const RELATIVE_PATH = /^\.\.?(?:[/\\]|$)/;
 
 /**
- * Returns the plugins of the setting `plugins`. The option of that name can also contain plugins
- * themselves.
+ * Imports the plugins in the `plugins` setting. In code, it can also hold plugin objects.
  *
- * @throws EndpointError `plugin-unusable`, ConfigError
+ * @throws {@link EndpointError} `plugin-unusable` if one can't be loaded
  */
 export async function loadPlugins(sources: SettingSources): Promise<Plugin[]> {
   const { items, folder } = readSetting(sources);
-  // Not always the default one, which XDG_CONFIG_HOME of an agent could move into its project.
+  // Prefer the file in use, since an agent's XDG_CONFIG_HOME could move the default into its
+  // project.
   const settingsFolder = dirname(resolve(configPath(sources) ?? settingsFile()));
   const plugins: Plugin[] = [];
   for (const item of items) {
@@ -45,7 +44,7 @@ export async function loadPlugins(sources: SettingSources): Promise<Plugin[]> {
   return plugins;
 }
 
-/** Returns the items of the setting, and the folder from which its relative paths start. */
+/** Returns the setting's items, and the folder that relative paths are resolved against. */
 function readSetting(sources: SettingSources): {
   items: readonly unknown[];
   folder: string | undefined;
@@ -57,7 +56,7 @@ function readSetting(sources: SettingSources): {
   const items = values.plugins;
   if (origins.plugins === 'flag') return { items, folder: process.cwd() };
   if (origins.plugins === 'file') return { items, folder: dirname(configPath(sources) ?? '') };
-  // A variable lasts while its user changes folders.
+  // An environment variable follows its user from folder to folder, so it can't be relative.
   return { items, folder: undefined };
 }
 
@@ -84,13 +83,10 @@ function toAbsolute(path: string, folder: string | undefined): string {
   return resolve(folder, path);
 }
 
-/**
- * Looks for a package in the folder of the settings file, and then beside aepkit. Returns the URL
- * of its entry.
- */
+/** Resolves a package next to the settings file, falling back to aepkit's own installation. */
 async function findPackage(specifier: string, folder: string): Promise<string> {
   const name = PACKAGE.exec(specifier)?.[1] ?? specifier;
-  // Node would also search the folders above, such as the home folder.
+  // Check first, or Node would also search parent folders, such as the home folder.
   const isInFolder = existsSync(join(folder, 'node_modules', name));
   try {
     return await resolveImport(
@@ -104,7 +100,7 @@ async function findPackage(specifier: string, folder: string): Promise<string> {
   }
 }
 
-/** Returns the URL of a file, or of the entry of the package in a folder. */
+/** Resolves a file, or a package folder's entry point, to a URL. */
 async function findFile(path: string): Promise<string> {
   if (!existsSync(path)) throw new Error(`${path} does not exist`);
   if (!statSync(path).isDirectory()) return pathToFileURL(path).href;
@@ -122,10 +118,7 @@ async function findFile(path: string): Promise<string> {
   return await resolveImport(manifest.name, pathToFileURL(manifestFile).href);
 }
 
-/**
- * `import.meta.resolve` cannot start from another file, and `require.resolve` also searches
- * `NODE_PATH`.
- */
+/** `import.meta.resolve` can't take a parent, and `require.resolve` also searches `NODE_PATH`. */
 async function resolveImport(specifier: string, parent: string): Promise<string> {
   const { moduleResolve } = await import('import-meta-resolve');
   return moduleResolve(specifier, new URL(parent), new Set(['node', 'import'])).href;

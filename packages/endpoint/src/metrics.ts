@@ -4,7 +4,6 @@ import type { Histogram } from 'prom-client';
 import type { EndpointHub } from './endpoint-hub.js';
 import type { Watermarks } from './limits.js';
 
-/** Parts of an endpoint that have numbers. */
 export interface MetricSources {
   readonly hub: EndpointHub;
   readonly watermarks: Watermarks;
@@ -12,7 +11,7 @@ export interface MetricSources {
 }
 
 const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
-/** The form that Prometheus requires of the name of a metric or label. */
+/** Prometheus's syntax for metric and label names. */
 const NAME = /^[a-z_]\w*$/i;
 
 /** The metrics of an endpoint and its plugins. */
@@ -26,7 +25,6 @@ export class Metrics {
     this.#metrics = [...hubMetrics(sources.hub), ...resourceMetrics(sources)];
   }
 
-  /** Adds a metric. Throws TypeError if its name is invalid or taken. */
   add(metric: Metric): void {
     const { name, label = name } = metric;
     if (!NAME.test(name) || !NAME.test(label)) {
@@ -38,10 +36,7 @@ export class Metrics {
     this.#metrics.push(metric);
   }
 
-  /**
-   * Responds to `GET /metrics`. The library is loaded at the first request, because most endpoints
-   * never get one.
-   */
+  /** Serves `GET /metrics`. prom-client loads lazily, since most endpoints are never scraped. */
   async respond(): Promise<Response> {
     const { Counter, Gauge, Histogram, Registry } = await import('prom-client');
     this.#latency ??= new Histogram({
@@ -52,8 +47,7 @@ export class Metrics {
     });
     this.#hub.onStored = (seconds) => this.#latency?.observe(seconds);
 
-    // Each request gets new metrics that start at 0, so `inc` sets their value. Only the histogram
-    // lasts, from the first request on.
+    // Each scrape builds fresh metrics, so `inc` sets their value. Only the histogram persists.
     const registry = new Registry();
     registry.registerMetric(this.#latency);
     for (const metric of this.#metrics) {
@@ -68,8 +62,7 @@ export class Metrics {
         else for (const [key, count] of Object.entries(value)) series.labels(key).inc(count);
         registry.registerMetric(series);
       } catch {
-        // If a store or a plugin fails, or has an invalid value, only its metric is left out,
-        // because the other numbers matter most then.
+        // Skip a failing or invalid metric, since that's when the others matter most.
       }
     }
     const headers = { 'content-type': registry.contentType, 'cache-control': 'no-store' };
@@ -77,7 +70,7 @@ export class Metrics {
   }
 }
 
-/** No label has a value that a caller can choose, so the number of series is bounded. */
+/** Callers can't influence label values, so cardinality is bounded. */
 function hubMetrics(hub: EndpointHub): Metric[] {
   const readOutcomes = () => {
     // `late` and `unbuffered` Events are new and delivered live, but never replayed.

@@ -1,6 +1,5 @@
-// Agents can read the files of their user. So the token in the file of the owner cannot answer
-// agents or change the endpoint. The token that can is in memory, for callers who prove that they
-// can write beside that file.
+// Agents can read their user's files, so the token on disk can't answer requests or change the
+// endpoint. The full token stays in memory, for callers who prove they can write next to that file.
 import { proofNeeded } from '@aepkit/access';
 import {
   createOwnerToken,
@@ -12,22 +11,21 @@ import { json } from '@aepkit/plugin';
 
 import type { Router } from './router.js';
 
-/** The tokens of the owner for one run of an endpoint. */
+/** The owner's tokens, valid for one run. */
 export interface Owner {
   /** Has all rights. */
   readonly token: string;
   /** Can emit and observe. */
   readonly limitedToken: string;
-  /** File for `limitedToken`. */
+  /** Where `limitedToken` is written. */
   readonly file: string;
 }
 
-/** Creates new tokens. It does not write the file. */
 export function createOwner(file: string): Owner {
   return { token: createOwnerToken(), limitedToken: createOwnerToken(), file };
 }
 
-/** Adds the route that `proveOwner` of `@aepkit/access/owner-token` calls. */
+/** Adds the route that `proveOwner` calls. */
 export function addWriteProofRoute({ route }: Router, { token, file }: Owner): void {
   route(WRITE_PROOF_PATH, ['POST'], 'observe', async (c, caller) => {
     const secret = c.req.header(WRITE_PROOF_HEADER) ?? '';

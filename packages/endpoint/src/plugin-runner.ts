@@ -1,5 +1,3 @@
-// Calls the plugins of one endpoint in order. An error of one plugin never skips the end of
-// another.
 import { isDeepStrictEqual } from 'node:util';
 
 import { endpointSettings } from '@aepkit/config';
@@ -9,7 +7,7 @@ import { checkLifecycle } from './check-plugins.js';
 import { type AllValues, checkValues } from './configuration.js';
 import { callPlugin } from './errors.js';
 
-/** A start that takes longer is logged, and an end that takes longer is skipped. */
+/** A slower `start` is logged, and a slower `ready`, `stop` or `close` is abandoned. */
 const SLOW_STEP_MS = 30_000;
 
 interface SetUpPlugin {
@@ -17,19 +15,18 @@ interface SetUpPlugin {
   readonly lifecycle: Lifecycle;
 }
 
-/** The plugins of an endpoint, with their services. */
+/** Runs plugin lifecycles in order. One plugin's failure never skips another's cleanup. */
 export class PluginRunner {
   readonly #log: Log;
   readonly #services: Map<string, unknown>;
   readonly #plugins: SetUpPlugin[] = [];
 
-  /** @param services the services of the store, by name */
+  /** @param services the store's services, by name */
   constructor(services: Readonly<Record<string, unknown>>, log: Log) {
     this.#services = new Map(Object.entries(services));
     this.#log = log;
   }
 
-  /** Returns the value of a service. Undefined if nothing provides it. */
   find<T>({ name }: Service<T>): T | undefined {
     return this.#services.get(name) as T | undefined;
   }
@@ -39,7 +36,6 @@ export class PluginRunner {
     this.#services.set(name, value);
   }
 
-  /** Calls `setup` of a plugin. Rejects with EndpointError `plugin-failed`. */
   async setUp(plugin: Plugin, host: Omit<Host, 'provide'>, values: AllValues): Promise<void> {
     const pending = new Set(plugin.provides?.map(({ name }) => name));
     const provide: Host['provide'] = ({ name }, value) => {
@@ -70,12 +66,12 @@ export class PluginRunner {
     }
   }
 
-  /** Tells all plugins that the start can no longer fail. */
+  /** Tells all plugins that startup can no longer fail. */
   async ready(): Promise<void> {
     await this.#runEach(this.#plugins, 'ready');
   }
 
-  /** Returns what the plugins add to the start message. Never throws: the endpoint runs by now. */
+  /** Collects the plugins' parts of the startup message. Never throws. */
   describe(): string[] {
     return this.#plugins.flatMap(({ plugin, lifecycle }) => {
       try {
@@ -92,7 +88,7 @@ export class PluginRunner {
     for (const { plugin } of this.#plugins) await checkValues(plugin, values);
   }
 
-  /** Passes new values to the plugins whose settings differ. It checks all of them first. */
+  /** Reloads the plugins whose settings changed, once all of them have accepted the values. */
   async reload(before: AllValues, values: AllValues): Promise<void> {
     const hasChanged = (key: string): boolean => !isDeepStrictEqual(before[key], values[key]);
     const affected = this.#plugins.filter(({ plugin }) =>
@@ -129,7 +125,6 @@ export class PluginRunner {
   }
 }
 
-/** Runs one step of a plugin. Rejects with EndpointError `plugin-failed`. */
 async function runStep(
   { name }: Plugin,
   action: string,

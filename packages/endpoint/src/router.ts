@@ -20,7 +20,7 @@ import type { Context, Hono } from 'hono';
 import { describeStoreError } from './errors.js';
 import { createApp, type ErrorMapper, httpError } from './http-statuses.js';
 
-/** Version of aepkit: its packages are released together. */
+/** The kit's version. Its packages are released together. */
 export const VERSION: string = (
   createRequire(import.meta.url)('../package.json') as { version: string }
 ).version;
@@ -28,17 +28,15 @@ export const VERSION: string = (
 /** Callers of open routes have no rights. */
 const NOBODY: Principal = { name: 'anonymous', scopes: new Set(), authenticated: false };
 
-/** Checks the caller, and responds. */
 type Handler = (c: Context) => Response | Promise<Response>;
 
-/** The handler for upgrades at one path. */
 export interface Upgrade {
-  /** In lower case. */
+  /** Lowercase. */
   readonly protocol: string;
   readonly handle: UpgradeHandler;
 }
 
-/** The routes and upgrades of an endpoint. {@link Host} documents the methods. */
+/** Implements the routing methods of {@link Host}. */
 export class Router {
   readonly app: Hono;
   /** By path. */
@@ -49,7 +47,7 @@ export class Router {
   /** By path and method. */
   readonly #handlers = new Map<string, Map<string, Handler>>();
 
-  /** @param onError called with errors that no route expected */
+  /** @param onError called with unexpected errors */
   constructor(access: Access, onError: (error: unknown) => void) {
     this.#access = access;
     this.app = createApp(this.#mapError, onError);
@@ -136,17 +134,16 @@ export class Router {
   }
 }
 
-/** A plugin in JavaScript can return anything. Hono would make a 404 of `undefined`. */
+/** A JavaScript plugin can return anything, and Hono would turn `undefined` into a 404. */
 function checkResponse(result: unknown, path: string): Response {
   if (result instanceof Response) return result;
   throw new TypeError(`the route ${path} must return a Response`);
 }
 
-/** What the health checks ask. */
 export interface Health {
   /** Rejects if Events cannot be read. */
   readonly check?: (() => Promise<unknown>) | undefined;
-  /** Returns why the endpoint accepts no Events now. */
+  /** Returns why the endpoint isn't accepting Events, if it isn't. */
   readonly problem: () => string | undefined;
 }
 

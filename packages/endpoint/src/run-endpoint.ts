@@ -10,30 +10,28 @@ import { errorMessage } from './errors.js';
 import { type Endpoint, RELOADED_SETTINGS, startConfigured } from './start-endpoint.js';
 import { formatForTerminal } from './terminal-log.js';
 
-/** Exit code of a program that Ctrl-C has ended. */
+/** The conventional exit code after Ctrl-C. */
 const INTERRUPTED = 130;
 
-/** Options of {@link runEndpoint}. */
 export interface RunOptions extends Omit<EndpointOptions, 'log'> {
   /** Extra text for the startup message, after the URL. */
   readonly description?: string;
   /**
-   * Returns a greeting, which follows the start message. If standard error is a terminal, it
-   * replaces that message, and the default log level is `warn`. Only then may it contain a secret,
-   * since any other output can end up in a log.
+   * Returns a greeting to print after the startup message. If stderr is a terminal, it replaces
+   * that message, and the log level defaults to `warn`. Only then may it contain a secret, since
+   * any other output can end up in a log.
    */
   readonly greet?: (endpoint: Endpoint) => string | Promise<string>;
 }
 
 /**
  * Runs an endpoint until SIGINT, SIGTERM or a `POST /stop` from the owner, and resolves with the
- * exit code. A second signal ends the process immediately. Messages and the log go to standard
- * error: the log as plain text on a terminal, and as JSON lines anywhere else. SIGHUP reloads the
- * settings, and streams stay open.
+ * exit code. A second signal exits immediately, and SIGHUP reloads the settings without closing
+ * streams. Logs go to stderr, as plain text on a terminal and as JSON lines elsewhere.
  *
- * The global `Request` and `Response` become the lighter ones of `@hono/node-server`.
+ * Replaces the global `Request` and `Response` with the lighter ones from `@hono/node-server`.
  *
- * Rejects as `startEndpoint` does.
+ * @throws the same errors as `startEndpoint`
  */
 export async function runEndpoint(options: RunOptions): Promise<number> {
   const stopRequest = Promise.withResolvers<undefined>();
@@ -47,7 +45,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     process.stderr.write(`${role} ${text}\n`);
   };
 
-  // Loaded late, because programs that only read a history import this package, too.
+  // Loaded lazily, because programs that only read a history also import this package.
   const { default: pino } = await import('pino');
   const writeToTerminal = (line: string): void => {
     process.stderr.write(formatForTerminal(line, { withStack: log.isLevelEnabled('debug') }));
@@ -59,7 +57,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   for (const warning of configuration.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
 
-  // Listen before the start, so that an early signal also closes what has started.
+  // Handle signals before starting, so that an early one still cleans up.
   const stop = new AbortController();
   const stopped = Promise.race([stopSignal(), stopRequest.promise]).then(() => {
     report('stopping');
@@ -68,8 +66,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   });
 
   const starting = startConfigured(configuration, log, { signal: stop.signal });
-  // Listen while the endpoint is still starting, because SIGHUP without a listener ends the
-  // process.
+  // Register during startup, because an unhandled SIGHUP kills the process.
   onReloadSignal(async () => {
     try {
       const next = loadSettings(settings, sources);
@@ -100,7 +97,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   }
 }
 
-/** Windows has no signal that lets a program in the background end in order. */
+/** Windows has no signal for gracefully stopping a background process. */
 function createStopPlugin(stop: () => void): Plugin {
   return definePlugin({
     name: 'stop-route',
@@ -113,7 +110,7 @@ function createStopPlugin(stop: () => void): Plugin {
   });
 }
 
-/** Returns the message after a reload. It names the changes that need a restart. */
+/** Describes a reload, including any changes that need a restart. */
 function describeReload({ settings, values }: Configuration, next: Resolved<Settings>): string {
   const reloaded: readonly string[] = ['log-level', ...RELOADED_SETTINGS];
   const waiting = Object.keys(settings)
@@ -123,14 +120,11 @@ function describeReload({ settings, values }: Configuration, next: Resolved<Sett
   return `reloaded its settings. Restart it to apply: ${waiting.join(', ')}`;
 }
 
-/**
- * Calls `reload` for each SIGHUP. A terminal that closes sends the same signal, and that still ends
- * the program.
- */
+/** Calls `reload` on SIGHUP, unless the terminal has closed, which should still end the process. */
 function onReloadSignal(reload: () => Promise<void>): void {
   // On Windows, SIGHUP only means that the terminal has closed.
   if (process.platform === 'win32') return;
-  // Standard input, output and error.
+  // stdin, stdout and stderr
   const terminals = [0, 1, 2].filter(isatty);
   process.on('SIGHUP', () => {
     // A terminal that has closed is no longer a TTY.
@@ -139,7 +133,6 @@ function onReloadSignal(reload: () => Promise<void>): void {
   });
 }
 
-/** Resolves at the next SIGINT or SIGTERM. */
 function stopSignal(): Promise<unknown> {
   return new Promise((resolve) => process.on('SIGINT', resolve).on('SIGTERM', resolve));
 }

@@ -23,20 +23,16 @@ export class WorkerGuard implements ServiceWorkers {
     this.#listeners.push(listener);
   }
 
-  /**
-   * On this machine, no worker is ours. Otherwise another program could choose the same path, and
-   * its worker would go unnoticed.
-   */
+  /** We never install a worker locally, so another program can't hide one by reusing our path. */
   isOwn(request: IncomingMessage): boolean {
     return this.#paths.has(request.url ?? '') && !isLocal(requestInfo(request));
   }
 
-  /** Rejects if a plugin could not react, so that the browser reports the worker again. */
+  /** Rejects if a listener fails, so that the browser reports the worker again. */
   async reportForeign(request: IncomingMessage): Promise<void> {
     const info = requestInfo(request);
     this.#access.checkOrigin(info);
-    // A plugin reacts by signing browsers out. The request needs no token, so only requests
-    // from this machine count.
+    // Listeners sign browsers out, and this request is unauthenticated, so it has to be local.
     if (!isLocal(info)) return;
     for (const listener of this.#listeners) {
       await callPlugin('plugin-failed', 'a plugin cannot react to a service worker', () =>

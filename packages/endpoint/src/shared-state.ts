@@ -4,7 +4,7 @@ import { coalesced, serial } from '@aepkit/utils';
 import type { StateTable } from './definition.js';
 import { httpError } from './http-statuses.js';
 
-/** An attempt only fails because another replica's has succeeded. */
+/** An attempt only fails when another replica's succeeds, so retries always make progress. */
 const MAX_ATTEMPTS = 100;
 const MAX_BYTES = 64 * 1024 ** 2;
 
@@ -17,7 +17,7 @@ export class SharedStates {
     this.table = table;
   }
 
-  /** Only this changes the copies, and its reads never overlap, so no copy goes back in time. */
+  /** The only writer of the copies. Its reads never overlap, so a copy can't regress. */
   readonly sync: () => Promise<void> = coalesced(async () => {
     const rows = await this.table.read(this.open.flatMap(({ version }) => version ?? []));
     for (const state of this.open) {

@@ -90,15 +90,15 @@ class OpenState<T> implements State<T> {
   }
 }
 
-/** The state and the notices of one endpoint. Call `load` first. */
+/** An endpoint's plugin state and notices. Call `load` first. */
 export class EndpointState implements StateStore {
   readonly #data: string | undefined;
   readonly #log: Log;
   readonly #shared: SharedStates | undefined;
   readonly #open = new Map<string, OpenState<unknown> | SharedState<unknown>>();
-  /** All access to the files takes turns, so a sweep never finds a draft in flight. */
+  /** Serializes file access, so a sweep never deletes the temporary file of a write in flight. */
   readonly #inOrder = serial();
-  /** States whose last write failed. After a restart, a removed phone would be back. */
+  /** States whose last write failed. They're retried, or a restart could undo a revocation. */
   readonly #unsaved = new Map<string, OpenState<unknown>>();
   #cancelRetry: (() => void) | undefined;
   #isClosed = false;
@@ -156,7 +156,7 @@ export class EndpointState implements StateStore {
     }
     if (data === undefined) return;
 
-    // The files of plugins that are off, or were removed.
+    // Also sweep the files of disabled or removed plugins.
     await this.#inOrder(async () => {
       for (const name of await sweepStates(data)) {
         if (this.#open.has(name)) continue;

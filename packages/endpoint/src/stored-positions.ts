@@ -2,7 +2,7 @@ import { positionOf, sessionKey } from '@aepkit/envelope';
 import type { EventLog } from '@aepkit/hub';
 import type { StoredSession } from '@aepkit/plugin';
 
-/** Returns the last position of each session in a full replay. */
+/** Finds each session's last position by replaying the whole log. */
 export async function replayPositions(log: EventLog): Promise<StoredSession[]> {
   const last = new Map<string, StoredSession>();
   for await (const chunk of log.replay({ type: 'all' }, log.offset())) {

@@ -1,6 +1,6 @@
 import { ownString } from '@aepkit/utils';
 
-/** By pino's number for each level. */
+/** Keyed by pino's level numbers. */
 const LEVELS: Readonly<Record<number, string>> = {
   10: 'trace',
   20: 'debug',
@@ -17,7 +17,7 @@ interface LogRecord {
   readonly err?: unknown;
 }
 
-/** Turns a JSON line of the log into `09:30:00 warning: a request was rejected (status=400)`. */
+/** Formats a JSON log line like `09:30:00 warning: a request was rejected (status=400)`. */
 export function formatForTerminal(
   json: string,
   { withStack = false }: { readonly withStack?: boolean } = {},
@@ -30,7 +30,7 @@ export function formatForTerminal(
   const text = [LEVELS[level], msg, cause].filter(Boolean).join(': ');
   const details = Object.entries(fields).map(([name, value]) => `${name}=${formatValue(value)}`);
   const line = details.length === 0 ? text : `${text} (${details.join(', ')})`;
-  // A peer can choose part of a message, and a terminal obeys control characters.
+  // Strip control characters, since peers can influence messages.
   return `${new Date(time).toTimeString().slice(0, 8)} ${line.replace(/[\p{Cc}\p{Cf}]/gu, ' ')}\n`;
 }
 

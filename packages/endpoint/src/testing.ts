@@ -1,4 +1,4 @@
-// Entry `@aepkit/endpoint/testing`. It works with any test runner.
+// `@aepkit/endpoint/testing`: plugin test helpers that work with any test runner.
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
@@ -32,18 +32,17 @@ import type { Store } from './definition.js';
 import { type Endpoint, startEndpoint } from './start-endpoint.js';
 import { EndpointState } from './state-store.js';
 
-/** Options of {@link startPlugins}. */
 export interface TestOptions {
   /**
    * Settings that differ from their defaults. Unless you pass `data`, the data folder is a
    * temporary one that `close` deletes.
    */
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
-  /** Other sources of settings, such as `config` for a settings file. Default: none. */
+  /** Other sources of settings, such as `config` for a settings file. */
   readonly sources?: Omit<SettingSources, 'options'> | undefined;
-  /** For example `historyStore` of `@aepkit/storage`. Default: Events are kept in memory. */
+  /** @defaultValue an in-memory store */
   readonly store?: Store | undefined;
-  /** Default: nothing is logged. */
+  /** @defaultValue no logging */
   readonly log?: Log | undefined;
 }
 
@@ -61,13 +60,12 @@ export type Caller =
   | 'anonymous'
   | (Omit<TokenEntry, 'name' | 'token'> & { readonly name?: string });
 
-/** Options of {@link TestEndpoint.call}. */
 export interface CallOptions {
-  /** Default: `owner`. */
+  /** @defaultValue 'owner' */
   readonly as?: Caller | undefined;
   /** Text and bytes are sent as they are, and anything else as JSON. */
   readonly body?: unknown;
-  /** Names are in lower case. */
+  /** Names must be lowercase. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Drops the connection. */
   readonly signal?: AbortSignal | undefined;
@@ -80,7 +78,6 @@ export interface TestResponse<Body = unknown> {
   readonly body: Body;
 }
 
-/** An endpoint that {@link startPlugins} has started. */
 export interface TestEndpoint extends Endpoint, AsyncDisposable {
   /** What the plugins got in `setup`. */
   readonly host: Omit<Host, 'provide'>;
@@ -92,9 +89,9 @@ export interface TestEndpoint extends Endpoint, AsyncDisposable {
   call<Body = unknown>(route: string, options?: CallOptions): Promise<TestResponse<Body>>;
   /** Returns the headers that identify a caller, for use with another client. */
   authorize(caller: Caller): Promise<Record<string, string>>;
-  /** Stores Events, and resolves once they are committed. Default sender: the owner. */
+  /** Stores Events from `sender`, or else the owner, and resolves once they're committed. */
   emit(events: readonly AepEvent[], sender?: string): Promise<void>;
-  /** Resolves with the first of `events` that has this type or passes this test, now or later. */
+  /** Resolves with the first past or future Event that matches a type or predicate. */
   waitForEvent(match: string | ((event: AepEvent) => boolean)): Promise<AepEvent>;
   /** Changes live settings. Rejects if a plugin refuses them. */
   configure(changes: Readonly<Record<string, unknown>>): Promise<void>;
@@ -129,9 +126,9 @@ export function createStateStore(data?: string): StateStore {
 
 /**
  * Starts plugins in a real endpoint, in this process and on a free loopback port. Nothing here
- * waits on a timer, so you can use the fake clock of your test runner.
+ * waits on a timer, so it works with fake timers.
  *
- * @throws EndpointError, ConfigError, as `startEndpoint` does
+ * @throws the same errors as `startEndpoint`
  * @example
  * await using endpoint = await startPlugins([fakeService(COUNTER, { add() {} }), hello]);
  * const { status } = await endpoint.call('GET /hello', { as: { scopes: ['emit'] } }); // 403

@@ -11,8 +11,9 @@ export interface TlsPair {
 }
 
 /**
- * Reads certificate and key, and checks that they are a pair. Returns `known` if they have not
- * changed. @throws {@link EndpointError} `tls-unusable`.
+ * Reads a certificate and its key. Returns `known` if they haven't changed.
+ *
+ * @throws {@link EndpointError} `tls-unusable` if they're unreadable, invalid or don't match
  */
 export async function loadTls(
   cert: string | undefined,
@@ -33,7 +34,7 @@ export async function loadTls(
       `the key in ${key} does not belong to the certificate in ${cert}`,
     );
   }
-  // Finds other problems, such as a broken chain or a short key.
+  // Catches other problems, such as a broken chain or a weak key.
   parsePem('tls-cert', cert, () => createSecureContext(pair));
   return pair;
 }
@@ -42,7 +43,7 @@ function readPem(setting: string, path: string): Promise<string> {
   return wrapErrors('tls-unusable', `cannot read ${setting}`, () => readFile(path, 'utf8'));
 }
 
-/** The messages of OpenSSL do not name the file. */
+/** OpenSSL's messages don't name the file. */
 function parsePem<T>(setting: string, path: string, use: () => T): T {
   return wrapErrors('tls-unusable', `${setting} ${path} is not usable as PEM`, use);
 }

@@ -1,5 +1,5 @@
-// Without tokens, an endpoint lets local callers in. So a token file that a crash or a careless
-// command has emptied must not look like one that never had any.
+// An endpoint without tokens admits local callers, so a token file that was emptied by accident
+// must not look like one that never had any.
 import { existsSync } from 'node:fs';
 
 import { AccessConfigError, NO_TOKENS_LINE, parseTokenFile } from '@aepkit/access';
@@ -20,7 +20,6 @@ const TOKEN_FILE_LENGTH: StateDefinition<number> = {
 
 const NOTICE_ID = 'tokens-lost';
 
-/** A token file as it was read. */
 export interface TokenFile {
   readonly path: string;
   /** Empty if the file is missing. */
@@ -31,10 +30,10 @@ export interface TokenFile {
 }
 
 /**
- * Compares the text of a token file with what is known about it. It changes nothing.
+ * Detects lost tokens by comparing a token file with its recorded length. Has no side effects.
  *
- * @throws AccessConfigError for an invalid line, and EndpointError `token-file-unusable` for one
- *   that was cut short
+ * @throws {@link AccessConfigError} if a line is invalid
+ * @throws {@link EndpointError} `token-file-unusable` if the file looks truncated
  */
 export async function checkTokenFile(
   path: string,
@@ -44,10 +43,10 @@ export async function checkTokenFile(
   const hasTokens = countTokens(path, text) > 0;
   if (data === undefined) return { path, text, hasTokens, isLost: false };
   const { value: length, damage } = await readState(data, TOKEN_FILE_LENGTH);
-  // `aep access` ends each line, and never leaves the file empty. Other tools may do both.
+  // Only `aep access` is known to terminate every line and never leave the file empty.
   const isOwnFile = chosen === undefined;
 
-  // The limits of a token come last, so what is left of its line would grant more.
+  // Restrictions come last on a line, so a truncated one would grant more rights.
   if (hasTokens && isOwnFile && text.length < (length ?? 0) - 1 && !text.endsWith('\n')) {
     throw new EndpointError(
       'token-file-unusable',
@@ -70,10 +69,7 @@ function countTokens(path: string, text: string): number {
   }
 }
 
-/**
- * Returns a function that remembers whether the file has tokens, and tells the owner if it has lost
- * them.
- */
+/** Returns a function that records the token file's length, and tells the owner of lost tokens. */
 export function createTokenRecorder(
   state: EndpointState,
   log: Log,

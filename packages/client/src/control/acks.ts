@@ -1,14 +1,10 @@
-// The target is the agent that receives a command, and the ack is its response: `control.accepted`
-// or `control.rejected`.
+// A command's target is the agent that receives it. It responds with an ack: `control.accepted` or
+// `control.rejected`.
 import type { AepEvent } from '@aepkit/envelope';
 
-/**
- * Reason in a `control.rejected` (AEP-0004 §3). Never `timeout`, which exists only inside the
- * sender.
- */
+/** The `reason` in a `control.rejected` (AEP-0004 §3). `timeout` never goes on the wire. */
 export type RejectReason = 'unsupported' | 'unauthorized' | 'busy' | 'refused' | 'invalid';
 
-/** Every {@link RejectReason}. */
 export const REJECT_REASONS: readonly RejectReason[] = Object.freeze([
   'unsupported',
   'unauthorized',
@@ -18,12 +14,12 @@ export const REJECT_REASONS: readonly RejectReason[] = Object.freeze([
 ]);
 
 /**
- * Result of a command (AEP-0004 §3, §4.2).
+ * What became of a command (AEP-0004 §3, §4.2).
  *
- * - `accepted`: the target will try. A later Event shows the result.
- * - `rejected`: the target will not. `reason` is missing if a capture ceiling removed it.
- * - `refused`: the endpoint did not pass the command on. `code` may be unknown to this version.
- * - `timeout`: there was no ack in time. The command may still be executed.
+ * - `accepted`: the target will attempt it, and a later Event shows the result.
+ * - `rejected`: the target declined. `reason` is missing if a capture ceiling removed it.
+ * - `refused`: the endpoint didn't deliver it. `code` may be one that this version doesn't know.
+ * - `timeout`: no ack arrived in time, though the command may still run.
  */
 export type CommandOutcome =
   | { readonly type: 'accepted'; readonly ack: AepEvent }

@@ -2,10 +2,7 @@ import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { type FormField, parseForm } from '@aepkit/taxonomy';
 import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
-/**
- * Result of {@link checkAnswer}. `answer` takes effect and is recorded in `attention.answered`
- * (AEP-0002 §5.3).
- */
+/** A valid `answer` is what to apply, and to record in `attention.answered` (AEP-0002 §5.3). */
 export type AnswerVerdict =
   | { readonly type: 'valid'; readonly answer: EffectiveAnswer }
   /**
@@ -13,24 +10,20 @@ export type AnswerVerdict =
    */
   | { readonly type: 'invalid'; readonly detail: string };
 
-/** An answer that applies to its request. */
+/** An answer, normalized against its request. */
 export interface EffectiveAnswer {
-  /** `id` of an option. */
+  /** The chosen option's `id`. */
   readonly option?: string;
-  /**
-   * Free text: the answer, or the reason for the option. An Event has it only at the capture level
-   * `redacted` or above.
-   */
+  /** Free text: the answer itself, or the reason for `option`. Needs capture level `redacted`. */
   readonly text?: string;
   /** Answers to the fields of a form. Unknown fields are left out. */
   readonly values?: JsonObject;
 }
 
-/** Options of {@link checkAnswer}. */
 export interface CheckAnswerOptions {
   /**
-   * `id` of the option that refuses a permission. Text that matches no option selects this one, and
-   * becomes its reason. Default: such an answer is invalid (AEP-0008).
+   * The `id` of the option that denies a permission. Text that matches no option selects this one,
+   * and becomes its reason. Without it, such an answer is invalid (AEP-0008).
    */
   readonly refusing?: string;
 }
@@ -62,7 +55,7 @@ export function checkAnswer(
     return invalid('answer.text: expected a string');
   }
 
-  // An option decides alone, also for a form. `values` beside it are left out.
+  // An option takes precedence, even for a form, and any `values` are dropped.
   if (option !== undefined) {
     if (!isOffered(request, option)) return invalid('answer.option: not one of the options');
     return valid(defined({ option, text }));
@@ -77,7 +70,6 @@ export function checkAnswer(
   return checkText(request, text, refusing);
 }
 
-/** Checks an answer that has only text. */
 function checkText(
   request: Pick<AepEvent, 'data'>,
   text: string,
@@ -110,10 +102,7 @@ function invalid(detail: string): AnswerVerdict {
   return { type: 'invalid', detail };
 }
 
-/**
- * Checks that each value has the type, range and choices of its field. Leaves out the values of
- * unknown fields (AEP-0002 §5.2, AEP-0006).
- */
+/** Validates each value against its field, and drops unknown ones (AEP-0002 §5.2, AEP-0006). */
 function checkForm(
   form: ReadonlyMap<string, FormField>,
   values: unknown,
@@ -124,8 +113,7 @@ function checkForm(
   for (const [index, [id, field]] of [...form].entries()) {
     const value = own(values, id);
     const issue = fieldIssue(field, value);
-    // The id of a field may reveal what the form asks. So error messages name a field by its
-    // number.
+    // Refer to fields by number, since their ids could reveal what the form asks.
     if (issue !== undefined) {
       return invalid(`answer.values: field ${index + 1} of the form ${issue}`);
     }
@@ -169,9 +157,8 @@ function choiceIssue(field: FormField, value: JsonValue): string | undefined {
 }
 
 /**
- * Returns the option that a string selects: by its id, otherwise by a label that only one option
- * has. Ignores case and surrounding space (AEP-0008). Ids that differ only by case cannot be
- * selected.
+ * Matches text to exactly one option, by id or else by label, ignoring case and surrounding
+ * whitespace (AEP-0008). Ids that differ only by case are ambiguous.
  */
 function matchOption(options: readonly JsonValue[], text: string): string | undefined {
   const word = text.trim().toLowerCase();

@@ -1,4 +1,3 @@
-// Creates and checks commands. The target of a command is the agent that receives it.
 import {
   type AepEvent,
   type Capture,
@@ -16,11 +15,11 @@ import { defined, isObject, own } from '@aepkit/utils';
 
 import { ControlError } from './errors.js';
 
-/** Content of a command, besides its type (AEP-0004 §2, §5). */
+/** Everything in a command except its type (AEP-0004 §2, §5). */
 export interface CommandRequest {
-  /** Session of the target. */
+  /** The session to address. */
   readonly session: string;
-  /** Run of the target, if the command is about one. */
+  /** The run to address, if any. */
   readonly run?: string;
   /** For `control.attention.respond`: `id` of the `attention.requested` Event. */
   readonly subject?: string;
@@ -28,31 +27,28 @@ export interface CommandRequest {
   readonly cause?: string;
   readonly data?: JsonObject;
   /**
-   * Capture level. Default: `metadata` if that is enough for `data`, otherwise `redacted` if the
-   * sender can redact, otherwise `full`. Vendor types are expected to need only `metadata`.
+   * The capture level. Vendor types are assumed to need only `metadata`.
+   * @defaultValue `metadata` if that covers `data`, else `redacted` with `redact`, else `full`
    */
   readonly capture?: Capture;
   readonly severity?: Severity;
   readonly traceparent?: string;
-  /**
-   * For an answer to a form: the `fields` of its request. With them, the id of a choice does not
-   * count as content, so it needs only `metadata`.
-   */
+  /** When answering a form, pass its `fields`, so that choice ids count as metadata. */
   readonly fields?: readonly FieldSpec[];
 }
 
 /** The sender of a command. */
 export interface CommandAuthor {
-  /**
-   * URI of the sender. Must stay the same for a retry, because targets recognise duplicates by
-   * `source` and `id` (AEP-0004 §2.3).
-   */
+  /** The sender's URI. Targets deduplicate retries by `source` and `id` (AEP-0004 §2.3). */
   readonly source: string;
-  /** Logical name of the sender, such as `telegram-sink`. */
+  /** The sender's logical name, such as `telegram-sink`. */
   readonly agent: string;
   /** Removes secrets from text. With it, content is sent at `redacted`, otherwise at `full`. */
   readonly redact?: (text: string) => string;
-  /** Returns an id that is unique across all senders. Default: a ULID. */
+  /**
+   * Returns an id that is unique across all senders.
+   * @defaultValue a ULID generator
+   */
   readonly createId?: () => string;
 }
 
@@ -131,8 +127,8 @@ function chooseCapture(
 }
 
 /**
- * Returns the payload at a capture level. At `redacted`, it redacts the reason of a cancel, and
- * text and values of an answer. Ids and vendor payloads stay.
+ * Returns the payload at a capture level. `redacted` applies to a cancel's reason and an answer's
+ * text and values, but not to ids or vendor payloads.
  */
 function dataAt(
   capture: Capture,
@@ -172,10 +168,7 @@ function redactAnswer(
   return redacted;
 }
 
-/**
- * Returns the problem of a command's payload, for a `control.rejected` with the reason `invalid`,
- * or `undefined` (AEP-0004 §5).
- */
+/** Returns why a target should reject a command as `invalid`, if it should (AEP-0004 §5). */
 export function checkCommand(command: AepEvent): string | undefined {
   const [issue] = validatePayload(command);
   if (issue !== undefined) return `${issue.path}: ${issue.code}`;
@@ -188,10 +181,7 @@ export function checkCommand(command: AepEvent): string | undefined {
   return missingMember(command);
 }
 
-/**
- * Checks the rules that the schema of the payload lacks. An empty answer passes here: only the
- * target rejects it, in `checkCommand`.
- */
+/** Checks the rules that the payload schema can't express. Only targets reject an empty answer. */
 function missingMember({ type, subject = '', run, data }: AepEvent): string | undefined {
   if (type === 'control.attention.respond') {
     if (subject === '') return 'subject: expected the id of the request';

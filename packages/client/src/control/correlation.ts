@@ -1,21 +1,17 @@
-// Finds the command to which a later Event belongs: its ack, or an Event with its result.
 import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
 import { isAck } from '@aepkit/envelope/internal';
 import { BoundedMap } from '@aepkit/utils';
 
-/**
- * Maximum number of remembered commands. Acks and `attention.answered` Events share a second limit
- * of this size.
- */
+/** How many commands are tracked. Acks and answers share a second limit of the same size. */
 export const MAX_COMMANDS = 1_000;
-/** Maximum total length of the ids in each map of a {@link Correlation}, in UTF-16 units. */
+/** Maximum combined length of the ids in each map, in UTF-16 code units. */
 const MAX_LENGTH = 1024 * 1024;
 
-/** Relation between an Event and a command (AEP-0004 §6). */
+/** How an Event relates to a command (AEP-0004 §6). */
 export interface Link {
-  /** `id` of the command. */
+  /** The command's `id`. */
   readonly command: string;
-  /** `ack`: whether the target will try. `outcome`: the result. */
+  /** An `ack` says whether the target will try, and an `outcome` reports the result. */
   readonly role: 'ack' | 'outcome';
   /** The Event that `cause` names: the command, its ack, or its `attention.answered`. */
   readonly via: 'command' | 'ack' | 'answered';
@@ -23,10 +19,7 @@ export interface Link {
 
 /** Matches acks and results to their commands. */
 export interface Correlation {
-  /**
-   * Adds the next Event of a stream, including commands. Returns the earlier command that it
-   * belongs to, if there is one.
-   */
+  /** Feed it every Event, including commands. Returns the link to an earlier command, if any. */
   push(event: AepEvent): Link | undefined;
 }
 

@@ -1,5 +1,3 @@
-// The target is the agent that receives a command. It has to answer with an ack within a time
-// limit, the ack window.
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { isAck } from '@aepkit/envelope/internal';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
@@ -21,22 +19,22 @@ import { type CommandAuthor, type CommandRequest, draftCommand } from './command
 import { createCorrelation, type Link, MAX_COMMANDS } from './correlation.js';
 import { ControlError } from './errors.js';
 
-/** Options of {@link createDispatcher}. */
 export interface DispatcherOptions extends CommandAuthor {
   /**
-   * Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`:
-   * never. Default: 10,000.
+   * How long to wait for an ack before reporting `timeout`, in milliseconds, or `Infinity`.
+   * @defaultValue 10_000
    */
   readonly ackWindowMs?: number;
 }
 
 /** A {@link CommandRequest} with expectations about the ack. */
 export interface SendRequest extends CommandRequest {
-  /**
-   * `source` of the target, if known. Acks from others are reported as misrouted (AEP-0004 §4.5).
-   */
+  /** The target's `source`, if known. Other acks are reported as misrouted (AEP-0004 §4.5). */
   readonly target?: string;
-  /** The target's ack window in milliseconds; see `parseAckWindow`. Default: the dispatcher's. */
+  /**
+   * The target's ack window in milliseconds: see `parseAckWindow`.
+   * @defaultValue the dispatcher's `ackWindowMs`
+   */
   readonly ackWindowMs?: number;
 }
 
@@ -54,10 +52,7 @@ export interface SentCommand {
 
 /** What an Event means for one of this dispatcher's commands. */
 export type Observation =
-  /**
-   * The ack. `late`: it arrived after a timeout or after an earlier copy was refused, and replaces
-   * that result.
-   */
+  /** A `late` ack supersedes an earlier timeout or refusal. */
   | {
       readonly type: 'ack';
       readonly command: string;
@@ -66,9 +61,11 @@ export type Observation =
     }
   /** The same ack again. */
   | { readonly type: 'duplicate'; readonly command: string }
-  /** An ack from another source, or a second one. It is not an answer (AEP-0004 §4.5). */
+  /**
+   * An ack from the wrong source, or a conflicting second one. It doesn't count (AEP-0004 §4.5).
+   */
   | { readonly type: 'misrouted'; readonly command: string }
-  /** An Event with the result of the command. */
+  /** An Event that reports the command's result. */
   | { readonly type: 'outcome'; readonly command: string; readonly via: Link['via'] };
 
 /** An `error` frame as received. */
@@ -82,17 +79,17 @@ interface TrackedCommand {
   readonly wire: WireEvent;
   readonly target: string | undefined;
   readonly windowMs: number;
-  /** Latest outcome. Undefined while the command waits for one. */
+  /** The latest outcome, or undefined while it's pending. */
   state?: CommandOutcome | undefined;
   result: Resolvers<CommandOutcome>;
   cancelTimeout?: () => void;
 }
 
 /**
- * Creates a command dispatcher. It doesn't open a connection, so pass it every Event from the
- * addressed sessions and every `error` frame from yours.
- * @throws RangeError for an invalid `ackWindowMs`.
+ * Creates a command dispatcher. It has no connection of its own, so pass it every Event from the
+ * addressed sessions, and every `error` frame that you receive.
  *
+ * @throws RangeError if `ackWindowMs` is invalid
  * @example
  * const dispatcher = createDispatcher({ source: 'aep://host/agent/desk', agent: 'desk' });
  * const { wire, outcome } = dispatcher.respond(request, { option: 'allow' });
@@ -103,7 +100,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   return new Dispatcher(options);
 }
 
-/** Creates commands and follows their results. */
+/** Creates commands and tracks their outcomes. */
 export class Dispatcher {
   readonly #options: DispatcherOptions;
   readonly #windowMs: number;
@@ -120,8 +117,8 @@ export class Dispatcher {
 
   /**
    * Creates a command. Send its `wire` immediately.
-   * @throws ControlError `not-a-command`, `invalid-command`, `content-above-capture`,
-   *   `too-many-commands` or `closed`.
+   *
+   * @throws {@link ControlError} if it's invalid, too many are pending, or the dispatcher is closed
    */
   command(type: string, request: SendRequest): SentCommand {
     this.#checkOpen();
@@ -143,9 +140,10 @@ export class Dispatcher {
   }
 
   /**
-   * Answers an `attention.requested` Event with `control.attention.respond`. Session, `subject`,
-   * `cause` and target come from the request.
-   * @throws ControlError like `command`.
+   * Answers an `attention.requested` Event with `control.attention.respond`. The session,
+   * `subject`, `cause` and target come from the request.
+   *
+   * @throws {@link ControlError} in the same cases as `command`
    */
   respond(
     request: AepEvent,
@@ -173,9 +171,9 @@ export class Dispatcher {
   }
 
   /**
-   * Returns the same command again: same `id`, same `source`, same bytes, but a new ack window
-   * (AEP-0004 §2.3).
-   * @throws ControlError `unknown-command` or `closed`.
+   * Returns a command again, byte for byte, and restarts its ack window (AEP-0004 §2.3).
+   *
+   * @throws {@link ControlError} if the command is unknown, or the dispatcher is closed
    */
   retry(id: string): SentCommand {
     this.#checkOpen();
@@ -186,8 +184,7 @@ export class Dispatcher {
         'there is no command with this id. Create a new command',
       );
     }
-    // An answered command stays answered. Sending it again only makes the target send the ack
-    // again.
+    // An ack is final. Resending only makes the target repeat it.
     if (hasAck(command.state)) {
       return { id, wire: command.wire, outcome: Promise.resolve(command.state) };
     }
@@ -204,13 +201,13 @@ export class Dispatcher {
   }
 
   /**
-   * Receives an `error` frame. Returns whether it is about a command of this dispatcher. Any code
-   * ends the wait (AEP-0004 §4.2).
+   * Takes an `error` frame, and returns whether it concerns one of this dispatcher's commands. Any
+   * error code settles the command (AEP-0004 §4.2).
    */
   refused(frame: ErrorFrame): boolean {
     const command = this.#commands.get(ownString(frame, 'cause') ?? '');
     if (command === undefined) return false;
-    // An ack of the target is final, whatever happened to a retry.
+    // An ack is final, whatever happens to a retry.
     if (hasAck(command.state) || command.state?.type === 'refused') return true;
 
     const code = ownString(frame, 'code') ?? 'unknown';
@@ -219,15 +216,12 @@ export class Dispatcher {
     return true;
   }
 
-  /**
-   * Returns the result of a command so far, or `undefined` if there is none or the command is
-   * unknown.
-   */
+  /** Returns a command's latest outcome, or `undefined` if it's pending or unknown. */
   outcome(id: string): CommandOutcome | undefined {
     return this.#commands.get(id)?.state;
   }
 
-  /** Times out all pending commands with `timeout`, and stops accepting new ones. */
+  /** Settles all pending commands with `timeout`, and stops accepting new ones. */
   close(): void {
     this.#closed = true;
     for (const command of this.#commands.values()) {
@@ -255,8 +249,7 @@ export class Dispatcher {
   #settle(command: TrackedCommand, outcome: CommandOutcome): void {
     command.cancelTimeout?.();
     command.state = outcome;
-    // After a timeout the promise is settled already. A late ack then shows only in `outcome` and
-    // `observe`.
+    // This is a no-op after a timeout, so a late ack only shows in `outcome` and `observe`.
     command.result.resolve(outcome);
   }
 
@@ -277,8 +270,7 @@ export class Dispatcher {
     }
     const outcome = toOutcome(ack);
     this.#settle(command, outcome);
-    // After the checks above, so that an Event caused by a misrouted ack does not count as the
-    // outcome of the command.
+    // Only correlate valid acks, so that the effects of a misrouted one don't count as the outcome.
     this.#correlation.push(ack);
     return { type: 'ack', command: id, outcome, late: before !== undefined };
   }

@@ -1,17 +1,14 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Code of a {@link ControlError}.
- *
  * - `not-a-command`: the type is neither a core command nor `x.{vendor}.control.{verb}` (AEP-0004
  *   §2).
  * - `invalid-command`: a required member is missing or invalid (AEP-0004 §5).
  * - `content-above-capture`: the command contains text, but its `capture` is below `redacted`, or
- *   is `redacted` without the option `redact` (AEP-0004 §5).
- * - `unknown-command`: `retry` found no command with this id. A dispatcher drops old commands that
- * have
- *   an outcome, to make room for new ones.
- * - `too-many-commands`: too many commands wait for their ack.
+ *   is `redacted` without the `redact` option (AEP-0004 §5).
+ * - `unknown-command`: `retry` found no command with this id. Old settled commands are evicted to
+ *   make room for new ones.
+ * - `too-many-commands`: too many commands are awaiting an ack.
  * - `closed`: the dispatcher was closed.
  */
 export type ControlErrorCode =

@@ -1,5 +1,3 @@
-// The target is the agent that receives a command. It answers with an ack: `control.accepted`, or
-// `control.rejected`, which is called a nack.
 import {
   type AepEvent,
   type Capture,
@@ -14,18 +12,13 @@ import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@ae
 import type { RejectReason } from './acks.js';
 import { checkCommand } from './command.js';
 
-/** Maximum number of remembered decisions. */
 export const MAX_DECISIONS = 10_000;
-/** Maximum length of their keys and acks, in UTF-16 units. */
+/** Maximum combined length of the remembered keys and acks, in UTF-16 code units. */
 export const MAX_DECISION_LENGTH: number = 16 * 1024 * 1024;
-/** Maximum number of pending decisions. */
 export const MAX_PENDING = 100;
-/** Minimum time for which a decision is remembered, in ack windows. */
+/** Decisions are remembered for at least this many ack windows. */
 const KEPT_WINDOWS = 6;
-/**
- * Share of the ack window that a decision may take. The rest is time for the ack to reach the
- * sender.
- */
+/** The fraction of the ack window available for deciding. The rest is for delivering the ack. */
 const DECISION_SHARE = 0.8;
 
 /** A target's decision on a command (AEP-0004 §3). */
@@ -54,18 +47,18 @@ export interface Rejection {
   readonly detail?: string;
 }
 
-/** Content of an ack. The target adds `id`, `time`, `source`, `agent` and the position. */
+/** A partial ack. The target adds `id`, `time`, `source`, `agent` and the position. */
 export interface AckDraft {
   readonly type: 'control.accepted' | 'control.rejected';
   readonly session: string;
-  /** `id` of the command. */
+  /** The command's `id`. */
   readonly cause: string;
-  /** Default: `metadata`. */
+  /** @defaultValue 'metadata' */
   readonly capture?: Capture;
   readonly data?: { readonly reason: RejectReason; readonly detail?: string };
 }
 
-/** Result of {@link Inbox.receive}. */
+/** What the inbox did with a command. */
 export type Received =
   /** The target decided immediately, and the ack was sent. */
   | 'decided'
@@ -75,50 +68,49 @@ export type Received =
   | 'duplicate'
   /** The session belongs to another target, so there is no position for an ack (AEP-0004 §3). */
   | 'not-owned'
-  /** The Event is not a command. */
   | 'not-a-command'
   /**
-   * Too many decisions are remembered. The command gets no ack. If an older decision were dropped
-   * to make room, its command could run twice.
+   * The inbox is full, so there's no ack. Evicting a recent decision could run its command twice.
    */
   | 'overloaded'
-  /** The inbox is closed. */
   | 'closed';
 
-/** An error that has no caller to be thrown to. */
+/** An exception from one of the inbox's callbacks. */
 export interface InboxIncident {
   readonly type: 'decide-failed' | 'ack-failed' | 'emit-failed' | 'execute-failed';
-  /** `id` of the command. */
+  /** The command's `id`. */
   readonly command: string;
   readonly error: unknown;
 }
 
-/** Options of {@link createInbox}. */
 export interface InboxOptions {
-  /**
-   * Accepted command types. Other commands get a nack with the reason `unsupported` (AEP-0004
-   * §4.2).
-   */
+  /** The command types to accept. Others are rejected as `unsupported` (AEP-0004 §4.2). */
   readonly accepts: readonly string[];
-  /** Deadline for an ack, in milliseconds. Default: 10,000. */
+  /**
+   * The deadline for an ack, in milliseconds.
+   * @defaultValue 10_000
+   */
   readonly ackWindowMs?: number;
   /** Returns whether a session belongs to this target. */
   readonly owns: (session: string) => boolean;
   /**
-   * Returns whether the sender may send this command. If not, it gets a nack with the reason
-   * `unauthorized`. Default: every sender may.
+   * Return false to reject a command as `unauthorized`.
+   * @defaultValue allows every sender
    */
   readonly authorize?: (command: AepEvent) => boolean;
   /**
-   * Decides on a command. It must have no side effects, because if it takes longer than four fifths
-   * of the window, the sender gets a nack with the reason `busy`, and the decision is ignored.
+   * Decides on a command. It must have no side effects: if it takes more than 80% of the ack
+   * window, its result is ignored and the command is rejected as `busy`.
    */
   readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
-  /** Creates the Event of an ack, with the next position of its session. */
+  /** Turns a draft into an Event at its session's next position. */
   readonly createAck: (draft: AckDraft) => WireEvent;
   /** Sends an ack unchanged. If a command arrives again, this is called again with the same ack. */
   readonly emit: (ack: WireEvent) => void | Promise<void>;
-  /** Maximum capture level of acks. Default `metadata`. */
+  /**
+   * The highest capture level for acks.
+   * @defaultValue 'metadata'
+   */
   readonly capture?: Capture;
   /** Removes secrets from a `detail`. Without it, no `detail` is sent at `redacted`. */
   readonly redact?: (text: string) => string;
@@ -126,23 +118,22 @@ export interface InboxOptions {
   readonly onIncident?: (incident: InboxIncident) => void;
 }
 
-/** A decision of the target or of the inbox itself. */
+/** Only the inbox itself can reject a command as `unsupported`. */
 type AnyDecision =
   | Decision
   | { readonly type: 'rejected'; readonly reason: 'unsupported'; readonly detail?: undefined };
 
 const BUSY: Rejection = { type: 'rejected', reason: 'busy' };
 
-/** An ack, and its time on the scale of `performance.now`. */
+/** `at` is on the `performance.now()` clock. */
 type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
 
 /**
- * Creates the inbox of a target (AEP-0004 §3). There is one decision per `(source, id)`, with one
- * ack. Later copies of the command get the same ack again, byte for byte.
+ * Creates an inbox for an agent that receives commands (AEP-0004 §3). Each `(source, id)` gets one
+ * decision and one ack, and duplicates get that ack again, byte for byte.
  *
- * @throws RangeError for an invalid `ackWindowMs`; TypeError if `accepts` contains other types than
- *   commands.
- *
+ * @throws RangeError if `ackWindowMs` is invalid
+ * @throws TypeError if `accepts` contains anything but command types
  * @example
  * const inbox = createInbox({
  *   accepts: ['control.cancel'],
@@ -156,9 +147,9 @@ export function createInbox(options: InboxOptions): Inbox {
   return new Inbox(options);
 }
 
-/** Receives the commands of a target. */
+/** Deduplicates, acknowledges and executes a target's commands. */
 export class Inbox {
-  /** `capabilities.control` for the `hello` of the target. */
+  /** The `capabilities.control` to declare in the target's `hello`. */
   readonly control: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
   readonly #options: InboxOptions;
   readonly #entries: BoundedMap<Entry>;
@@ -205,8 +196,8 @@ export class Inbox {
   }
 
   /**
-   * Drops the decision about a command. Call it if the ack could not be stored, and so never
-   * reached anyone. The next copy of the command counts as new. A pending decision stays.
+   * Forgets a completed decision, so that the command's next copy counts as new. Call it if the ack
+   * couldn't be stored, and so never reached anyone.
    */
   forget({ event }: WireEvent): void {
     const key = dedupeKey(event);
@@ -219,10 +210,7 @@ export class Inbox {
     for (const cancelTimeout of this.#pending) cancelTimeout();
   }
 
-  /**
-   * Calls a function of the target. If it throws or rejects, that is an incident. Returns
-   * `undefined` if it throws.
-   */
+  /** Runs a user callback, reporting any failure as an incident. Returns undefined if it throws. */
   #attempt<T>(type: InboxIncident['type'], { id }: AepEvent, call: () => T): T | undefined {
     const report = (error: unknown): void =>
       this.#options.onIncident?.({ type, command: id, error });
@@ -240,21 +228,19 @@ export class Inbox {
     void this.#attempt('emit-failed', command, () => this.#options.emit(ack));
   }
 
-  /** The target can still take an acceptance back. If that check throws, the ack says `busy`. */
+  /** Gives the target a last chance to withdraw its acceptance. An exception counts as `busy`. */
   #confirm(command: AepEvent, decision: AnyDecision): AnyDecision {
     if (decision.type !== 'accepted') return decision;
     return this.#attempt('decide-failed', command, () => decision.confirm?.() ?? decision) ?? BUSY;
   }
 
-  /** Ends a decision with its ack. */
   #settle(key: string, command: AepEvent, made: AnyDecision): void {
     const decision = this.#confirm(command, made);
     const ack = this.#attempt('ack-failed', command, () =>
       this.#options.createAck(this.#draftAck(command, decision)),
     );
     if (ack === undefined) {
-      // Without an ack there is no decision. Nothing is executed, and the next copy of the command
-      // gets a new one.
+      // Without an ack, nothing is executed, and a retry is decided afresh.
       this.#entries.delete(key);
       return;
     }
@@ -275,7 +261,7 @@ export class Inbox {
     };
     if (capture === 'none') return { ...draft, capture };
     if (decision.type === 'accepted') return draft;
-    // Callers without TypeScript may leave the reason out.
+    // JavaScript callers may omit the reason.
     const { reason = 'refused' } = decision as { readonly reason?: RejectReason };
     const detail = this.#detailAt(capture, decision.detail);
     if (detail === undefined) return { ...draft, data: { reason } };
@@ -289,7 +275,7 @@ export class Inbox {
     return capture === 'full' ? detail : redact?.(detail);
   }
 
-  /** Returns the decision if `decide` need not be called. */
+  /** Returns a rejection for commands that shouldn't reach `decide`. */
   #precheck(command: AepEvent): AnyDecision | undefined {
     if (!this.control.accepts.includes(command.type)) {
       return { type: 'rejected', reason: 'unsupported' };
@@ -325,10 +311,7 @@ export class Inbox {
   }
 }
 
-/**
- * Whether a type can be a command for this target. Includes verbs that AEP 0.1 does not define,
- * which get a nack (AEP-0004 §7).
- */
+/** Includes verbs that AEP 0.1 doesn't define, since those must be rejected too (AEP-0004 §7). */
 function isControl(type: string): boolean {
   return isCommand(type) || (type.startsWith('control.') && !isAck(type));
 }

@@ -1,4 +1,4 @@
-// Entry `@aepkit/client/control`: create, check and answer commands, without any connection.
+// `@aepkit/client/control`: create, check and answer commands, independent of any transport.
 export { checkAnswer } from './check-answer.js';
 export { createCorrelation } from './correlation.js';
 export { ControlError } from './errors.js';

@@ -10,7 +10,7 @@ import { canonicalJson, captureRank } from '@aepkit/envelope/internal';
 import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, own, ownString } from '@aepkit/utils';
 
-/** Types of the Events that open and close requests. */
+/** The Event types that open and close requests. */
 export const REQUEST_TYPES: readonly string[] = [
   'attention.requested',
   'attention.answered',
@@ -44,7 +44,7 @@ export class OpenRequests {
   push(wire: WireEvent): void {
     const { event } = wire;
     if (event.type === 'attention.requested') {
-      // `idle_prompt` only says that the agent waits for the next prompt.
+      // `idle_prompt` only means that the agent is waiting for its next prompt.
       if (event.subject !== 'idle_prompt') this.#add(wire);
     } else if (event.type === 'session.ended') {
       this.#endSession(event);
@@ -152,10 +152,7 @@ export function isAnswerable(event: AepEvent): boolean | undefined {
 /** Type of the command that answers a request. */
 export const RESPOND = 'control.attention.respond';
 
-/**
- * Returns whether an Event is a request that a command may answer. At the level `none` there is no
- * data to go on.
- */
+/** Whether an Event is a request that a command may answer. Without `data`, assumes that it may. */
 export function acceptsRespond({ event: { type, data } }: WireEvent): boolean {
   return (
     type === 'attention.requested' &&

@@ -19,15 +19,20 @@ import { routeUrl } from '../route-url.js';
 
 const WELL_KNOWN = '/.well-known/aep';
 
-/** Default limits of {@link discover}. */
 const LIMITS = {
-  /** Time for the document, in milliseconds. Default: 10 s. */
+  /**
+   * Timeout for fetching the document, in milliseconds.
+   * @defaultValue 10_000
+   */
   requestTimeoutMs: 10_000,
-  /** Maximum size of the document in bytes. Default: 1 MiB. */
+  /**
+   * Maximum document size in bytes.
+   * @defaultValue 1 MiB
+   */
   maxMessageBytes: 1_048_576,
 };
 
-/** Content of a discovery document (AEP-0003 §3.4). */
+/** A parsed discovery document (AEP-0003 §3.4). */
 export interface Discovery {
   /** URL of the document, after redirects. */
   readonly url: string;
@@ -44,22 +49,22 @@ export interface Discovery {
   readonly document: JsonObject;
 }
 
-/** Options of {@link discover}. `Infinity` means no limit. */
+/** Set a limit to `Infinity` to disable it. */
 export interface DiscoverOptions
   extends Pick<ClientOptions, 'token' | 'headers'>, Partial<Readonly<typeof LIMITS>> {
-  /** Default: the global `fetch`. */
+  /** @defaultValue the global `fetch` */
   readonly fetch?: FetchLike;
   /** Makes the call fail with `aborted`. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Reads the discovery document of the endpoint at a base URL (AEP-0003 §3.4). You can also pass
- * the URL of a `/.well-known/aep`. Unknown members are ignored.
+ * Fetches an endpoint's discovery document (AEP-0003 §3.4), given its base URL or the URL of its
+ * `/.well-known/aep`. Unknown members are ignored.
  *
- * Throws {@link ClientError}: `network`, `unauthorized`, `unavailable`, `not-found`,
- * `invalid-document` or `aborted`. Throws TypeError for an invalid URL or token.
- *
+ * @throws {@link ClientError} if there's no valid document: `network`, `unauthorized`,
+ * `unavailable`, `not-found`, `invalid-document` or `aborted`
+ * @throws TypeError if the URL or token is invalid
  * @example
  * ```ts
  * const { endpoints } = await discover('http://127.0.0.1:8787');
@@ -157,8 +162,8 @@ function resolve(
 }
 
 /**
- * An endpoint behind a proxy may not know its path prefix. That shows if it calls itself `/events`
- * although the document came from a longer path (O-30).
+ * Adds a proxy's path prefix if the endpoint is unaware of it, which shows when it advertises
+ * `/events` in a document that came from a longer path (O-30).
  */
 function withPrefix(reference: string, { events }: JsonObject, url: string): string {
   const { pathname } = new URL(url);

@@ -6,7 +6,7 @@ import { HttpUploader, type UploadOptions } from './http-uploader.js';
 import { SseSubscription } from './sse-subscription.js';
 import type { SseLimits } from './stream-request.js';
 
-/** Options of {@link connect}. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export type HttpClientOptions = ClientOptions & UploadOptions & SseLimits;
 
 /** A client that sends by POST (AEP-0003 §3.2), and reads Server-Sent Events (§3.3). */
@@ -28,8 +28,10 @@ export class HttpClient extends RequestClient<SseSubscription> {
 }
 
 /**
- * Creates a client for the endpoint at a base URL. It needs only `fetch`. To send commands, use the
- * WebSocket client. Throws `RangeError` or `TypeError` for an invalid URL or option.
+ * Creates a client for the endpoint at a base URL. It only needs `fetch`. To send commands, use the
+ * WebSocket client.
+ *
+ * @throws RangeError or TypeError if the URL or an option is invalid
  * @example
  * const client = connect('http://127.0.0.1:8787');
  * for await (const event of client.subscribe({ from: 'all', live: false })) {

@@ -6,16 +6,15 @@ import { ClientError } from '../errors.js';
 import { requestHeaders } from '../request-headers.js';
 import { routeUrl } from '../route-url.js';
 
-/** The URL and headers of a request. */
 export interface HttpTarget {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Rejects with {@link ClientError} `network`. */
+/** @throws {@link ClientError} `network` if the lookup fails or is aborted */
 export type TargetLookup = (signal: AbortSignal) => Promise<HttpTarget>;
 
-/** Returns the target of a route, or a function that looks it up. Throws TypeError. */
+/** Returns a route's URL and headers, or a function that looks them up. */
 export function httpTarget(
   options: ClientOptions & { readonly url: string | URL | AddressLookup },
   route: 'events' | 'stream',

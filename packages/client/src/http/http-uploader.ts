@@ -8,21 +8,18 @@ import { ClientError } from '../errors.js';
 import { type BatchOptions, BatchUploader, type PostBatch } from '../resume/batch-uploader.js';
 import { type HttpTarget, httpTarget } from './http-target.js';
 
-/** Options for sending over HTTP. */
 export interface UploadOptions extends BatchOptions {
-  /** Default: the global `fetch`. */
+  /** @defaultValue the global `fetch` */
   readonly fetch?: FetchLike;
 }
 
-/** Options of {@link HttpUploader}. `url` is the base URL. */
+/** `url` is the endpoint's base URL. */
 export type HttpUploaderOptions = UploadOptions &
   ClientOptions & { readonly url: string | URL | AddressLookup };
 
 /** Sends Events by POST (AEP-0003 §3.2). */
 export class HttpUploader extends BatchUploader {
-  /**
-   * Throws RangeError or TypeError for invalid options. The message never contains URL or token.
-   */
+  /** @throws RangeError or TypeError if an option is invalid, without quoting the URL or token */
   constructor(options: HttpUploaderOptions) {
     super(options, createPost(options));
   }

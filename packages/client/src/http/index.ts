@@ -1,4 +1,4 @@
-// Entry `@aepkit/client/http`: the client over POST and Server-Sent Events.
+// `@aepkit/client/http`: the client for POST and Server-Sent Events.
 export { ClientError } from '../errors.js';
 export { discover } from './discover.js';
 export { connect } from './http-client.js';

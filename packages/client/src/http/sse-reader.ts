@@ -3,12 +3,11 @@ import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 type Damage = 'invalid-utf8' | 'too-large';
 
-/** Callbacks for the parts of an event stream. */
 interface SseCallbacks {
   onComment(text: string): void;
   onRetry(ms: number): void;
   onMessage(data: string): void;
-  /** The data of a message was cut or changed, so it must not be used. */
+  /** Called instead of `onMessage` if the data is truncated or corrupt. */
   onDamage(code: Damage): void;
 }
 
@@ -16,9 +15,9 @@ const CR = 13;
 const LF = 10;
 
 /**
- * Returns a function that parses the bytes of one response, cut anywhere (HTML §9.2.6). A `data`
- * line that is too long or not UTF-8 is reported to `onDamage`. If only the sum of the lines of a
- * message is too large, the function throws `RangeError`.
+ * Creates an incremental parser for one SSE response (HTML §9.2.6). A `data` line that's too long
+ * or isn't UTF-8 is reported to `onDamage`, and the parser throws a RangeError if a multiline
+ * message grows too large.
  */
 export function sseReader(
   maxMessageBytes: number,
@@ -53,7 +52,7 @@ export function sseReader(
     const end = chunk.lastIndexOf(LF) + 1;
     // The first line may have begun in an earlier chunk.
     readLines(chunk.subarray(0, start));
-    // Usually the complete lines of a chunk are valid and short. Decoding them together is faster.
+    // Fast path: complete lines are usually valid and short, so decode them all at once.
     const text =
       end - start > maxMessageBytes
         ? undefined
@@ -63,7 +62,7 @@ export function sseReader(
   };
 }
 
-/** Joins lines to messages. It ignores `event` and `id`, because each Event has both. */
+/** Assembles lines into messages. `event` and `id` are ignored, since the Event repeats both. */
 class MessageParser {
   /** Set if a `data` line of the current message is lost. */
   damage: Damage | undefined;

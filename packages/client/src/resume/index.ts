@@ -1,4 +1,4 @@
-// Entry `@aepkit/client/resume`: the parts for a client of another transport.
+// `@aepkit/client/resume`: building blocks for clients of other transports.
 export { describeNetworkError } from '../diagnosis.js';
 export { ClientError, closedError, rejectionError } from '../errors.js';
 export { BatchUploader } from './batch-uploader.js';

@@ -49,7 +49,7 @@ export interface Rejected {
   readonly type: 'rejected';
   readonly code: string;
   readonly detail: string;
-  /** HTTP status of the response, if there was one. */
+  /** The HTTP status, if there was a response. */
   readonly status?: number;
 }
 
@@ -61,14 +61,14 @@ export interface Closed<Reason extends string = string> {
   readonly type: 'closed';
   readonly reason: Reason;
   readonly detail?: string;
-  /** HTTP status of the response, if there was one. */
+  /** The HTTP status, if there was a response. */
   readonly status?: number;
-  /** Close code of a WebSocket. */
+  /** The WebSocket close code. */
   readonly code?: number;
   readonly retryInMs?: number;
 }
 
-/** An item of a subscription. `Reason` lists why connections of the transport end. */
+/** What a subscription's `items()` yields. `Reason` is the transport's set of close reasons. */
 export type ResumeItem<Reason extends string = string> =
   | Closed<Reason>
   | Rejected
@@ -85,7 +85,6 @@ export type ResumeItem<Reason extends string = string> =
 /** What happens to a subscription besides its Events. */
 export type SubscriptionStatus = Exclude<ResumeItem, EventItem | Rejected>;
 
-/** Returns the item for an Event that is delivered to the user of the client. */
 export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): EventItem {
   const position = positionOf(wire.event);
   const replaces = verdict === 'replaces';
@@ -96,10 +95,7 @@ export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'
   return verdict === 'redelivered' ? { ...item, redelivered: true } : item;
 }
 
-/**
- * Returns the items for a gap marker of the endpoint (AEP-0003 §5): the marker itself, then the
- * gap. `asked` are the positions of the request.
- */
+/** Expands a gap marker (AEP-0003 §5) into two items. `asked` holds the requested positions. */
 export function exhaustedItems(
   { session, epoch, seq }: Position,
   asked: readonly Position[],

@@ -13,36 +13,37 @@ import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { ResumeMode } from './resume-plan.js';
 
-/** The last position in one session of one source, as a store saves it. */
+/** The last position reached in a `(source, session)`. */
 export interface SavedPosition extends Position {
   readonly source: string;
 }
 
-/** Default limits of {@link Memory}. */
 export const MEMORY_LIMITS = {
   /**
-   * Number of remembered `(source, id)` pairs. The limit applies separately to Events with and
-   * without a position. Default: 50,000.
+   * How many `(source, id)` pairs to remember for deduplication. Applies separately to Events with
+   * and without a position.
+   * @defaultValue 50_000
    */
   maxSeen: 50_000,
-  /** Number of `(source, session)` pairs with a remembered position. Default: 10,000. */
+  /**
+   * How many `(source, session)` pairs to track positions for.
+   * @defaultValue 10_000
+   */
   maxSessions: 10_000,
 };
 
-/** Options of {@link Memory}. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export type MemoryOptions = Partial<Readonly<typeof MEMORY_LIMITS>>;
 
 /**
- * Result of {@link Memory.judge} for an Event.
- *
- * - `new`: was not received before.
- * - `replaces`: was received before, with less content.
- * - `redelivered`: was received before, and its emitter has sent it again.
- * - `duplicate`: was received before, and is probably part of the replay of this connection.
+ * - `new`: not seen before.
+ * - `replaces`: seen before, but with less content.
+ * - `redelivered`: seen before, and resent by its emitter.
+ * - `duplicate`: seen before, and probably repeated by this connection's replay.
  */
 export type Verdict = 'new' | 'replaces' | 'redelivered' | 'duplicate';
 
-/** Events of one session that were missing from a full replay. */
+/** A range of a session's Events that was missing from a full replay. */
 export interface Missing {
   readonly source: string;
   readonly session: string;
@@ -50,37 +51,26 @@ export interface Missing {
   readonly earliest: SeqPosition;
 }
 
-/** Progress of one session of one source. */
 interface SessionProgress {
   readonly source: string;
   readonly session: string;
   /** The highest position that was received. */
   high: SeqPosition;
-  /**
-   * The consumer wants only Events from here on, because it started live. Absent if it also asked
-   * for earlier ones.
-   */
+  /** If the consumer started live, where it joined. Earlier Events aren't wanted. */
   low: SeqPosition | undefined;
-  /**
-   * Up to here, ids have been forgotten or were never known. Only the position can show that an
-   * Event is a duplicate.
-   */
+  /** Ids up to here were evicted or never known, so only positions can identify duplicates. */
   forgotten: SeqPosition | undefined;
   /**
-   * How far this connection has come, compared with `resumed`: it has sent `nothing`, only Events
-   * `before` that position, or the Event `at` it. The replay is `over` when an Event after
-   * `resumed` arrives, or an earlier one follows `at`. From then on, an Event before `resumed` is
-   * live.
+   * This connection's progress relative to `resumed`: it has sent `nothing`, only Events `before`
+   * it, or the Event `at` it. The replay is `over` once a later Event arrives, or an earlier one
+   * follows `at`. From then on, even Events before `resumed` are live.
    */
   replay: 'nothing' | 'before' | 'at' | 'over';
   /** `high` at the start of this connection. Absent if the session was new. */
   resumed: SeqPosition | undefined;
 }
 
-/**
- * A received Event, with the rank of its highest capture level, the progress of its session, and
- * its position (`reached`).
- */
+/** `rank` is the highest capture level that it was received at, and `reached` is its position. */
 interface SeenEvent {
   readonly rank: number;
   /** The connection that sent it last. */
@@ -111,20 +101,17 @@ interface SeenEvent {
 export class Memory {
   /** The least recently used session is dropped first. */
   readonly #sessions: BoundedMap<SessionProgress>;
-  // Events without a position have a map of their own, because only their id shows a duplicate.
-  // Events with a position must not evict them.
+  // Events without a position are kept separately, so that others can't evict them: their id is the
+  // only way to deduplicate them.
   readonly #seen: BoundedMap<SeenEvent>;
   readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
   /** Positions from {@link Memory.startAfter}, by session. Their sources are unknown. */
   #given = new Map<string, Position>();
-  /**
-   * The replay that this connection asked for: none (`live`), the Events after given `positions`,
-   * or `all` stored Events.
-   */
+  /** The kind of replay that this connection requested. */
   #resume: ResumeMode = 'live';
   /** Start of this connection's replay, for each session that it named. */
   #asked: ReadonlyMap<string, SeqPosition> = new Map();
-  /** Number of the current connection. */
+  /** Incremented for each connection. */
   #connection = 0;
   #beganLive = false;
   /** Whether the connection is replaying from a cursor, which goes by arrival, not by position. */
@@ -133,10 +120,10 @@ export class Memory {
   #lastKey: string | undefined;
   /** A replay from that cursor repeats Events up to this one. What follows is new, even if late. */
   #repeatsUntil: string | undefined;
-  /** Whether Events were dropped as repeats, and the replay has yet to reach that one. */
+  /** Whether Events were dropped as repeats before the replay reached `#repeatsUntil`. */
   #isInDoubt = false;
 
-  /** Throws `RangeError` for an invalid limit. */
+  /** @throws RangeError if a limit is invalid */
   constructor(options: MemoryOptions = {}) {
     const { maxSeen, maxSessions } = resolveLimits(options, MEMORY_LIMITS);
     this.#seen = new BoundedMap(maxSeen, { onEvict: markForgotten });
@@ -173,7 +160,7 @@ export class Memory {
     return this.#lastKey;
   }
 
-  /** Starts a connection. `resume` and `positions` are those of its request. */
+  /** Call this for each new connection, with the `resume` and `positions` that it requests. */
   connected(resume: ResumeMode, positions: readonly Position[]): void {
     this.#resume = resume;
     this.#isAtCursor = false;
@@ -186,21 +173,21 @@ export class Memory {
     }
   }
 
-  /** The endpoint replays from a cursor instead of the request. */
+  /** Call this when the endpoint confirms that it's replaying from the cursor instead. */
   resumedAtCursor(): void {
     this.#resume = 'live';
     this.#isAtCursor = true;
     this.#repeatsUntil = this.#lastKey;
   }
 
-  /** The endpoint has withdrawn the cursor. If it was replaying from that, `resume` applies now. */
+  /** Call this when the endpoint withdraws the cursor. Its replay falls back to `resume`. */
   lostCursor(resume: ResumeMode, positions: readonly Position[]): void {
     if (this.#isAtCursor) this.connected(resume, positions);
   }
 
   /**
-   * Records a new cursor. Unless it's from the middle of a replay, it ends that replay. Returns
-   * false if the replay lacked the last handled Event, so what passed for repeats may be new.
+   * Records a new cursor, which ends the replay unless it's a checkpoint. Returns false if the
+   * replay never included the last handled Event, so some of the dropped repeats may have been new.
    */
   reachedCursor({ isInReplay }: { readonly isInReplay: boolean }): boolean {
     if (!isInReplay) {
@@ -245,12 +232,12 @@ export class Memory {
     }
 
     const progress = this.#advance(event.source, position);
-    // Copy only the numbers, so that the name of the session is not stored once per Event.
+    // Copy only the numbers, to avoid retaining a session name per Event.
     const reached = { epoch: position.epoch, seq: position.seq };
     seen.set(key, { rank, connection, progress, reached });
   }
 
-  /** Returns the position of each session of each source. */
+  /** Returns the highest position received in each `(source, session)`. */
   positions(): SavedPosition[] {
     return Array.from(this.#sessions.values(), ({ source, session, high }) => ({
       source,
@@ -307,10 +294,7 @@ export class Memory {
     return true;
   }
 
-  /**
-   * Whether an Event with an unknown id, in a replay of everything, was received before or was
-   * never wanted.
-   */
+  /** Whether an unrecognized Event in a full replay was received before, or was never wanted. */
   #isBeforeStart(position: Position, progress: SessionProgress | undefined): boolean {
     if (progress === undefined) {
       const given = this.#given.get(position.session);
@@ -323,7 +307,7 @@ export class Memory {
     return low !== undefined && comparePositions(position, low) < 0;
   }
 
-  /** Whether a known Event cannot come from the replay of this connection. */
+  /** Whether a known Event must be live, because this connection's replay can't include it. */
   #isLive(position: Position | undefined, progress: SessionProgress | undefined): boolean {
     if (this.#isAtCursor) return false;
     if (this.#resume === 'live' || progress?.replay === 'over') return true;
@@ -332,15 +316,12 @@ export class Memory {
     return asked === undefined || comparePositions(position, asked) <= 0;
   }
 
-  /**
-   * Finds missing Events. A replay of everything has no gap markers (AEP-0003 §5), so the client
-   * has to check how far back it reached.
-   */
+  /** A full replay has no gap markers (AEP-0003 §5), so check how far back it reaches. */
   #checkForGap(progress: SessionProgress, position: Position): Missing | undefined {
     const { resumed, replay } = progress;
     if (resumed === undefined || replay === 'over') return undefined;
     const order = comparePositions(position, resumed);
-    // A replay is sorted, so an Event that goes back is live.
+    // Replays are sorted, so an Event that goes backward must be live.
     if (order > 0 || (order < 0 && replay === 'at')) progress.replay = 'over';
     else progress.replay = order === 0 ? 'at' : 'before';
     const startsLate = replay === 'nothing' && order > 0 && !isNextPosition(position, resumed);
@@ -367,7 +348,7 @@ export class Memory {
     return progress;
   }
 
-  /** Moves the position of a session, and makes it the most recently used one. */
+  /** Advances a session's position, and marks it as recently used. */
   #advance(source: string, { session, epoch, seq }: Position): SessionProgress {
     const reached = { epoch, seq };
     const known = this.#sessions.touch(sessionKey({ source, session }));
@@ -385,10 +366,7 @@ function isForgotten(position: Position, progress: SessionProgress | undefined):
   return progress?.forgotten !== undefined && comparePositions(position, progress.forgotten) <= 0;
 }
 
-/**
- * Called when the id of an Event is evicted. From now on, only the position can show that this
- * Event is a duplicate.
- */
+/** Once an Event's id is evicted, its position has to identify duplicates instead. */
 function markForgotten({ progress, reached }: SeenEvent): void {
   if (progress === undefined || reached === undefined) return;
   if (progress.forgotten === undefined || comparePositions(progress.forgotten, reached) < 0) {

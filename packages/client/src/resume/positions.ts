@@ -11,21 +11,18 @@ import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 import { ClientError } from '../errors.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
 
-/**
- * Storage for positions across restarts. There is one record per `(source, session)`. A later one
- * replaces it.
- */
+/** Persists positions across restarts. Keep only the latest record per `(source, session)`. */
 export interface PositionStore {
   /** Called once, at the start of a subscription. */
   load(): Promise<readonly SavedPosition[]> | readonly SavedPosition[];
   /** Called with the positions that have changed since the last call. Calls never overlap. */
   save(changed: readonly SavedPosition[]): Promise<void> | void;
   /**
-   * Returns the last cursor that `saveCursor` got. With these two, a restart gets exactly what it
-   * has missed, including new sessions. A cursor is only good for the filter that it came with.
+   * Returns the last saved cursor. With this and `saveCursor`, a restart receives exactly what it
+   * missed, including new sessions. A cursor is only valid for the filter that it came with.
    */
   loadCursor?(): Promise<string | undefined> | string | undefined;
-  /** Called with an opaque text as Events are processed, and never during `save`. */
+  /** Called with an opaque string as Events are processed, but never during `save`. */
   saveCursor?(cursor: string): Promise<void> | void;
 }
 
@@ -33,14 +30,14 @@ export interface PositionStore {
 export interface Bookmark {
   /** Empty if there is none. */
   readonly cursor: string;
-  /** Cursors come only now and then. This names the last Event that was processed since. */
+  /** The last Event processed since the cursor, as cursors only arrive periodically. */
   readonly lastKey?: string | undefined;
 }
 
 /**
- * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of
- * received Events. Only processed ones are saved, so that queued Events are sent again after a
- * restart. Above `maxSessions`, the session that changed longest ago is dropped.
+ * Tracks and saves the positions of processed Events, whereas `Memory` tracks received ones. That
+ * way, Events still in the queue are redelivered after a restart. Beyond `maxSessions`, the least
+ * recently updated session is evicted.
  */
 export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
@@ -49,7 +46,7 @@ export class ProcessedPositions {
   bookmark: Bookmark = { cursor: '' };
   #unsavedCursor: string | undefined;
   #saving: Promise<void> | undefined;
-  /** The error of the store. After it, nothing more is saved. */
+  /** Once the store has failed, nothing more is saved. */
   #failure: Error | undefined;
 
   constructor(options: MemoryOptions & { readonly positions?: PositionStore }) {
@@ -63,7 +60,7 @@ export class ProcessedPositions {
   /** Returns the positions that an earlier subscription saved, and continues from them. */
   async load(): Promise<readonly SavedPosition[]> {
     try {
-      // The store may be empty, or contain data of another program.
+      // The store may be empty, or hold another program's data.
       const saved: unknown = (await this.#store?.load()) ?? [];
       if (!Array.isArray(saved) || !saved.every(isSaved)) {
         throw new TypeError('load must return a list of saved positions');
@@ -80,10 +77,7 @@ export class ProcessedPositions {
     }
   }
 
-  /**
-   * Records that the Event was processed, and starts to save its position. Throws if an earlier one
-   * could not be saved.
-   */
+  /** Saves an Event's position in the background. Throws if an earlier save failed. */
   processed({ event }: WireEvent, { isRepeat = false }: { isRepeat?: boolean } = {}): void {
     if (this.#failure !== undefined) throw this.#failure;
     const { cursor } = this.bookmark;
@@ -103,7 +97,7 @@ export class ProcessedPositions {
     if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
   }
 
-  /** Starts to save a bookmark. All Events before it have been processed. */
+  /** Saves a bookmark in the background. All earlier Events must have been processed. */
   reached({ cursor, lastKey }: Bookmark): void {
     if (this.#store === undefined || this.#failure !== undefined) return;
     this.bookmark = { cursor, lastKey };
@@ -111,7 +105,6 @@ export class ProcessedPositions {
     this.#saving ??= this.#save(this.#store);
   }
 
-  /** Returns all positions. */
   list(): SavedPosition[] {
     return [...this.#positions.values()];
   }
@@ -122,7 +115,7 @@ export class ProcessedPositions {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** Makes one call at a time. Changes during a call are part of the next one. */
+  /** Saves serially, batching any changes made in the meantime. */
   async #save(store: PositionStore): Promise<void> {
     // Wait for all changes of this tick. This also lets the caller assign `#saving` first, even if
     // `store.save` throws immediately and the last line clears it.

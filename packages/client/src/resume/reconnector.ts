@@ -1,29 +1,27 @@
 import { after, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
-/** Default delays of a {@link Reconnector}. */
 const BACKOFF = {
   /**
-   * Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 500
-   * ms.
+   * The initial backoff in milliseconds. It doubles with each attempt, and jitter can shorten it.
+   * @defaultValue 500
    */
   minBackoffMs: 500,
-  /** Maximum delay before an attempt, in milliseconds. Default: 30 s. */
+  /**
+   * The maximum backoff in milliseconds.
+   * @defaultValue 30_000
+   */
   maxBackoffMs: 30_000,
 };
 
-/** After an attempt that lasted this long, the delay starts over, even if nothing arrived. */
+/** A connection that lasts this long resets the backoff, even if nothing arrived. */
 const STABLE_MS = 30_000;
 
-/** Options of a {@link Reconnector}. */
 export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
 
 /** Reconnects with exponential backoff, which resets once a connection has proved useful. */
 export class Reconnector {
-  /**
-   * The `retry` field of an event stream, in milliseconds. It raises `minBackoffMs` for all later
-   * attempts.
-   */
+  /** The SSE `retry` field, which raises `minBackoffMs` for all later attempts. */
   retryMs = 0;
   readonly #options: Required<ReconnectOptions>;
   readonly #connect: () => void;
@@ -32,7 +30,7 @@ export class Reconnector {
   #attemptStartedAt = performance.now();
   #cancel: (() => void) | undefined;
 
-  /** Throws `RangeError` for invalid options. */
+  /** @throws RangeError if an option is invalid */
   constructor(options: ReconnectOptions, connect: () => void, timers: Timers = systemTimers) {
     this.#timers = timers;
     this.#options = resolveLimits(options, BACKOFF);
@@ -43,8 +41,7 @@ export class Reconnector {
   }
 
   /**
-   * Call this if a connection was useful, for example if it delivered an Event. This resets the
-   * backoff.
+   * Resets the backoff. Call it once a connection proves useful, such as by delivering an Event.
    */
   reset(): void {
     this.#failures = 0;
@@ -65,7 +62,7 @@ export class Reconnector {
     return delayMs;
   }
 
-  /** Cancels the planned attempt. */
+  /** Cancels the scheduled attempt. */
   cancel(): void {
     this.#cancel?.();
   }

@@ -17,9 +17,11 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   }
 
   /**
-   * Subscribes to Events, on a dedicated stream. Throws {@link ClientError} `closed`, or
-   * `RangeError` or `TypeError` for invalid options. A filter on `type` narrows the Events to
+   * Subscribes to Events on a dedicated stream. A filter on `type` narrows the Events to
    * {@link EventOf} that type.
+   *
+   * @throws {@link ClientError} `closed` if the client has been closed
+   * @throws RangeError or TypeError if an option is invalid
    */
   subscribe<const Type extends string>(
     options: StreamOptions & TypeFilter<Type>,
@@ -34,8 +36,8 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
    * Sends Events in call order, and resolves once all are stored. It retries with the same bytes
    * after a 408, 429, 5xx or no response. Large batches are split.
    *
-   * Rejects with {@link ClientError}. Its `accepted` is the number of Events that were accepted
-   * before the error. Rejects with `EnvelopeError` for an invalid Event, and sends nothing.
+   * @throws {@link ClientError} if sending fails. Its `accepted` says how many Events got through
+   * @throws EnvelopeError if an Event is invalid, in which case nothing is sent
    */
   async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
     try {

@@ -1,49 +1,43 @@
 import type { Position } from '@aepkit/envelope';
 import { ignoreErrors, own } from '@aepkit/utils';
 
-/** How a request asks for missed Events. `live`: not at all. */
+/** How a request asks for missed Events. `live` doesn't ask for any. */
 export type ResumeMode = 'live' | 'positions' | 'all';
 
-/** One possible request. */
+/** One way to resume a subscription. */
 export interface ResumeRequest {
   readonly resume: ResumeMode;
   /** Positions in the request. Empty unless `resume` is `positions`. */
   readonly positions: readonly Position[];
-  /**
-   * The request does not name all sessions, so Events may be missing. Report a `gap` with the
-   * reason `not-listed`.
-   */
+  /** Whether some sessions are left out, in which case you should report a `not-listed` gap. */
   readonly unlisted: boolean;
 }
 
-/** Options of {@link resumePlan}. */
 export interface ResumeOptions {
   /** Whether Events were received or saved before. */
   readonly resuming: boolean;
   /** Where to resume, latest session first. Pass `memory.resumePositions()`. */
   readonly positions: readonly Position[];
-  /**
-   * Where to start if there is nothing to resume: everything, or after these positions. Default:
-   * live.
-   */
+  /** Where to start if there's nothing to resume. If omitted, starts live. */
   readonly from?: 'all' | readonly Position[] | undefined;
-  /** The only sessions that are wanted. Default: all. */
+  /** If set, only these sessions are wanted. */
   readonly sessions?: ReadonlySet<string> | undefined;
   /**
-   * How to resume if positions are not exact. With `positions`, the plan never falls back to `all`.
-   * Default `all`.
+   * How to resume if positions aren't exact. With `positions`, the plan never falls back to `all`.
+   * @defaultValue 'all'
    */
   readonly prefer?: 'all' | 'positions';
   /**
-   * `false` if the endpoint rejects `all`, or if it would send unwanted sessions. Default `true`.
+   * Set to `false` if the endpoint rejects `all`, or if that would send unwanted sessions.
+   * @defaultValue true
    */
   readonly all?: boolean;
   /**
-   * `false` if only the replay is wanted. Then the client cannot fall back to a request without a
-   * replay. Default `true`.
+   * Set to `false` if only the replay is wanted, which rules out a live-only fallback.
+   * @defaultValue true
    */
   readonly live?: boolean;
-  /** Returns how many of these positions fit into one request, from the first. Default: all. */
+  /** Returns how many of the leading positions fit into one request, if there's a limit. */
   readonly fit?: (positions: readonly Position[]) => number;
 }
 
@@ -90,7 +84,7 @@ function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOpt
   // A saved position also has a source, which must not be sent.
   const bare = ({ session, epoch, seq }: Position): Position => ({ session, epoch, seq });
   if (!resuming) {
-    // For an endpoint without `all`. No position lies before 0:0, so the Event there is missed.
+    // A fallback for endpoints without `all`. No position precedes 0:0, so that Event is missed.
     const starts = Array.from(sessions ?? [], (session) => ({ session, epoch: 0, seq: 0 }));
     return from === 'all'
       ? { positions: starts, isComplete: false }
@@ -102,10 +96,7 @@ function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOpt
   return { positions: known, isComplete: known.length === sessions.size };
 }
 
-/**
- * Returns the sessions that an attr-match filter names (AEP-0003 §6). Undefined if others can
- * match, too.
- */
+/** Returns the sessions that an attr-match filter is limited to, if any (AEP-0003 §6). */
 export function namedSessions(
   filter: object | string | undefined,
 ): ReadonlySet<string> | undefined {
@@ -113,6 +104,6 @@ export function namedSessions(
     typeof filter === 'string' ? ignoreErrors((): unknown => JSON.parse(filter)) : filter;
   const named: unknown[] = [own(value, 'session')].flat();
   const sessions = named.filter((session) => typeof session === 'string');
-  // Another value than a string may have a meaning in a later version of the filter language.
+  // Non-string values may mean something in a future version of the filter language.
   return sessions.length === named.length && sessions.length > 0 ? new Set(sessions) : undefined;
 }

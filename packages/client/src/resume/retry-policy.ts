@@ -13,9 +13,9 @@ export interface SendFailure {
 /**
  * What to do after a failure.
  *
- * - `wait`: send the same Events again after `delayMs` milliseconds.
- * - `give-up`: the attempts or the time for these Events are used up.
- * - `split`: send at most `length` Events at a time, to find the one that is rejected.
+ * - `wait`: resend the same Events after `delayMs`.
+ * - `give-up`: there are no attempts or time left.
+ * - `split`: send at most `length` Events at a time, to isolate the rejected one.
  * - `drop`: the Event at `index` will never be accepted.
  */
 export type RetryStep =
@@ -24,19 +24,24 @@ export type RetryStep =
   | { readonly type: 'split'; readonly length: number }
   | { readonly type: 'drop'; readonly index: number };
 
-/** Limits of a {@link RetryPolicy}. Times are in milliseconds. */
 export interface RetryLimits {
   readonly minBackoffMs: number;
   readonly maxBackoffMs: number;
-  /** Attempts for the same Events. Default: no limit. */
+  /**
+   * Maximum attempts per batch.
+   * @defaultValue Infinity
+   */
   readonly maxAttempts?: number;
-  /** Time from their first failure to their last attempt. Default: no limit. */
+  /**
+   * How long to keep retrying after the first failure, in milliseconds.
+   * @defaultValue Infinity
+   */
   readonly maxRetryMs?: number;
 }
 
 /**
- * The retry policy of every uploader: exponential backoff with jitter, never sooner than
- * `Retry-After` (up to five minutes), and halving to find a rejected Event.
+ * The retry policy that all uploaders share: exponential backoff with jitter, never sooner than
+ * `Retry-After` (up to five minutes), and bisection to find a rejected Event.
  */
 export class RetryPolicy {
   /** Retryable failures since the last `reset` or `give-up`. */
@@ -57,7 +62,7 @@ export class RetryPolicy {
     return Math.max(0, this.#heldUntil - performance.now());
   }
 
-  /** Call it when Events were accepted. */
+  /** Call this after a successful attempt. */
   reset(): void {
     this.failures = 0;
   }
@@ -83,7 +88,7 @@ export class RetryPolicy {
     return backoffMs(this.failures - 1, { minMs, maxMs }, retryAfterMs);
   }
 
-  /** Returns the next step toward the rejected one among `length` Events. */
+  /** Returns the next step in isolating the rejected Event from a batch of `length`. */
   isolate(
     index: number | undefined,
     length: number,

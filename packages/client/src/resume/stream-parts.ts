@@ -1,4 +1,3 @@
-// Options and results of a subscription that sends one request, and reads its response as a stream.
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import { describeStatus, toErrorCode } from '../errors.js';
@@ -29,50 +28,53 @@ export type ClosedReason =
   | 'complete'
   | 'no-content';
 
-/** Default limits of a stream. */
 export const STREAM_LIMITS = {
   /**
-   * Time without data until the client reconnects, in milliseconds. Default: 45 s, since heartbeats
-   * may be 30 s apart (AEP-0003 §3.3).
+   * How long a stream may stay silent before the client reconnects, in milliseconds. Heartbeats may
+   * be 30 seconds apart (AEP-0003 §3.3).
+   * @defaultValue 45_000
    */
   idleTimeoutMs: 45_000,
   /**
-   * Time for a response, in milliseconds. An endpoint may hold back the headers of an idle stream
-   * until its first heartbeat, up to 30 s (AEP-0003 §3.3). Default: 45 s.
+   * Timeout for the response headers, in milliseconds. An endpoint may hold them back until its
+   * first heartbeat, for up to 30 seconds (AEP-0003 §3.3).
+   * @defaultValue 45_000
    */
   connectTimeoutMs: 45_000,
-  /** Maximum size of a message in bytes. Default: 4 MiB. */
+  /**
+   * Maximum message size in bytes.
+   * @defaultValue 4 MiB
+   */
   maxMessageBytes: 4_194_304,
 };
 
-/** Limits of a stream. */
 export type StreamLimits = Partial<Readonly<typeof STREAM_LIMITS>>;
 
-/** Options of `subscribe`, for a client that reads streams. */
+/** The `subscribe` options for stream-based transports. */
 export interface StreamOptions extends SubscribeOptions {
   /**
-   * `false` ends the subscription after the replay. Requires `from`, saved positions, or a filter
-   * that names sessions. Default: `true`.
+   * Set to `false` to end the subscription after the replay. That requires `from`, saved positions,
+   * or a filter that names sessions.
+   * @defaultValue true
    */
   readonly live?: boolean;
 }
 
-/** The end of an attempt, with the delay that the endpoint asks for in milliseconds. */
+/** How an attempt ended, with the endpoint's `Retry-After`. */
 export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
 
 /** A response, in chunks: bytes by default, or whole messages if the transport has those. */
 export interface ChunkStream<Chunk = Uint8Array> {
   readonly type: 'stream';
-  /** Rejects if the stream breaks off. */
+  /** Rejects if the connection is lost. */
   read(): Promise<{ done: true } | { done?: false; value: Chunk }>;
-  /** Called at the end, if the signal of the request does not free everything. */
+  /** Releases anything that aborting the request's signal doesn't. */
   cancel?(): Promise<void>;
 }
 
-/** Result of one request for a stream. */
 export type OpenedStream<Chunk = Uint8Array> = ChunkStream<Chunk> | Rejected | Ending;
 
-/** Returns how to handle an error response to a stream request. */
+/** Classifies an error response as either permanent or worth retrying. */
 export function toStreamFailure({
   status,
   body,
@@ -90,7 +92,6 @@ export function toStreamFailure({
   };
 }
 
-/** Limits a string that the endpoint has chosen. Returns undefined for other values. */
 function shorten(value: unknown): string | undefined {
   return typeof value === 'string' ? value.slice(0, 1_000) : undefined;
 }

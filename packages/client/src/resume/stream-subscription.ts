@@ -17,9 +17,9 @@ import {
 } from './stream-parts.js';
 import { Subscription, type SubscriptionStats } from './subscription.js';
 
-/** Statuses for a request that is malformed or too long. Only then can another request help. */
+/** These mean that a request was malformed or too long, so a simpler one may succeed. */
 const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 414, 422, 431]);
-/** Room for the statuses of failed first attempts, which lasts for days. */
+/** Enough to queue the statuses from days of failed first attempts. */
 const MAX_UNREAD_STATUS_BYTES = 4_194_304;
 
 /**
@@ -36,7 +36,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
   #request = new AbortController();
   #closingReason: string | undefined;
 
-  /** Throws `RangeError` or `TypeError` for invalid options. */
+  /** @throws RangeError or TypeError if an option is invalid */
   constructor(options: StreamOptions & StreamLimits & MemoryOptions & ReconnectOptions) {
     super(options);
     this.#limits = resolveLimits(options, STREAM_LIMITS);
@@ -49,19 +49,19 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     });
   }
 
-  /** Returns counters since the start. */
+  /** Returns a snapshot of the counters. */
   stats(): SubscriptionStats {
     return { ...this.counts };
   }
 
-  /** Sends one request. Never rejects. The signal ends it, and the stream that it opened. */
+  /** Sends one request, and never rejects. `signal` aborts both the request and its stream. */
   protected abstract open(
     request: ResumeRequest,
     signal: AbortSignal,
   ): Promise<OpenedStream<Chunk>>;
   /**
-   * Returns a function that gets the chunks of one stream, and calls the methods that begin with
-   * `receive`. It throws `RangeError` if the stream cannot be read any further.
+   * Creates a parser for one stream, which passes what it finds to the `receive*` methods. It
+   * should throw a RangeError if the stream is unrecoverable.
    */
   protected abstract createParser(maxMessageBytes: number): (chunk: Chunk) => void;
 
@@ -119,7 +119,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     return { ...result, detail: 'no answer in time' };
   }
 
-  /** Reports the end of an attempt, and plans the next one. */
+  /** Reports how an attempt ended, and schedules the next one. */
   #finish(result: Rejected | Ending): void {
     this.#request.abort();
     if (this.ended.aborted) return;
@@ -143,8 +143,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     source.cancel?.().catch(() => undefined);
     const detail = this.#closingReason;
     this.#closingReason = undefined;
-    // Other endpoints may name no reason, so a normal end without one completes a replay,
-    // too.
+    // Other implementations may not give a reason, so a clean end also completes a replay.
     const isComplete =
       !this.#isLive &&
       (detail === 'replay-complete' || (detail === undefined && reason === 'ended'));
@@ -158,8 +157,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     const parse = this.createParser(maxMessageBytes);
     try {
       for (;;) {
-        // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint
-        // is dead.
+        // Only time the read, since a slow consumer doesn't mean that the endpoint is dead.
         await this.#waitForReader();
         const read = await within(systemTimers, idleTimeoutMs, source.read(), this.ended);
         if (read === undefined) return 'silent';
@@ -172,10 +170,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     }
   }
 
-  /**
-   * Waits until the reader has processed all queued items. So the queue never has more than the
-   * items of one chunk.
-   */
+  /** Waits for the reader to drain the queue, which therefore holds at most one chunk's items. */
   async #waitForReader(allowedBytes = 0): Promise<void> {
     if (this.queuedBytes > allowedBytes && !this.ended.aborted) await this.#idle.wait();
   }

@@ -28,54 +28,66 @@ import type { WebSocketConstructor } from './client-socket.js';
 export type ClosedReason =
   'ended' | 'cut' | 'no-response' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
 
-/** An item of a subscription. */
+/** What a WebSocket subscription's `items()` yields. */
 export type SocketItem = ResumeItem<ClosedReason>;
 
 /** The endpoint's `hello`, with the selected version (AEP-0003 §4). */
 export type EndpointHello = HelloFrame & { readonly version: string };
 
-/** State of the connection for sending and commands. */
+/** The status of the connection that carries Events and commands. */
 export type SocketStatus =
   { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
 
-/** Limits of a client, with defaults. */
 const LIMITS = {
-  /** Time for connecting, including the `hello` of the endpoint, in milliseconds. Default: 15 s. */
+  /**
+   * Timeout for connecting and receiving the endpoint's `hello`, in milliseconds.
+   * @defaultValue 15_000
+   */
   connectTimeoutMs: 15_000,
-  /** Time between two pings in milliseconds (AEP-0003 §3.5). Default: 30 s. */
+  /**
+   * Ping interval in milliseconds (AEP-0003 §3.5).
+   * @defaultValue 30_000
+   */
   pingIntervalMs: 30_000,
   /**
-   * Maximum silence of the endpoint in milliseconds. Then the client reconnects (AEP-0003 §3.5).
-   * Default: 90 s.
+   * How long the endpoint may stay silent before the client reconnects, in milliseconds (AEP-0003
+   * §3.5).
+   * @defaultValue 90_000
    */
   idleTimeoutMs: 90_000,
-  /** Time for the response to a `roster` request, in milliseconds. Default: 10 s. */
+  /**
+   * Timeout for a `roster` request, in milliseconds.
+   * @defaultValue 10_000
+   */
   requestTimeoutMs: 10_000,
   /**
-   * Maximum size of received Events that you have not read yet, in bytes per subscription.
-   * Each Event counts as its text plus 512 bytes of overhead. Default: 16 MiB.
+   * Maximum bytes of unread Events per subscription, including 512 bytes of overhead for each.
+   * @defaultValue 16 MiB
    */
   maxReceivedBytes: 16_777_216,
   /**
-   * Maximum size of Events that wait to be sent or confirmed, in bytes. Each Event counts as its
-   * text plus 512 bytes of overhead. Default: 16 MiB.
+   * Maximum bytes of unsent and unconfirmed Events, including 512 bytes of overhead for each.
+   * @defaultValue 16 MiB
    */
   maxQueuedBytes: 16_777_216,
   /**
-   * Maximum size of Events that are sent but not confirmed yet, in bytes. Further Events wait in
-   * the queue. Default: 1 MiB.
+   * Maximum bytes in flight. Further Events wait in the queue.
+   * @defaultValue 1 MiB
    */
   maxUnconfirmedBytes: 1_048_576,
-  /** Maximum size of a sent Event in bytes. Default: 1 MiB, the limit of most endpoints. */
+  /**
+   * Maximum size of an outgoing Event in bytes.
+   * @defaultValue 1 MiB, which is most endpoints' limit
+   */
   maxEventBytes: 1_048_576,
-  /** Maximum size of a received message in bytes. Default: 4 MiB. */
+  /**
+   * Maximum size of an incoming message in bytes.
+   * @defaultValue 4 MiB
+   */
   maxMessageBytes: 4_194_304,
 };
 
-/**
- * URL and headers of a WebSocket. `url` contains the token if `tokenIn` is `query`, so never show
- * it.
- */
+/** Never log `url`: it contains the token if `tokenIn` is `query`. */
 export interface SocketTarget {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -83,51 +95,62 @@ export interface SocketTarget {
   readonly webSocket: WebSocketConstructor | undefined;
 }
 
-/** Options of {@link connect}. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export interface SocketClientOptions
   extends ClientOptions, Pick<BatchOptions, 'onRetry'>, Partial<Readonly<typeof LIMITS>> {
-  /** Maximum number of connections that one `send` tries. Default: no limit. */
+  /**
+   * Maximum number of connections that one `send` tries.
+   * @defaultValue Infinity
+   */
   readonly maxAttempts?: number;
-  /** Maximum time for the retries of one `send`, in milliseconds. Default: no limit. */
+  /**
+   * How long one `send` keeps retrying, in milliseconds.
+   * @defaultValue Infinity
+   */
   readonly maxRetryMs?: number;
   /**
-   * How to send the token. `header` means `Authorization: Bearer`, which requires a WebSocket with
-   * headers, such as `ws`. `query` means `access_token` in the URL, the only way in browsers;
-   * proxies may log URLs (AEP-0003 §8.1). Default: `header` in Node, `query` in browsers.
+   * How to send the token. `header` uses `Authorization: Bearer`, which needs a WebSocket that
+   * supports headers, such as `ws`. `query` puts `access_token` in the URL, which is the only
+   * option in browsers, but proxies may log it (AEP-0003 §8.1).
+   * @defaultValue `header` in Node, `query` in browsers
    */
   readonly tokenIn?: 'header' | 'query';
-  /** Default: `both` with an `identity.agent`, otherwise `consumer`. */
+  /** @defaultValue `both` with an `identity.agent`, otherwise `consumer` */
   readonly role?: Role;
-  /** Identity of this client. Emitters need `agent`. `instance` distinguishes processes. */
+  /** Identifies this client. Emitters need an `agent`, and `instance` tells processes apart. */
   readonly identity?: Identity;
   /** Capabilities to declare: `emits`, `control` and others (AEP-0003 §4). */
   readonly capabilities?: JsonObject;
-  /** Offered versions, newest first. Default: those of `@aepkit/envelope`. */
+  /**
+   * The protocol versions to offer, newest first.
+   * @defaultValue those that `@aepkit/envelope` supports
+   */
   readonly versions?: readonly string[];
   /**
    * Receives commands that the endpoint delivers to this client as their target (AEP-0004 §4).
    * Exceptions are ignored.
    */
   readonly onCommand?: (command: WireEvent) => void;
-  /** Called with the state of the connection for sending and commands. Exceptions are ignored. */
+  /** Called when the sending connection's status changes. Exceptions are ignored. */
   readonly onStatus?: (status: SocketStatus) => void;
   /** Called if the endpoint rejects a command or an Event. Exceptions are ignored. */
   readonly onRejected?: (frame: ErrorFrame & { readonly cause: string }) => void;
   /**
-   * Whether to reconnect after a permanent rejection, because someone may correct the
-   * configuration. The status is then `closed` with the reason `unavailable`. Default: `false`.
+   * Keeps reconnecting after a permanent rejection, in case someone fixes the configuration. The
+   * status is then `closed`, with the reason `unavailable`.
+   * @defaultValue false
    */
   readonly retryRejected?: boolean;
   /**
-   * Lets the process exit while the client is connected or reconnecting. An open socket only allows
-   * that with `ws` on Node or Deno. Default: `false`.
+   * Lets the process exit while the client is connected or reconnecting. For an open socket, this
+   * needs `ws` on Node or Deno.
+   * @defaultValue false
    */
   readonly unref?: boolean;
-  /** Default: `ws` where it can be loaded, otherwise the runtime's own WebSocket. */
+  /** @defaultValue `ws` where it can be loaded, otherwise the runtime's own WebSocket */
   readonly webSocket?: WebSocketConstructor;
 }
 
-/** Validated {@link SocketClientOptions} with defaults. */
 export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
   Required<Pick<SocketClientOptions, 'role' | 'versions' | 'maxAttempts' | 'maxRetryMs'>> & {
@@ -135,10 +158,7 @@ export type SocketClientSettings = SocketClientOptions &
     readonly timers: Timers;
   };
 
-/**
- * Adds the defaults. Those of `tokenIn` and `webSocket` are for browsers: `index-node.ts` passes
- * its own. Throws `RangeError` or `TypeError` for invalid options.
- */
+/** `tokenIn` and `webSocket` get their browser defaults here. `index-node.ts` overrides both. */
 export function resolveClientOptions(
   base: string | URL | AddressLookup,
   options: SocketClientOptions,
@@ -167,7 +187,7 @@ export function resolveClientOptions(
 function toTarget({ url, token }: Address, options: SocketClientOptions): SocketTarget {
   const { WebSocket } = globalThis as { readonly WebSocket?: WebSocketConstructor };
   const { tokenIn = 'query', endpoints, webSocket = WebSocket } = options;
-  // A malformed token throws, wherever it's sent.
+  // Validate the token even if it goes into the URL.
   bearer(token);
   return {
     url: socketUrl(routeUrl(url, 'socket', endpoints), tokenIn === 'query' ? token : undefined),

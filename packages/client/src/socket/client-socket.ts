@@ -1,11 +1,10 @@
-// Hides the differences between the WebSocket of browsers and that of the `ws` package.
+// Smooths over the differences between browser WebSockets and the `ws` package.
 import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
 import { parseRetryAfter } from '@aepkit/utils/http';
 
-/** Time for closing a connection, in milliseconds. */
 export const CLOSE_TIMEOUT_MS = 2_000;
 
-/** Information about the end of a socket. */
+/** What's known about why a socket closed. */
 export interface SocketEnd {
   readonly code?: number | undefined;
   readonly reason?: unknown;
@@ -17,7 +16,6 @@ export interface SocketEnd {
   readonly error?: unknown;
 }
 
-/** Calls back at the end of a socket. */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let status: number | undefined;
   let retryAfterMs: number | undefined;
@@ -36,7 +34,7 @@ export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) =>
     callback({ status, retryAfterMs, error, code, reason });
 }
 
-/** The WebSocket functions that the client needs. Browsers, Node and `ws` have them. */
+/** The subset of WebSocket that the client needs, which browsers, Node and `ws` all provide. */
 export interface WebSocketLike {
   binaryType: string;
   /** Number of unsent bytes, if known. */
@@ -71,24 +69,20 @@ export interface WebSocketLike {
   resume?(): void;
 }
 
-/** Third argument of the constructor of `ws`. Others ignore it. */
+/** The third argument to the `ws` constructor. Other implementations ignore it. */
 export interface WebSocketSettings {
   readonly headers: Readonly<Record<string, string>>;
   readonly maxPayload: number;
   readonly perMessageDeflate: false;
 }
 
-/** A WebSocket constructor. */
 export type WebSocketConstructor = new (
   url: string,
   protocols: string[],
   settings: WebSocketSettings,
 ) => WebSocketLike;
 
-/**
- * Closes a socket and ignores its further events. Destroys it after `CLOSE_TIMEOUT_MS`. Resolves
- * when it is closed.
- */
+/** Detaches a socket and closes it, forcibly if that takes longer than `CLOSE_TIMEOUT_MS`. */
 export async function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
   const closed = new Promise<true>((resolve) => {
     socket.onclose = () => resolve(true);
@@ -97,7 +91,7 @@ export async function closeSocket(socket: WebSocketLike, code: number): Promise<
   socket.onmessage = null;
   // Keep an error handler, because `ws` throws errors without one.
   socket.onerror = () => undefined;
-  // A paused socket does not notice its end.
+  // A paused socket would never read the close frame.
   socket.resume?.();
   try {
     socket.close(code);

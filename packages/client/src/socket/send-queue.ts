@@ -16,22 +16,23 @@ import type { Closed } from '../resume/items.js';
 import { type ClientConnection, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
 
-/** Additional memory for a queued Event in bytes. */
 const ENTRY_OVERHEAD_BYTES = 512;
 
-/** Options of `send`. */
 export interface SocketSendOptions extends SendOptions {
   /**
-   * Whether to send unconfirmed Events again after a reconnect. Default: `true`. With `false`:
-   * - If there is no connection, the client opens one immediately.
+   * Whether to resend unconfirmed Events after a reconnect. With `false`:
+   *
+   * - If there's no connection, the client opens one immediately.
    * - If the connection ends, the call fails with `disconnected`.
-   * - If an Event is too large for the endpoint, the call fails with the `index` of that Event. Its
-   *   later Events are not sent.
+   * - If an Event is too large for the endpoint, the call fails with its `index`, and later Events
+   *   aren't sent.
+   *
+   * @defaultValue true
    */
   readonly resend?: boolean;
 }
 
-/** A call of `send`. It ends when all its Events are settled. */
+/** A `send` call, which settles once all of its Events have. */
 interface Call {
   /** Whether to send the Events only on the current or next connection. */
   readonly once: boolean;
@@ -53,29 +54,28 @@ interface Entry {
   readonly bytes: number;
   readonly index: number;
   readonly call: Call;
-  /** Number of the ping that follows the Event. 0 if it was never written, on any connection. */
+  /** The number of the ping that follows it, or 0 if it has never been written. */
   ping: number;
 }
 
 /**
- * Events that the endpoint has not confirmed yet. The protocol has no receipts, but a `pong`
+ * Holds Events until the endpoint confirms them. The protocol has no receipts, but a `pong`
  * confirms everything sent before its `ping` (AEP-0003 §3.5). After a reconnect, unconfirmed Events
- * are sent again first, in the same order. Only a limited number of bytes is in flight.
+ * are resent first, in order. The bytes in flight are bounded.
  */
 export class SendQueue {
   readonly #settings: SocketClientSettings;
   readonly #connection: ClientConnection;
   #waiting: Entry[] = [];
-  /** Events written on this connection without confirmation. */
+  /** Events in flight on this connection. */
   #written: Entry[] = [];
   #writtenBytes = 0;
   /** Total size of all Events in bytes, including those in flight. */
   bytes = 0;
   #lastPing = 0;
   /**
-   * Size of the smallest entry that seems too large for the endpoint. The endpoint closes the
-   * connection without naming the Event. So Events of this size or more are sent alone, until one
-   * of them is confirmed.
+   * The smallest size that may be too large for the endpoint. It closes the connection without
+   * naming the culprit, so Events of at least this size go one at a time until one is confirmed.
    */
   #suspectBytes = Infinity;
 
@@ -84,7 +84,7 @@ export class SendQueue {
     this.#connection = connection;
   }
 
-  /** Adds all Events of a call, or throws. */
+  /** Queues all of the Events or none, and resolves once they're confirmed. */
   async add(
     events: readonly (WireEvent | AepEvent)[],
     { resend = true, signal }: SocketSendOptions,
@@ -128,7 +128,7 @@ export class SendQueue {
     }
   }
 
-  /** Fails the call of an Event if its attempts or its time are used up. */
+  /** Fails an entry's call if it has run out of attempts or time. */
   #countFailure(first: Entry, { status, retryInMs: delayMs = 0 }: Closed): void {
     const { maxAttempts, maxRetryMs, onRetry } = this.#settings;
     const { call, index: accepted, ping } = first;
@@ -225,7 +225,7 @@ export class SendQueue {
 
   /** Writes as many Events as may be in flight, and then a ping. */
   flush(): void {
-    // `endpoint` is the `hello` of the peer. It is set only while the connection is open.
+    // `endpoint` is only set while the connection is open.
     if (this.#connection.endpoint === undefined) return;
     const before = this.#written.length;
     for (const entry of this.#waiting) {
@@ -239,13 +239,12 @@ export class SendQueue {
     this.#waiting.splice(0, this.#written.length - before);
     if (this.#written.length === before) return;
 
-    // If the socket does not accept the ping, it is closing. Then the next connection sends the
-    // Events again.
+    // If the ping fails, the socket is closing, and the next connection will resend the Events.
     this.#lastPing += 1;
     this.#connection.send({ type: 'ping', t: `kept-${this.#lastPing}` });
   }
 
-  /** One Event may always be in flight. A suspect must be the only one. */
+  /** One Event may always be in flight, but a suspect must travel alone. */
   #hasRoomFor(entry: Entry): boolean {
     const [first] = this.#written;
     if (first === undefined) return true;
@@ -273,7 +272,7 @@ export class SendQueue {
     this.flush();
   }
 
-  /** Rejects the calls of these Events. Written Events stay, because they are still in flight. */
+  /** Rejects these entries' calls. Entries that are already in flight stay until they settle. */
   #giveUp(entries: readonly Entry[], reason: unknown): void {
     for (const { call } of entries) {
       call.isAbandoned = true;

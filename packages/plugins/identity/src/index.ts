@@ -4,8 +4,8 @@ import { definePlugin, json } from '@aepkit/plugin';
 import { loadVerifier } from './load-verifier.js';
 
 /**
- * Verifies the identity document in the `hello` of each peer, and serves the results at
- * `GET /identities` (AEP-0003 §8.3). It can reserve names of agents for verified peers.
+ * Verifies the identity document in each peer's `hello`, and serves the results at
+ * `GET /identities` (AEP-0003 §8.3). It can also reserve agent names for verified peers.
  */
 export const identityPlugin = definePlugin({
   name: 'identity',

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 
 import type { Verifier } from '@aepkit/identity';
 
-/** Returns a verifier for the keys in a file. Rejects with a message that names the setting. */
+/** Creates a verifier from a key file. Errors name the setting. */
 export async function loadVerifier(file: string): Promise<Verifier> {
   const { createVerifier, parseKeys } = await import('@aepkit/identity');
   try {

@@ -8,7 +8,6 @@ import {
 } from '@aepkit/identity';
 import { defined, elementsOf, own } from '@aepkit/utils';
 
-/** State of the document of a peer. */
 type Verdict =
   | { readonly result: 'pending' }
   | { readonly result: 'verified'; readonly claims: IdentityClaims }
@@ -25,17 +24,17 @@ const OTHER_AGENT = 'card-mismatch: the identity document is for another agent';
 const NO_CARD = 'connect by WebSocket, and send it as identity.card of the hello';
 
 /**
- * Verifies the documents of peers. It never rejects a `hello`: the protocol doesn't make the
- * document a condition for connecting (AEP-0003 §8.3).
+ * Verifies peers' identity documents. It never rejects a `hello`, because the protocol doesn't make
+ * a document a condition for connecting (AEP-0003 §8.3).
  */
 export class IdentityPolicy implements Policy {
-  /** Number of documents by their result. */
+  /** Documents seen, by result. */
   readonly counts: Record<string, number> = { verified: 0 };
   readonly #verifier: Verifier;
   readonly #required: ReadonlySet<string>;
   readonly #verdicts = new Map<PeerConnection, Verdict>();
 
-  /** @param required agents that nobody may speak for without a valid document */
+  /** @param required agent names that need a valid document */
   constructor(verifier: Verifier, required: ReadonlySet<string>) {
     this.#verifier = verifier;
     this.#required = required;
@@ -55,7 +54,7 @@ export class IdentityPolicy implements Policy {
   }
 
   check(events: readonly WireEvent[], { connection: peer }: Ingress): void {
-    // The roster shows the name in the `hello` for each session that these Events claim.
+    // Check the name in the `hello` too, since that's what the roster shows.
     this.#checkAgent(peer?.agent, peer, 0);
     for (const [index, { event }] of events.entries()) this.#checkAgent(event.agent, peer, index);
   }
@@ -92,7 +91,7 @@ export class IdentityPolicy implements Policy {
 function findProblem(agent: string, stored: Verdict | undefined): string | undefined {
   if (stored === undefined) return NO_CARD;
   const verdict = withExpiry(stored);
-  // A binding keeps the Events of an overloaded hub in order, and passes them again.
+  // Bindings retry after `overloaded`, preserving order.
   if (verdict.result === 'pending') {
     throw new HubError('overloaded', 'the identity document is being verified. Try again');
   }
@@ -100,7 +99,7 @@ function findProblem(agent: string, stored: Verdict | undefined): string | undef
   return verdict.claims.agent === agent ? undefined : OTHER_AGENT;
 }
 
-/** A connection can last longer than its document. */
+/** A connection can outlive its document. */
 function withExpiry(verdict: Verdict): Verdict {
   const hasExpired =
     verdict.result === 'verified' && timeMs(verdict.claims.valid_until) <= Date.now();

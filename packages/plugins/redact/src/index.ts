@@ -8,15 +8,15 @@ import { pickRedactionValues, settings } from './settings.js';
 
 /** The user's redaction settings, for a plugin that redacts the Events it creates. */
 export interface Redaction {
-  /** The values in force. `redactorOptions` in `@aepkit/config/redaction` takes them. */
+  /** The current values, as `redactorOptions` in `@aepkit/config/redaction` expects them. */
   values(): RedactionValues;
-  /** Calls `apply` before new values take effect. If it rejects, the old ones stay in force. */
+  /** Calls `apply` before new values take effect. If it rejects, the old ones are kept. */
   onChange(apply: (values: RedactionValues) => void | Promise<void>): void;
   /** The secrets that plugins have found so far, by session id. They are only ever in memory. */
   readonly secrets: SessionSecrets;
   /**
-   * Removes the secrets from text of a session that is about to leave the endpoint, whatever level
-   * it was stored at. Home folders and personal data stay.
+   * Removes secrets from a session's text before it leaves the endpoint, regardless of its capture
+   * level. Home folders and personal data are kept.
    */
   hideSecrets(text: string, from: { readonly session: string; readonly sender: string }): string;
 }
@@ -24,10 +24,7 @@ export interface Redaction {
 /** The service that gives a plugin the {@link Redaction} settings. */
 export const REDACTION = defineService<Redaction>('@aepkit/plugin-redact');
 
-/**
- * Owns the `redact-*` settings, and redacts Events of the level `full` at ingest or at fan-out
- * (AEP-0003 §6.4).
- */
+/** Owns the `redact-*` settings, and redacts `full` Events at ingest or fan-out (AEP-0003 §6.4). */
 export const redactPlugin = definePlugin({
   name: 'redact',
   settings,
@@ -48,7 +45,7 @@ export const redactPlugin = definePlugin({
       onChange: (apply) => void listeners.push(apply),
       secrets,
       hideSecrets(text, from) {
-        // Any sender can write this text, so what is found in it goes into a copy of the memory.
+        // The text is untrusted, so work on a copy rather than let it add to the known secrets.
         const session = redactor.remembering();
         const known = secrets.of(from.session, toStranger(from.sender));
         for (const secret of known.values()) session.memory.add(secret);

@@ -7,25 +7,21 @@ import { Thread, threadUrl } from '@aepkit/utils/threads';
 
 import type { RedactTask, RedactTasks } from './redact-thread.js';
 
-/** The Event that reaches this many characters ends a task. Then the next caller has its turn. */
+/** Work is split into tasks of about this size, so that callers can take turns. */
 const TASK_CHARS = 65_536;
 
-/** Options of {@link Pipeline}. */
 export interface PipelineOptions {
-  /** Maximum size of a copy in bytes. */
+  /** Maximum size of a redacted Event. */
   readonly maxBytes: number;
-  /** Whether the callers are the senders of the Events, and not their readers. */
+  /** Whether callers are the Events' senders rather than their readers. */
   readonly isAtIngest: boolean;
-  /** What other plugins have found. */
+  /** Secrets that other plugins have found. */
   readonly secrets: SessionSecrets;
   readonly readOptions: () => RedactorOptions;
   readonly onError: (error: unknown) => void;
 }
 
-/**
- * Redacts Events in a thread, which starts with the first of them. Callers take turns: each has at
- * most one task in the queue of the thread.
- */
+/** Redacts Events in a lazily started worker thread, serving callers round-robin. */
 export class Pipeline {
   readonly #options: PipelineOptions;
   readonly #threadQueue = serial();
@@ -34,25 +30,25 @@ export class Pipeline {
     name: 'aepkit redaction',
   });
   #isClosed = false;
-  /** The options that the thread has. */
+  /** The options last sent to the thread. */
   #sent: RedactorOptions | undefined;
 
   constructor(options: PipelineOptions) {
     this.#options = options;
   }
 
-  /** Returns a copy of each Event. Rejects if the thread dies. The next call starts another. */
+  /** Returns redacted copies. Rejects if the thread dies, and the next call restarts it. */
   async redact(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
     const sender = senderOf(caller);
     const callerQueue = this.#callerQueues.get(sender) ?? serial();
     this.#callerQueues.set(sender, callerQueue);
 
     const { isAtIngest, maxBytes, secrets } = this.#options;
-    // The hub has yet to check who owns a session, and a sender must not blank out another's words.
+    // Session ownership isn't checked yet, so keep one sender from censoring another's text.
     const stranger = isAtIngest ? toStranger(emitsAs(caller)) : undefined;
     const copies: WireEvent[] = [];
     for (const part of splitTasks(events)) {
-      // A reader may never get the Event that named a secret, so the thread wouldn't find it.
+      // A reader may have skipped the Event that revealed a secret, so pass known ones along.
       const sessions = [...new Set(part.map(({ event }) => event.session ?? ''))];
       const known = sessions.map((id) => [id, secrets.of(id, stranger).values()] as const);
       const task = { texts: part.map(({ json }) => json), maxBytes, stranger, known };

@@ -9,12 +9,12 @@ import {
 } from '@aepkit/taxonomy';
 import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
 
-/** Room for the members that are added after the payload was cut to size, in bytes. */
+/** Headroom for the members that are added after the payload is truncated. */
 const RESERVED_BYTES = 64;
-/** Marks of text that a reader cannot see: a placeholder, or a cut. A `~` hides nothing. */
+/** Matches a placeholder or a truncation. Shortening a home folder to `~` hides nothing. */
 const HIDDEN = /\[REDACTED:|…/;
 
-/** The parts of `JSON` that keep the digits of a number. Node has them since version 21. */
+/** JSON source text access, which Node has had since version 21. */
 const exactJson = JSON as unknown as {
   parse(
     text: string,
@@ -25,15 +25,15 @@ const exactJson = JSON as unknown as {
 };
 
 /**
- * Returns the JSON text of a `full` Event at the level `redacted` (AEP-0001 §8.2(e)). Verbatim
- * members become their redacted twins, such as `args_redacted`. Attributes keep their text, and
- * numbers keep their digits. The level is `metadata` if no text is left, or if the pipeline fails.
+ * Lowers a `full` Event to `redacted`, and returns its JSON (AEP-0001 §8.2(e)). Verbatim members
+ * become their redacted counterparts, such as `args_redacted`, while attributes and numbers are
+ * preserved exactly. Falls back to `metadata` if no text remains or redaction fails.
  *
- * @param maxBytes maximum size of the result. Long strings are cut to fit
+ * @param maxBytes maximum size of the result. Long strings are truncated to fit
  */
 export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: number): string {
   const { type, agent, subject, data } = wire.event;
-  // Without a schema, nobody knows which members need `full`. The gate then removes the payload.
+  // Without a schema there's no telling which members are content, so the gate drops the payload.
   const mechanical = gate(wire, 'redacted');
   if (data === undefined || mechanical.event.data === undefined) return mechanical.json;
 
@@ -73,7 +73,7 @@ function readDigits({ json }: WireEvent): unknown {
   return own(event, 'data');
 }
 
-/** Puts the original text of each number back. Beyond 2^53, parsing has rounded it. */
+/** Restores each number's original text, which parsing rounds beyond 2^53. */
 function withDigits(value: JsonValue, original: unknown): unknown {
   if (typeof value === 'number') {
     const isSame = exactJson.isRawJSON(original) && Number(original.rawJSON) === value;

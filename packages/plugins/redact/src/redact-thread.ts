@@ -1,27 +1,22 @@
-// Entry of the thread that redacts. `Pipeline` starts it. Other files may import only its types.
+// The worker thread that `Pipeline` starts. Other files may only import its types.
 import { parseStored } from '@aepkit/envelope/internal';
 import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { serveTasks } from '@aepkit/utils/threads';
 
 import { redactEvent } from './redact-event.js';
 
-/** The work of the thread. */
 export interface RedactTasks {
-  /**
-   * Returns the JSON text of the copy of each Event.
-   *
-   * @param options only present in the first call, and if they have changed
-   */
+  /** Returns each Event's redacted JSON. `options` is only sent when it has changed. */
   redact(task: RedactTask, options?: RedactorOptions): string[];
 }
 
-/** Some Events of one caller. */
+/** A batch of Events from one caller. */
 export interface RedactTask {
   readonly texts: readonly string[];
   readonly maxBytes: number;
   /** The sender under whose name secrets are remembered: see `SessionSecrets`. */
   readonly stranger: string | undefined;
-  /** Secrets of these sessions that were found elsewhere. */
+  /** Secrets that were found elsewhere for these sessions. */
   readonly known: Parameters<SessionSecrets['addAll']>[0];
 }
 

@@ -30,7 +30,7 @@ export const settings = {
   }),
 };
 
-/** An endpoint passes the values of all its settings. Other plugins must get only these. */
+/** Keeps unrelated settings, which may be secret, from reaching other plugins. */
 export function pickRedactionValues(values: RedactionValues): RedactionValues {
   return {
     'redact-env': values['redact-env'],

@@ -1,24 +1,21 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
-/** Member of `capabilities.experimental` in which endpoints of aepkit state their chain. */
+/** The `capabilities.experimental` member in which aepkit endpoints announce their chain. */
 export const CHAIN_MEMBER = 'aepkit.chain';
-/** Maximum number of ids in `from`, in a chain that is read or stated. */
+/** Maximum length of `from`, whether received or announced. */
 export const MAX_CHAIN = 1000;
 
-/**
- * An endpoint and all endpoints that it reads from, directly or not. An endpoint that finds its own
- * id in the chain of an upstream has found a loop.
- */
+/** An endpoint and its transitive upstreams. Finding your own id in an upstream's means a loop. */
 export interface Chain {
   readonly id: string;
   readonly from: readonly string[];
 }
 
-/** The chain of this endpoint. It changes with the chains of its upstreams. */
+/** This endpoint's chain, derived from those of its upstreams. */
 export class OwnChain implements Chain {
   readonly id: string;
-  /** Chains of the upstreams, by their URLs. */
+  /** By URL. */
   readonly upstreams: Map<string, Chain> = new Map<string, Chain>();
 
   constructor(id: string) {
@@ -31,15 +28,11 @@ export class OwnChain implements Chain {
   }
 }
 
-/** Returns the statement of a chain, for `capabilities.experimental`. */
 export function describeChain({ id, from }: Chain): JsonObject {
   return { id, from: [...from] };
 }
 
-/**
- * Reads the chain that an endpoint states in its `capabilities`: `undefined` if it states none,
- * `invalid` if the statement is malformed or too long.
- */
+/** Returns the chain that an endpoint announces, if any, or `invalid` if it's malformed. */
 export function readChain(capabilities: unknown): Chain | 'invalid' | undefined {
   const chain = own(own(capabilities, 'experimental'), CHAIN_MEMBER);
   if (chain === undefined) return undefined;

@@ -14,7 +14,7 @@ const MIN_SESSIONS = 10_000;
 export const UPSTREAMS =
   defineService<() => ReadonlyMap<string, LinkState>>('@aepkit/plugin-upstream');
 
-/** Reads all Events of the endpoints that the setting `upstream` names. */
+/** Reads all Events from the endpoints in the `upstream` setting. */
 export const upstreamPlugin = definePlugin({
   name: 'upstream',
   settings,

@@ -19,20 +19,18 @@ import {
   RETRY_MS,
 } from './open-upstream.js';
 
-/** Gaps of one connection that are logged one by one. An upstream can report any number. */
+/** Per connection, since an upstream can report any number of gaps. */
 const MAX_LOGGED_GAPS = 20;
-/** Maximum length in the log of a string that an upstream chooses. */
+/** Upstream-controlled strings are truncated in the log. */
 const MAX_LOGGED_CHARS = 300;
-/** Shortest and longest time between two checks for a loop, in milliseconds. */
+/** Minimum and maximum interval between loop checks. */
 const RECHECK_SOON_MS = 500;
 const RECHECK_MS = 10_000;
 /** This many redelivered Events are a sign of a loop. */
 const SUSPICIOUS_EVENTS = 64;
 const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs };
 
-/**
- * The upstream has authorised these Events. Commands among them are stored, but not sent to agents.
- */
+/** The upstream has already authorized its Events. Commands are stored, but never routed. */
 const LINK: Principal = {
   name: 'upstream',
   // No token can have this name.
@@ -41,30 +39,27 @@ const LINK: Principal = {
   authenticated: true,
 };
 
-/** State of a link. `rejected`: the upstream rejects this endpoint, or cannot be read as it is. */
+/** `rejected` means that the upstream refuses this endpoint, or is misconfigured. */
 export type LinkState = 'connecting' | 'open' | 'rejected';
 
-/** Options of {@link Link}. */
 export interface LinkOptions extends Pick<OpenUpstreamOptions, 'maxSessions'> {
-  /** How far each session is stored from earlier runs. */
+  /** Each session's last position from earlier runs. */
   readonly positions: readonly SavedPosition[];
   readonly upstream: Upstream;
-  /** Whether the user's own collector gets their owner token. Default true. */
+  /**
+   * Whether to use the owner token if the upstream is the user's own collector.
+   * @defaultValue true
+   */
   readonly asOwner?: boolean;
   readonly hub: Pick<Hub, 'ingest' | 'missed'>;
-  /**
-   * This endpoint and all endpoints that it reads from, directly or not. If the chain of an
-   * upstream has the id of this endpoint, there is a loop.
-   */
   readonly chain: OwnChain;
   readonly log: Log;
   readonly ignored: Pick<Ignored, 'add'>;
 }
 
 /**
- * Reads all Events of an upstream until it is closed: those that the upstream has stored, then new
- * ones. After a break it reconnects and continues. If the upstream has dropped Events meanwhile,
- * the consumers of this endpoint get a gap marker.
+ * Replays an upstream's stored Events and then follows it, resuming after each disconnect. If the
+ * upstream evicted Events in the meantime, this endpoint's consumers get a gap marker.
  */
 export class Link {
   readonly url: string;
@@ -75,9 +70,9 @@ export class Link {
   readonly #running: Promise<void>;
   #positions: readonly SavedPosition[];
   #cursor: string | undefined;
-  /** The problem that was logged last. Further attempts with the same problem log nothing. */
+  /** The last problem logged, so that retries don't repeat it. */
   #reported: string | undefined;
-  /** Counts since the stream last opened. Each check for a loop also resets `redelivered`. */
+  /** Since the stream last opened. Each loop check also resets `redelivered`. */
   #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
 
   constructor(options: LinkOptions) {
@@ -122,8 +117,7 @@ export class Link {
     const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
     const check = (): Promise<unknown> =>
       inspect().catch((error: unknown) => {
-        // An EndpointError means that the upstream is unusable. Other errors mean that it does not
-        // respond, and the stream reports that itself.
+        // Any other error means that the upstream is unreachable, which the stream reports itself.
         if (error instanceof EndpointError) throw error;
       });
 
@@ -132,7 +126,7 @@ export class Link {
       id: chain.id,
       positions: {
         load: () => this.#positions,
-        // The stream is asked for its positions when it ends.
+        // Positions are read once, when the stream ends.
         save: () => undefined,
         loadCursor: () => this.#cursor,
         saveCursor: (cursor) => {
@@ -159,8 +153,8 @@ export class Link {
   }
 
   /**
-   * A link between two other endpoints can create a loop at any time. Hubs pass duplicates on to
-   * live consumers, so Events would circle for ever.
+   * A new link elsewhere can create a loop at any time, and since hubs forward duplicates to live
+   * consumers, Events would circulate forever.
    */
   async #watchForLoop(check: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
     const { upstreams } = this.#options.chain;
@@ -174,8 +168,7 @@ export class Link {
       checkedAt = performance.now();
       const before = upstreams.get(this.url);
       await check();
-      // After one chain has changed, the endpoints that read it change theirs. So the next check
-      // comes soon.
+      // Changes ripple through the chain, so check again soon after one.
       pauseMs = isDeepStrictEqual(before, upstreams.get(this.url))
         ? Math.min(2 * pauseMs + RECHECK_SOON_MS, RECHECK_MS)
         : 0;
@@ -192,8 +185,7 @@ export class Link {
         if (item.redelivered === true) this.#counts.redelivered += 1;
         await this.#ingest.add(item);
       } else if (item.type === 'open') {
-        // Check again before the first Event. Since the last check, another endpoint may have
-        // started at this address.
+        // A different endpoint may have taken over the address since the last check.
         await check();
         this.#opened(upstream);
       } else if (item.type === 'gap') {
@@ -257,7 +249,7 @@ export class Link {
     );
   }
 
-  /** Waits for a store that's down, since no later Event may be stored first. */
+  /** Retries while the store is down, since the loss must be recorded before any later Event. */
   async #recordLoss(earliest: Exhausted | undefined): Promise<void> {
     for (;;) {
       try {

@@ -8,7 +8,7 @@ import type { settings } from './settings.js';
 
 /** An endpoint to read from. */
 export interface Upstream {
-  /** Base URL; ends in a slash. */
+  /** The base URL, with a trailing slash. */
   readonly url: string;
   readonly token: string | undefined;
 }
@@ -16,9 +16,9 @@ export interface Upstream {
 const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
 
 /**
- * Returns the upstreams that the settings name, with the token for each.
+ * Returns the configured upstreams with their tokens.
  *
- * @throws EndpointError `upstream-unusable`, `token-file-unusable`
+ * @throws {@link EndpointError} if a URL, a token or the token file is unusable
  */
 export async function loadUpstreams(
   values: Omit<Values<typeof settings>, 'upstream-as-owner'>,
@@ -28,8 +28,7 @@ export async function loadUpstreams(
   if (duplicate !== undefined) throw unusable(`the upstream ${duplicate} is given twice`);
 
   const tokens = new Map<string, string>();
-  // Error messages name only the place, and never quote `token` or `url`: even `url` may be a
-  // misplaced token.
+  // Errors never quote `token` or `url`, since even the URL may be a misplaced token.
   const assign = (place: string, token: string, url?: string): void => {
     if (!TOKEN.test(token)) {
       throw unusable(`the token in ${place} has characters that a header cannot contain`);
@@ -60,9 +59,9 @@ export async function loadUpstreams(
 }
 
 /**
- * Adds the owner's token to an upstream that has no token and is the collector of this user. Each
- * start of the collector creates a new token. The origin must be exactly the one in the token file.
- * So `localhost` does not match `127.0.0.1`: it may lead to the program of another user.
+ * Falls back to the owner token, which changes at each start, if the upstream is this user's own
+ * collector. The origin must match exactly, because `localhost` could reach another user's program
+ * instead of `127.0.0.1`.
  */
 export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
   if (upstream.token !== undefined) return upstream;
@@ -79,8 +78,8 @@ export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
 function baseUrl(text: string): string {
   const url = URL.parse(text);
   if (url === null || !/^https?:$/.test(url.protocol)) {
-    // `localhost:8787` parses as a scheme and a path. The message quotes only such a host and port,
-    // because other text may contain a password.
+    // `localhost:8787` parses as a scheme and a path. Only echo input of that form, since anything
+    // else may contain a password.
     const suggestion = /^[\w.-]+:\d{1,5}\/?$/.test(text)
       ? `; did you mean http://${text}?`
       : ', such as http://127.0.0.1:8787';
@@ -97,7 +96,6 @@ function baseUrl(text: string): string {
   return url.origin + url.pathname.replace(/\/?$/, '/');
 }
 
-/** Returns the error for an upstream that cannot be read as it is. */
 export function unusable(message: string): EndpointError {
   return new EndpointError('upstream-unusable', message);
 }

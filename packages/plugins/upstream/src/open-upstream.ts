@@ -1,5 +1,3 @@
-// An upstream is another endpoint whose Events this one reads. A chain lists an endpoint and all
-// that it reads from, directly or not.
 import { connect, type Subscription } from '@aepkit/client';
 import {
   ClientError,
@@ -15,13 +13,13 @@ import { type Chain, type OwnChain, readChain } from './chain.js';
 import { unusable, type Upstream } from './load-upstreams.js';
 
 /**
- * Reads the discovery document of an upstream and checks that this endpoint can read from it.
+ * Fetches an upstream's discovery document, checks that it's usable, and adds it to `chain`.
  *
- * Adds the chain of the upstream to `chain` before any Event is read. Two endpoints that inspect
- * each other at the same moment can both miss the loop. `Link` repeats this call while it reads,
- * and then at least one of them sees the loop.
+ * Two endpoints that inspect each other simultaneously can both miss a loop, so `Link` repeats this
+ * call while it reads.
  *
- * @throws EndpointError `upstream-unusable`, ClientError
+ * @throws {@link EndpointError} if the upstream is unusable
+ * @throws {@link ClientError} if it's unreachable
  */
 export async function inspectUpstream(
   { url, token }: Upstream,
@@ -39,7 +37,7 @@ export async function inspectUpstream(
   return found;
 }
 
-/** Returns the chain that an upstream states, if it creates no loop with `chain`. */
+/** Returns the upstream's chain, or throws if linking to it could create a loop. */
 function checkChain(url: string, found: Discovery, chain: OwnChain): Chain | undefined {
   const theirs = readChain(found.capabilities);
   if (theirs === 'invalid') {
@@ -48,7 +46,7 @@ function checkChain(url: string, found: Discovery, chain: OwnChain): Chain | und
     );
   }
   if (theirs !== undefined && [theirs.id, ...theirs.from].includes(chain.id)) {
-    // An earlier call may have added the chain of this upstream.
+    // An earlier check may have added it.
     chain.upstreams.delete(url);
     throw unusable(
       theirs.id === chain.id
@@ -71,7 +69,7 @@ function checkVersionAndAddresses(url: string, found: Discovery): void {
     (each) =>
       each !== undefined && new URL(each.replace(/^ws/, 'http')).origin !== new URL(url).origin,
   );
-  // The token is for the host that the user named.
+  // Never send the token to a host that the user didn't name.
   if (elsewhere !== undefined) {
     throw unusable(
       `it sends clients to another address, ${new URL(elsewhere).origin}; use that as the upstream`,
@@ -79,34 +77,27 @@ function checkVersionAndAddresses(url: string, found: Discovery): void {
   }
 }
 
-/** Shortest and longest wait before the next attempt to connect, in milliseconds. */
 export const RETRY_MS = { minBackoffMs: 250, maxBackoffMs: 15_000 } as const;
 
-/** The Events of an upstream. It reconnects after each break. */
+/** A subscription to an upstream, which reconnects automatically. */
 export interface UpstreamStream {
-  /** Its `positions` returns how far each session was read. */
   readonly subscription: Subscription;
   readonly close: () => Promise<void>;
 }
 
-/** Options of {@link openUpstream}. */
 export interface OpenUpstreamOptions {
   readonly token: string | undefined;
-  /** Identity of this endpoint. */
+  /** This endpoint's id. */
   readonly id: string;
-  /** How far each session was read before. */
+  /** Where to resume each session. */
   readonly positions: PositionStore;
-  /**
-   * Maximum number of sessions whose position is remembered. The Events of further sessions arrive
-   * again after a break.
-   */
+  /** How many sessions to track. Any others are redelivered after a reconnect. */
   readonly maxSessions: number;
 }
 
 /**
- * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored
- * Events, then new ones. If an emitter sends an Event again, so does the stream (AEP-0003 §5). This
- * endpoint connects as a consumer, because an emitter would claim the sessions of other agents.
+ * Subscribes to everything an upstream has, preferring WebSocket over SSE. Redeliveries are passed
+ * through (AEP-0003 §5). It connects as a consumer, so that it doesn't claim any sessions.
  */
 export function openUpstream(
   { url, endpoints }: Discovery,

@@ -1,6 +1,5 @@
 import { boolean, list, string } from '@aepkit/config';
 
-/** Settings of the links to upstreams. */
 export const settings = {
   upstream: list({
     help: 'URLs of collectors and relays to read from, such as `http://127.0.0.1:8787`.',
