@@ -1,246 +1,244 @@
-// Types with which an adapter describes its agent: how to install hooks, and what aepkit cannot
-// see.
+// How an adapter describes its agent: how to install hooks, and what aepkit can't see.
 /**
- * How an agent runs hooks: where its settings are, and what an entry looks like. Its adapter
- * package exports one as `hookSettings`.
+ * Where an agent keeps its hook settings, and in what format. Adapters export this as
+ * `hookSettings`.
  *
- * The usual form is `{ "hooks": { "NAME": [{ "hooks": [{ "type": "command", "command": "…",
- * "timeout": 5 }] }] } }`. A file that ends in `.toml` has a table `[[hooks]]` for each hook, with
- * `event`, `command` and `timeout`.
+ * The usual format is:
+ *
+ * ```json
+ * { "hooks": { "NAME": [{ "hooks": [{ "type": "command", "command": "…", "timeout": 5 }] }] } }
+ * ```
+ *
+ * A `.toml` file has one `[[hooks]]` table per hook, with `event`, `command` and `timeout`.
  */
 export interface HookSettings {
-  /** Name of the agent for people. */
+  /** The agent's display name. */
   readonly title: string;
-  /** Settings file in the home folder and in a project, such as `.claude/settings.json`. */
+  /** The settings file, relative to the home or project folder, such as `.claude/settings.json`. */
   readonly file: string;
-  /** What the agent itself writes about our hooks, which stays after they are removed. */
+  /** Describes any state that the agent keeps about our hooks even after they're uninstalled. */
   readonly remains?: string;
-  /** Settings file in a project, if it differs. */
+  /** The project's settings file, if it differs from `file`. */
   readonly projectFile?: string;
-  /** Whether the agent runs only the hooks of its user, and none of a project. Default false. */
+  /** Set this if the agent only runs user-level hooks, and ignores a project's. */
   readonly isUserOnly?: boolean;
   /**
-   * The agent's own folder in the home folder. It contains `file`. Default: the folder of `file`.
+   * The agent's own folder, which contains `file`, relative to the home folder.
+   *
+   * @defaultValue the parent of `file`
    */
   readonly folder?: string;
   /**
-   * Folders in the home folder, one of which exists if the agent is installed. Default: `folder`.
+   * The agent counts as installed if any of these exists in the home folder.
+   *
+   * @defaultValue `[folder]`
    */
   readonly foundIn?: readonly string[];
   /**
-   * For an agent that loads plugins in place of hook commands: a plugin that does nothing, as
-   * JavaScript. `file` is then a module that aepkit writes. That module exports the plugin of the
-   * adapter, or the empty plugin if aepkit cannot be loaded.
+   * The source of a no-op plugin, for agents that load plugins instead of running hook commands.
+   * aepkit then writes `file` as a module that exports the adapter's plugin, and falls back to this
+   * one if aepkit can't be loaded.
    */
   readonly emptyPlugin?: string;
-  /** Environment variable that names another folder for the settings of the user. */
+  /** The environment variable that overrides the user's settings folder. */
   readonly folderVariable?: string;
-  /**
-   * Path of the settings folder inside the folder that `folderVariable` names. Default: that folder
-   * itself.
-   */
+  /** A path to append to the value of `folderVariable`. */
   readonly subfolder?: string;
-  /** Unit of timeouts, in milliseconds. Default 1000. */
+  /**
+   * The agent's unit for timeouts, in milliseconds.
+   *
+   * @defaultValue 1000
+   */
   readonly timeoutUnitMs?: 1 | 1000;
-  /** Hooks that may take less time than others, with their longest timeout in seconds. */
+  /** The maximum timeout in seconds, for hooks that the agent limits more strictly. */
   readonly maxTimeoutsS?: Readonly<Record<string, number>>;
   /**
-   * Returns whether a person sits at the agent's terminal, by the environment of a hook. If not,
-   * the agent must not wait for an answer. Default: always.
+   * Returns false if a hook's environment shows that nobody is at the terminal, in which case the
+   * agent must not wait for a decision.
    */
   readonly isAttended?: (env: Readonly<Record<string, string | undefined>>) => boolean;
   /**
-   * Returns where the session was started, given the process of a hook. Default: the working folder
-   * that the call reports.
+   * Returns the folder in which the session started, given a hook's process.
+   *
+   * @defaultValue the working folder that the call reports
    */
   readonly findStartFolder?: (hook: {
     readonly env: Readonly<Record<string, string | undefined>>;
     cwd(): string;
   }) => string | undefined;
   /**
-   * Returns whether the agent runs as a script, by the arguments of its process. Then it does not
-   * wait in a pause. Only Linux shows the arguments. Default: never.
+   * Returns whether the agent's arguments show a non-interactive run, which is never paused.
+   * Arguments are only available on Linux.
    */
   readonly isScript?: (args: readonly string[]) => boolean;
-  /**
-   * Hooks of the adapter that are only installed on request, since they say little or come very
-   * often.
-   */
+  /** Hooks that are opt-in, because they're noisy or of little use. */
   readonly optionalHooks?: readonly string[];
-  /**
-   * Members to write beside `type`, `command` and `timeout` in each entry, such as
-   * `{ name: 'aepkit' }`.
-   */
+  /** Extra fields for each hook entry, such as `{ name: 'aepkit' }`. */
   readonly entry?: Readonly<Record<string, string>>;
-  /** Whether the list of a hook has the entries themselves. Default: it has groups of entries. */
+  /** Set this if each hook lists its entries directly rather than in groups. */
   readonly isFlat?: boolean;
-  /** Members that the file needs beside `hooks`, such as `{ version: 1 }`. Default: none. */
+  /** Top-level fields that the file needs besides `hooks`, such as `{ version: 1 }`. */
   readonly fileMembers?: Readonly<Record<string, number>>;
   /**
-   * Whether a program that runs these hooks appends the call to the command line, as a
-   * here-document. Default: all write it to standard input.
+   * Set this if any program that runs these hooks passes the payload as a here-document on the
+   * command line, rather than writing it to stdin.
    */
   readonly getsHereDocument?: boolean;
-  /** Whether a hook prints `{}` if it has nothing to say. Default: it prints nothing. */
+  /** Set this if a hook with no output must print `{}`. */
   readonly expectsJson?: boolean;
   /**
-   * How the hooks of a project, which people on all systems share, can work on Windows. `bash`: the
-   * agent runs the command in Git Bash. `powerShellMember`: it runs this member of an entry in
-   * PowerShell instead. Default: neither, so such hooks work only where they were written.
+   * How shared project hooks run on Windows. With `bash`, the agent runs the command in Git Bash.
+   * With `powerShellMember`, it runs that field of the entry in PowerShell instead. Without either,
+   * the hooks only work on the platform where they were installed.
    */
   readonly onWindows?: 'bash' | { readonly powerShellMember: string };
   /**
-   * Whether the agent accepts comments, and skips an invalid entry. Default: a comment or an
-   * invalid entry makes it ignore the whole file.
+   * Set this if the agent allows comments and skips invalid entries, rather than ignoring the whole
+   * file.
    */
   readonly isLenient?: boolean;
-  /** Whether a member with the value `null` counts as missing. Default: it is invalid. */
+  /** Set this if the agent treats `null` fields as missing rather than invalid. */
   readonly acceptsNull?: boolean;
-  /** Versions of the agent that cannot report to aepkit. Default: none is known. */
+  /** Which versions can report to aepkit, if some are known not to. */
   readonly versions?: AgentVersions;
-  /**
-   * Versions of the agent that ignore the whole file because of a hook that they do not know.
-   * This needs `versions`. Default: there are none.
-   */
+  /** Versions that ignore the whole file if it lists an unknown hook. Requires `versions`. */
   readonly strictVersions?: StrictVersions;
   /**
-   * Returns the files that can turn hooks off, in rising order of precedence. A path with `/` at
-   * the end is a folder of JSON files. Default: the settings file.
+   * Returns the files that can disable hooks, lowest precedence first. A path ending in `/` is a
+   * folder of JSON files.
+   *
+   * @defaultValue the settings file
    */
   readonly switchFiles?: (place: AgentPlace) => readonly string[];
   /**
-   * Settings that turn all hooks off, with the value that does it: `{ 'hooks.enabled': false }`.
-   * The last of the `switchFiles` that has the setting counts.
+   * Settings and values that disable all hooks, such as `{ 'hooks.enabled': false }`. The last of
+   * the `switchFiles` to define a setting wins.
    */
   readonly offSwitches?: Readonly<Record<string, boolean>>;
-  /** Returns further reasons why the agent does not run the installed hooks. */
+  /** Returns any agent-specific reasons why the installed hooks won't run. */
   readonly problems?: (situation: HookSituation) => readonly HookProblem[];
-  /** The agent's rules for commands and files. Default: aepkit does not read them. */
+  /** Lets aepkit read the agent's permission rules for commands and files. */
   readonly permissions?: PermissionSettings;
-  /**
-   * The command that continues a session, before the id of the session: `claude --resume`. Default:
-   * none is known.
-   */
+  /** The command that resumes a session when given its id, such as `claude --resume`. */
   readonly resumeCommand?: string;
   /**
-   * Returns the command that opens a session which the agent keeps in the background. It replaces
-   * `resumeCommand`. `readFile` is that of `Sources`.
+   * Returns the command that attaches to a background session, which takes precedence over
+   * `resumeCommand`. `readFile` works like `Sources.readFile`.
    */
   readonly attachCommand?: (
     session: string,
     readFile: (path: string) => string | undefined,
   ) => string | undefined;
-  /** Where the agent lists its MCP servers. Default: aepkit cannot add itself there. */
+  /** Lets aepkit register itself as one of the agent's MCP servers. */
   readonly mcp?: McpSettings;
 }
 
 /**
- * Returns whether an agent has made a hook call. The package of an agent that also runs the hooks
- * of others exports one as `isCaller`. It sees each call of these hooks, so it has to be quick.
+ * Returns whether a hook call came from this agent. Adapters export this as `isCaller` if their
+ * agent also runs other agents' hooks. It runs on every call to those hooks, so keep it fast.
  */
 export type IsCaller = (payload: Readonly<Record<string, unknown>>) => boolean;
 
-/** How an agent stores the MCP servers of its user. */
+/** How an agent stores the user's MCP servers. */
 export interface McpSettings {
   /** Returns the path of a JSON or TOML file. */
   readonly file: (place: Pick<AgentPlace, 'folder' | 'env'>) => string;
-  /** Member of the file that has the servers by name, such as `mcpServers`. */
+  /** The field that maps names to servers, such as `mcpServers`. */
   readonly member: string;
-  /** Returns the entry of a server on standard input and output. */
+  /** Builds the entry for a stdio server. */
   readonly entry: (command: string, args: string[], env: Record<string, string>) => object;
 }
 
-/** How an agent stores what it may do without a question. */
+/** How an agent stores the rules for what it may do without asking. */
 export interface PermissionSettings {
-  /** Returns the files with rules. `*` in the name of a file stands for any characters. */
+  /** Returns the files that contain rules. File names may use `*` as a wildcard. */
   readonly files: (place: AgentPlace) => readonly string[];
   /**
    * Returns the shell commands that a file allows, such as `git status` or `git *`. `settings` is
-   * the content of a JSON or TOML file, and empty for any other.
+   * the parsed JSON or TOML, and is empty for other formats.
    */
   readonly findAllowed: (
     settings: Readonly<Record<string, unknown>>,
     text: string,
   ) => readonly string[];
   /**
-   * Returns the items that keep the agent from reading a folder, by the name of their list in the
-   * settings file, such as `permissions.deny`. Default: aepkit cannot hide folders from this agent.
+   * Returns the rules that stop the agent from reading a folder, keyed by the list they belong in,
+   * such as `permissions.deny`. Omit it if the agent has no such rules.
    */
   readonly hide?: (folder: string) => Readonly<Record<string, string>>;
-  /** How to allow a command for good. Default: aepkit cannot do that for this agent. */
+  /** Lets aepkit allow a command permanently. */
   readonly allow?: CommandRules;
 }
 
-/** How the settings of a user allow a shell command. */
+/** How to allow a shell command in the user's settings. */
 export interface CommandRules {
-  /** Name of the tool in a permission prompt for a command. */
+  /** The shell tool's name in permission prompts. */
   readonly tool: string;
-  /** Path of the file, in the agent's own folder. */
+  /** The rules file, relative to the agent's own folder. */
   readonly file: string;
-  /** Name of the list in a JSON file, such as `permissions.allow`. Default: a rule is a line. */
+  /** The list in a JSON file, such as `permissions.allow`. Omit it for one rule per line. */
   readonly list?: string;
   /**
-   * Returns the rule for a command, whose words need no quotes in a shell. Undefined if that rule
-   * would allow far more than the command.
+   * Returns the rule for a command, or undefined if that rule would allow far more than the
+   * command. None of the words need shell quoting.
    */
   readonly toRule: (words: readonly string[]) => string | undefined;
-  /** The effect of such a rule, as a sentence for people. */
+  /** A sentence that tells the user what such a rule does. */
   readonly effect: string;
 }
 
-/** How to find the version of an agent, and which versions work. */
+/** How to detect an agent's version, and which versions work. */
 export interface AgentVersions {
-  /** Program that prints its version with `--version`. */
+  /** The program to run with `--version`. */
   readonly program: string;
-  /** First version that reports to aepkit, such as `1.0.85`. */
+  /** The oldest version that reports to aepkit, such as `1.0.85`. */
   readonly oldest: string;
-  /** Whether the program takes seconds. Only an installation asks it then. Default false. */
+  /** Set this if `--version` takes seconds, so that it only runs during installation. */
   readonly isSlow?: boolean;
 }
 
 /** Versions that ignore the whole settings file because of an unknown hook. */
 export interface StrictVersions {
-  /** First version that skips unknown hooks. */
+  /** The first version that skips unknown hooks. */
   readonly before: string;
-  /** Hooks that older versions know. They are listed under the first version that knows them. */
+  /** The hooks that older versions support, keyed by the version that introduced them. */
   readonly hooks: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Where an agent runs. */
 export interface AgentPlace {
-  /** Folder with the settings of the user. */
+  /** The user's settings folder. */
   readonly folder: string;
-  /** Folder of the project. Undefined if no particular project is checked. */
+  /** The project folder, if a project is being checked. */
   readonly project: string | undefined;
   readonly platform: string;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** Info that decides whether installed hooks run. */
+/** Everything that determines whether the installed hooks run. */
 export interface HookSituation {
-  /** Content of the settings file. */
+  /** The parsed settings file. */
   readonly settings: Readonly<Record<string, unknown>>;
   /**
-   * Returns the values that a setting such as `hooks.enabled` has in the
-   * {@link HookSettings.switchFiles}, in rising order of precedence. Also pass its former names.
+   * Looks up a setting such as `hooks.enabled` in each of the {@link HookSettings.switchFiles},
+   * lowest precedence first. Pass any former names too.
    */
   readonly findValues: (
     ...names: readonly string[]
   ) => readonly { readonly file: string; readonly value: unknown }[];
-  /** Path of the settings file, and the same path with symbolic links resolved. */
+  /** The settings file's path, with and without symlinks resolved. */
   readonly files: readonly string[];
-  /** The installed hooks. */
   readonly hooks: readonly InstalledHook[];
 }
 
-/** A hook of aepkit in the settings of an agent. */
+/** One of aepkit's hooks in an agent's settings. */
 export interface InstalledHook {
-  /** Name of the hook. */
+  /** The hook's name. */
   readonly event: string;
   readonly command: string;
-  /** In the unit of the agent. */
+  /** In units of {@link HookSettings.timeoutUnitMs}. */
   readonly timeout?: number | undefined;
-  /** Limits the hook to some calls. */
+  /** Restricts the hook to matching calls. */
   readonly matcher?: string | undefined;
   /** Index in the outer list of the settings, `hooks.NAME`. */
   readonly group: number;
@@ -249,47 +247,47 @@ export interface InstalledHook {
 }
 
 /**
- * A kind of information that aepkit can have of an agent. `answers`: you can answer its permission
- * prompts in aepkit.
+ * Something that aepkit may support for an agent. `answers` means that its permission prompts can
+ * be answered from aepkit.
  */
 export type Subject =
   'turns' | 'calls' | 'outcomes' | 'subagents' | 'tokens' | 'permissions' | 'answers' | 'past';
 
 /**
- * A source besides hooks that shows what an agent does: its `process`, its `status` file, its
- * `transcript`, or the `commands` that it has started.
+ * A way to observe an agent other than hooks: its `process`, its `status` file, its `transcript`,
+ * or the `commands` it has spawned.
  */
 export type Signal = 'process' | 'status' | 'transcript' | 'commands';
 
 /**
- * Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it
- * does not name are seen in full.
+ * The gaps in aepkit's support for an agent. Adapters export this as `coverage`. Any subject that
+ * isn't listed is fully supported.
  */
 export interface Coverage {
   /**
-   * Version of the agent that produced the recorded sessions in the adapter package. Undefined if
-   * the adapter follows the agent's documents, and was never tried with the agent.
+   * The agent version that produced the adapter's recorded sessions. Undefined if the adapter was
+   * written from documentation and has never run against the real agent.
    */
   readonly recordedVersion: string | undefined;
-  /** Subjects that are seen with a limit, each with sentences for people. */
+  /** Partly supported subjects, each with an explanation for the user. */
   readonly partly: Readonly<Partial<Record<Subject, string>>>;
-  /** Subjects that are not seen, each with sentences for people. */
+  /** Unsupported subjects, each with an explanation for the user. */
   readonly missing: Readonly<Partial<Record<Subject, string>>>;
-  /** What each signal shows, in a few words. The process of every agent shows its exit. */
+  /** A few words on what each signal reveals. For every agent, the process reveals an exit. */
   readonly signals?: Readonly<Partial<Record<Exclude<Signal, 'process'>, string>>>;
 }
 
 /**
- * Why installed hooks do not work.
+ * Why installed hooks don't work.
  *
- * - `invalid-settings`: a settings file of the agent cannot be read, or the agent ignores it.
- * - `unknown-hook`: the agent ignores its settings, because it does not know one of the hooks.
- * - `old-version`: this version of the agent does not report to aepkit.
- * - `turned-off`: a setting of the agent turns the hooks off.
- * - `managed-only`: your organization allows only its own hooks.
- * - `untrusted`: the agent skips hooks until you trust them, or turn them on, in its list of hooks.
+ * - `invalid-settings`: a settings file is unreadable, or the agent ignores it.
+ * - `unknown-hook`: the agent ignores its settings because it doesn't recognize one of the hooks.
+ * - `old-version`: this version of the agent can't report to aepkit.
+ * - `turned-off`: one of the agent's settings disables hooks.
+ * - `managed-only`: your organization only allows its own hooks.
+ * - `untrusted`: the agent skips the hooks until you trust or enable them in its hook list.
  * - `missing-program`: a file that the hooks run is missing.
- * - `wrong-timeout`: the agent would end a hook too early, or wait for more than a day.
+ * - `wrong-timeout`: the agent would kill a hook too early, or wait for more than a day.
  */
 export type HookProblemCode =
   | 'invalid-settings'
@@ -304,10 +302,10 @@ export type HookProblemCode =
 /** A reason why installed hooks do not work. */
 export interface HookProblem {
   readonly code: HookProblemCode;
-  /** The problem, for people. */
+  /** A human-readable description. */
   readonly message: string;
-  /** What to do, as a sentence for people, if the code alone does not say it. */
+  /** A sentence on how to fix it, unless the code makes that obvious. */
   readonly remedy?: string;
-  /** File to correct, if it is not the one with the hooks. */
+  /** The file to fix, if it isn't the one containing the hooks. */
   readonly file?: string;
 }

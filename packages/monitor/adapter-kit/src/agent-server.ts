@@ -1,62 +1,68 @@
-// Some agents run their turns in a server, which can be asked and told what no hook can. An adapter
-// speaks its protocol, and `@aepkit/plugin-live` makes the connection.
+// Some agents run their turns in a server, which offers more control than hooks do. The adapter
+// implements the protocol, and `@aepkit/plugin-live` manages the connection.
 import type { JsonObject } from '@aepkit/envelope';
 
 import type { Decision } from './hook-adapter.js';
 
 /** A server that speaks JSON-RPC over a WebSocket on a Unix socket. */
 export interface AgentServer {
-  /** Path of the socket, relative to the folder with the settings of the agent. */
+  /** The socket path, relative to the agent's settings folder. */
   readonly socket: string;
-  /** Opens the connection, and returns whether this server runs a session. */
+  /** Performs the handshake, and returns whether this server is running the session. */
   readonly runs: (call: CallServer, session: string) => Promise<boolean>;
-  /** Ends a turn. It is called after `runs`, on the same connection. */
+  /** Interrupts a turn. Called after `runs`, on the same connection. */
   readonly stop: (call: CallServer, session: string, run: string) => Promise<unknown>;
-  /** Starts a turn in an idle session, with that session's settings. It is called like `stop`. */
+  /** Starts a turn in an idle session, using that session's settings. Also called after `runs`. */
   readonly startTurn?: (call: CallServer, session: string, prompt: string) => Promise<unknown>;
-  /** Default: the server doesn't tell when a person is asked. */
+  /** Omit this if the server doesn't report permission prompts. */
   readonly prompts?: ServerPrompts;
 }
 
-/** Sends a request, and returns its result. Rejects after an error, or if none comes in time. */
+/**
+ * Makes a JSON-RPC call and resolves to its result.
+ *
+ * @throws Error if the server returns an error, or the call times out
+ */
 export type CallServer = (method: string, params: JsonObject) => Promise<unknown>;
 
 /** An open connection to an {@link AgentServer}. */
 export interface ServerConnection {
   readonly call: CallServer;
-  /** Responds to a request of the server. */
+  /** Responds to a request from the server. */
   readonly respond: (id: number | string, result: JsonObject) => void;
-  /** The server's own requests and notifications. It throws when the connection ends. */
+  /** Requests and notifications from the server. Iteration throws when the connection closes. */
   readonly messages: AsyncIterable<unknown>;
 }
 
-/** How a server shows the permission prompts of a session, and takes answers to them. */
+/** How to watch and answer a session's permission prompts through its server. */
 export interface ServerPrompts {
-  /** Returns whether `watch` usually yields the prompt that a hook call announces. */
+  /** Returns whether `watch` is expected to yield the prompt that a hook call announces. */
   readonly canAnswer: (payload: unknown) => boolean;
   /**
-   * While the session works, yields the present state and then each change. It is called after
-   * `runs`, on the same connection. Throws if the server's format is unknown.
+   * Yields the current state and then every change, for as long as the session is working. Called
+   * after `runs`, on the same connection.
+   *
+   * @throws TypeError if the server's format isn't recognized
    */
   readonly watch: (connection: ServerConnection, session: string) => AsyncIterable<PromptState>;
 }
 
-/** What a session asks a person right now. */
+/** What a session is currently asking the user. */
 export interface PromptState {
-  /** Whether any permission prompt is open, also one that `prompts` lacks. */
+  /** Whether any permission prompt is open, including those left out of `prompts`. */
   readonly isWaiting: boolean;
   readonly prompts: readonly ServerPrompt[];
 }
 
-/** A permission prompt that the terminal shows, and that the server takes an answer to. */
+/** A permission prompt in the terminal that can also be answered through the server. */
 export interface ServerPrompt {
-  /** The same on every connection. */
+  /** Stable across connections. */
   readonly id: string;
   /** When it was asked, in milliseconds since 1970. */
   readonly time: number;
   /**
-   * The prompt as a hook call. It must be made of what the server says alone: a hook call can be
-   * forged, and the answer would then allow something that the person hasn't seen.
+   * The prompt, expressed as a hook call. Build it only from what the server reports: real hook
+   * calls can be forged, so the user could end up allowing something they haven't seen.
    */
   readonly payload: JsonObject;
   readonly answer: (decision: Decision) => Promise<void>;

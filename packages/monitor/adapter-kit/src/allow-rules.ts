@@ -1,8 +1,8 @@
 /**
- * Returns the commands in a list of rules such as `Bash(git *)`, for `findAllowed` of
- * `PermissionSettings`. It skips the rules of other tools, and anything that is not a rule.
+ * Extracts the commands from rules such as `Bash(git *)`, for use in
+ * `PermissionSettings.findAllowed`. Skips malformed rules and those for other tools.
  *
- * @param tools names of the tool that runs shell commands
+ * @param tools the names of the agent's shell tools
  */
 export function parseAllowRules(rules: unknown, ...tools: readonly string[]): string[] {
   if (!Array.isArray(rules)) return [];

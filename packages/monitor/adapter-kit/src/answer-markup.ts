@@ -1,4 +1,4 @@
-// Models write some things for the program that shows their answer, not for the person.
+// Strips markup that models write for the agent's UI rather than for the user.
 import { vendorName } from '@aepkit/activity/vendor-events';
 import { ownString } from '@aepkit/utils';
 
@@ -6,16 +6,15 @@ import type { HookEvent } from './hook-event.js';
 
 const MAY_HAVE_MARKUP = /::[a-z]|<(?:think|oai-mem-citation|proposed_plan)>|[\uE200【]/;
 const FENCE = /^\s*(`{3,}|~{3,})/;
-/** Such as `::git-commit{cwd="/srv/shop"}`, from which the Codex app makes a button. */
+/** For example `::git-commit{cwd="/srv/shop"}`, which the Codex app renders as a button. */
 const DIRECTIVE = /^::[a-z][\w-]*\{(?:[\w-]+=.*)?\}\s*$/;
-/** Blocks that start on a line of their own, and are left out whole. */
+/** Blocks that are dropped entirely if they open at the start of a line. */
 const HIDDEN_BLOCK = /^<(think|oai-mem-citation)>/;
 const PLAN_TAG = /^<\/?proposed_plan>\s*$/;
-/** References to search results are set in characters for private use. */
+/** Citations of search results are delimited by private-use characters. */
 const WEB_CITATION = / ?\uE200[^\uE200\uE201]{0,500}\uE201/g;
 const FILE_CITATION = / ?【F:([^†【】]{1,500})†L(\d+)[^【】]{0,20}】/g;
 
-/** Returns an Event whose answer or message has no markup for programs. */
 export function withoutAnswerMarkup(event: HookEvent): HookEvent {
   const member = vendorName(event.type) === 'message.replied' ? 'text' : 'summary';
   const text = ownString(event.data, member);
@@ -23,7 +22,7 @@ export function withoutAnswerMarkup(event: HookEvent): HookEvent {
   return { ...event, data: { ...event.data, [member]: removeMarkup(text) } };
 }
 
-/** Code blocks stay as they are, since an answer may be about such markup. */
+/** Leaves code blocks alone, since an answer may be discussing such markup. */
 function removeMarkup(text: string): string {
   const kept: string[] = [];
   let fence: string | undefined;
@@ -45,7 +44,7 @@ function removeMarkup(text: string): string {
   return plain === text ? text : plain.trim();
 }
 
-/** Returns the marks of the code block that is open after a line. */
+/** Returns the fence of the code block that's still open after this line, if any. */
 function followFence(open: string | undefined, line: string): string | undefined {
   const marks = FENCE.exec(line)?.[1];
   if (open === undefined) return marks;
@@ -57,7 +56,7 @@ function toPlainLines(line: string): readonly string[] {
   if (!DIRECTIVE.test(line)) {
     return [line.replace(WEB_CITATION, '').replace(FILE_CITATION, ' ($1:$2)')];
   }
-  // The findings of a review are directives, too, and their words are nowhere else.
+  // Review findings are directives too, and their text appears nowhere else.
   const [title, body, file] = ['title', 'body', 'file'].map((name) => findAttribute(line, name));
   if (body === undefined) return [];
   const heading = [title, file && `(${file})`].filter(Boolean).join(' ');

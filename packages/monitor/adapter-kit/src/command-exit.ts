@@ -1,10 +1,10 @@
-// The end of a command that has outlasted its call. No agent's hooks report that.
+// No agent has a hook for the exit of a command that outlives its tool call.
 import { type VendorData, vendorEvent } from '@aepkit/activity/vendor-events';
 
 import type { HookEvent } from './hook-event.js';
 import { unescapeXml } from './prompts.js';
 
-/** How a background command has ended. `result` is its output, if the agent has that. */
+/** How a background command exited. `result` is its output, if the agent kept it. */
 export type CommandExit = VendorData['tool.exited'];
 
 /** Returns `x.{agent}.tool.exited`. */
@@ -13,9 +13,8 @@ export function exitEvent(agent: string, exit: CommandExit): HookEvent {
 }
 
 /**
- * Returns a {@link CommandExit}, or undefined unless `task` is an id and `code` a number.
- *
- * @param isTail whether `output` lacks its beginning. Default false
+ * Returns a {@link CommandExit}, or undefined unless `task` is a valid id and `code` a number. Set
+ * `isTail` if the start of `output` was truncated.
  */
 export function toCommandExit(
   task: unknown,
@@ -34,7 +33,7 @@ const EXIT_CODE =
   /<exit-code>(\d+)|<summary>Background command .{0,2000}exit code (\d+)\)?<\/summary>/;
 const OUTPUT = /<output-tail truncated="(\w+)">([^<]*)/;
 
-/** Reads the `<task-notification>` of Claude Code or Qwen Code. Undefined for other texts. */
+/** Parses a `<task-notification>` from Claude Code or Qwen Code, if the text is one. */
 export function findTaskExit(notice: string): CommandExit | undefined {
   const task = TASK.exec(notice)?.[1];
   const code = task === undefined ? null : EXIT_CODE.exec(notice);

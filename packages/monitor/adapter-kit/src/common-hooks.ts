@@ -1,5 +1,4 @@
-// Parts that the adapters of several agents share: mappings of hooks to Events, and permission
-// prompts.
+// Hook mappings and permission prompts shared by several adapters.
 import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { JsonValue } from '@aepkit/envelope';
 import type { Obstacle, Rule } from '@aepkit/preview';
@@ -18,8 +17,8 @@ import { usageEvent } from './tokens.js';
 import { nameEvent } from './transcript.js';
 
 /**
- * Hooks that plugins and readers of transcripts report with `SessionCalls`. Many agents use the
- * same names and members for their own hooks.
+ * The hooks that plugins and transcript readers report through `SessionCalls`. Many agents use the
+ * same names and fields for their native hooks.
  */
 export type CommonHook =
   | 'SessionStart'
@@ -43,14 +42,14 @@ export type CommonHook =
   | 'SubagentStart'
   | 'SubagentStop';
 
-/** The table of an adapter with the common hooks. */
+/** An adapter spec that maps every common hook. */
 export interface CommonSpec extends AdapterSpec {
   readonly hooks: Readonly<Record<CommonHook, HookMapping>>;
 }
 
 /**
- * Returns the table for the calls of `SessionCalls`. Pass it to `defineAdapter`, or take the rows
- * that fit with {@link commonHooks}.
+ * Returns a spec for everything that `SessionCalls` reports. Pass it to `defineAdapter`, or pick
+ * individual mappings with {@link commonHooks}.
  */
 export function commonSpec(agent: string): CommonSpec {
   return {
@@ -124,10 +123,7 @@ export function commonSpec(agent: string): CommonSpec {
   };
 }
 
-/**
- * Returns rows of {@link commonSpec}, for the table of an agent whose hooks have the same names and
- * members.
- */
+/** Picks mappings from {@link commonSpec}, for native hooks with the same names and fields. */
 export function commonHooks(agent: string, ...names: readonly CommonHook[]): AdapterSpec['hooks'] {
   const { hooks } = commonSpec(agent);
   return Object.fromEntries(names.map((name) => [name, hooks[name]]));
@@ -138,9 +134,7 @@ export function hookOutput(call: HookCall, members: object): string {
   return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, ...members } });
 }
 
-/**
- * Returns the {@link hookOutput} for a permission prompt. Agents accept a message only with `deny`.
- */
+/** Formats a decision on a permission prompt. Agents only accept a message with `deny`. */
 export function permissionOutput(call: HookCall, { behavior, message = '' }: Decision): string {
   return hookOutput(call, {
     decision: behavior === 'deny' && message !== '' ? { behavior, message } : { behavior },
@@ -148,8 +142,9 @@ export function permissionOutput(call: HookCall, { behavior, message = '' }: Dec
 }
 
 /**
- * Returns the tool call of a common hook. Throws `AdapterError` `invalid-payload` if it has no
- * name.
+ * Reads the tool call from a common hook.
+ *
+ * @throws {@link AdapterError} `invalid-payload` if the tool has no name
  */
 export function commonTool(call: HookCall): ToolCall {
   // Agents use either name for the id. Qwen Code sends both, and its transcripts have
@@ -162,8 +157,8 @@ export function commonTool(call: HookCall): ToolCall {
 }
 
 /**
- * Returns the answer that a person gave in the agent's terminal. It closes the request about the
- * call, if there is one. `deny` ends the call.
+ * Returns the Event for a decision made in the agent's terminal. It closes any request for the
+ * call, and a denial also ends the call.
  */
 export function permissionAnswer(
   tool: ToolCall,
@@ -171,16 +166,16 @@ export function permissionAnswer(
   { reason = '', isByRule = false }: Denial = {},
 ): HookEvent {
   const answer = { option, text: reason.trim() === '' ? undefined : reason.trim() };
-  // `oob` is out of band: the answer did not come through aepkit.
+  // `oob` means out of band: the decision didn't go through aepkit.
   const data = { answer, by: isByRule ? BY_RULE : undefined, via: 'oob' };
   return { type: 'attention.answered', tool, data };
 }
 
 /** What an agent says about a call that was denied. */
 export interface Denial {
-  /** The words of whoever denied it. Default: there are none. */
+  /** The reason given, if any. */
   readonly reason?: string | undefined;
-  /** Whether a rule or one of the user's hooks denied it, and not a person. Default false. */
+  /** Set if a rule or one of the user's hooks denied the call, rather than a person. */
   readonly isByRule?: boolean;
 }
 
@@ -211,25 +206,29 @@ function subagentEvent(
 
 /** What an adapter knows about a permission prompt. */
 export interface PermissionDetails {
-  /** The command, path or address for the stored prompt. Default: none. */
+  /** The command, path or URL to include in the stored prompt. */
   readonly what?: string | undefined;
-  /** The agent's reason. Default: none. */
+  /** The agent's reason for the call. */
   readonly why?: string | undefined;
-  /** Views of the agent's tools, by name. The input of any other tool is shown as arguments. */
+  /** Views by tool name. Any other tool's input is shown as a list of arguments. */
   readonly views?: Readonly<Record<string, ToolView>>;
-  /** The input to show. Default: that of the tool call. */
+  /**
+   * The input to show.
+   *
+   * @defaultValue the tool call's input
+   */
   readonly input?: JsonValue;
-  /** Whether the call can run outside the agent's sandbox. Default false. */
+  /** Set if the call can run outside the agent's sandbox. */
   readonly leavesSandbox?: boolean;
-  /** Whether the agent's dialog probably has a warning that the call lacks. Default false. */
+  /** Set if the agent's dialog probably shows a warning that the hook call doesn't include. */
   readonly mayHaveWarning?: boolean;
-  /** Why only the terminal may allow the call. Default: nothing stands in the way. */
+  /** Why the call can only be allowed in the terminal, if that's the case. */
   readonly obstacle?: Obstacle | undefined;
-  /** The rule that the agent keeps after a decision with `keepsRule`. Default: it has none. */
+  /** The rule that the agent saves if the decision sets `keepsRule`. */
   readonly rule?: Rule | undefined;
 }
 
-/** Returns the request for a permission to call a tool, answered with `allow` or `deny`. */
+/** Returns a permission request for a tool call, with the options `allow` and `deny`. */
 export function permissionRequest(tool: ToolCall, details: PermissionDetails = {}): HookEvent {
   const { what, why, views = {}, input = tool.input, ...remarks } = details;
   const view = Object.hasOwn(views, tool.name) ? views[tool.name] : undefined;
@@ -246,9 +245,9 @@ export function permissionRequest(tool: ToolCall, details: PermissionDetails = {
 }
 
 /**
- * Returns the prompt of a request for a permission: `Permission requested: {name} — {why}`, and
- * below it what the agent wants to run, open or change. Parts that are missing are left out. `what`
- * has a line of its own, so that nobody mistakes part of a command for the reason.
+ * Formats a permission prompt as `Permission requested: {name} — {why}`, followed by what the agent
+ * wants to run, open or change. Missing parts are omitted. `what` goes on its own line, so that
+ * part of a command can't be mistaken for the reason.
  */
 export function permissionPrompt(name: string, what?: string, why?: string): string {
   const reason = why?.replace(/\s+/g, ' ').trim() ?? '';

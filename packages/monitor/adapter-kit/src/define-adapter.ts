@@ -11,29 +11,35 @@ import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { type CallDescription, describeCall } from './read-call.js';
 import { TableAdapter } from './table-adapter.js';
 
-/** The adapter of an agent. */
+/** An agent's adapter, before it has any session state. */
 export interface AdapterDefinition extends Pick<
   HookAdapter,
   'agent' | 'terminalPrompt' | 'output'
 > {
-  /** Names of the hooks that have a mapping. */
+  /** The hooks that have a mapping. */
   readonly hooks: readonly string[];
   /** Hooks that can answer a request, and when the terminal asks it. */
   readonly requestHooks: Readonly<Record<string, TerminalPrompt>>;
   /**
-   * Returns what a hook call says, unredacted. `events` replace those from the table. Throws
-   * {@link AdapterError} `invalid-payload`.
+   * Maps a hook call without redacting or linking it. `events` overrides the hook's mapping.
+   *
+   * @throws {@link AdapterError} `invalid-payload` if the payload is malformed
    */
   describe(payload: unknown, events?: readonly HookEvent[]): CallDescription;
-  /** Creates an adapter with a state of its own. Throws RangeError for invalid options. */
+  /**
+   * Creates an adapter instance with its own session state.
+   *
+   * @throws RangeError if an option is invalid
+   */
   create(options: AdapterOptions): HookAdapter;
 }
 
 const AGENT_NAME = /^[a-z0-9][a-z0-9_-]{0,63}$/;
 
 /**
- * Declares the adapter of an agent. Throws {@link AdapterError} `invalid-definition`.
+ * Defines an agent's adapter.
  *
+ * @throws {@link AdapterError} `invalid-definition` if the agent's name is invalid
  * @example
  * const adapter = defineAdapter({
  *   agent: 'my-agent',

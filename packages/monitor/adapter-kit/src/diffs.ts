@@ -4,8 +4,8 @@ import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { HookEvent } from './hook-event.js';
 
 /**
- * Returns `x.{agent}.tool.diffs`, for a transcript that knows more about the edits of a call than
- * hooks do. It is stored only if a hook has reported that call.
+ * Returns `x.{agent}.tool.diffs`, for transcripts that describe a call's edits in more detail than
+ * hooks do. It's only stored if a hook reported that call.
  */
 export function diffsEvent(
   agent: string,

@@ -9,13 +9,11 @@ import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
 import { idAfter } from './idempotency-key.js';
 
-/** How the Events of a hook call are made. */
 export interface LinkOptions extends PlaceOptions {
   readonly session: HookSession;
   readonly createId: () => string;
-  /** Whether a call belongs to the run that it names and to no other. */
+  /** These four are documented in `AdapterSpec`. */
   readonly namedRuns: boolean;
-  /** See `AdapterSpec` for this and the next ones. */
   readonly unannouncedRuns: boolean;
   readonly unmarkedSubagents: boolean;
   readonly watchedTools: readonly string[];
@@ -28,11 +26,11 @@ export interface InferredAttributes extends Link {
   readonly subject?: string | undefined;
   readonly capture?: RecordedEvent['capture'];
   readonly severity?: RecordedEvent['severity'];
-  /** Milliseconds since 1970. Default: the time of the hook call. */
+  /** In milliseconds since 1970. Falls back to the time of the hook call. */
   readonly time?: number;
 }
 
-/** Adds the Events of one hook call to its session, and collects them. */
+/** Appends one hook call's Events to its session, and collects them in `events`. */
 export class EventWriter {
   readonly events: WireEvent[] = [];
   readonly record: HookRecord;
@@ -45,7 +43,7 @@ export class EventWriter {
     this.#options = options;
   }
 
-  /** Makes an Event that no hook reports. */
+  /** Emits an Event that no hook reported. */
   emitInferred(
     type: string,
     data: JsonObject,
@@ -61,7 +59,7 @@ export class EventWriter {
     return vendorType(this.record.agent, name);
   }
 
-  /** Makes an Event, and returns its id. */
+  /** Emits an Event and returns its id. */
   emit(event: RecordedEvent, link: Link = {}, time: number = this.record.time): string {
     const { key: idempotencyKey } = this.record;
     const id =
@@ -72,28 +70,24 @@ export class EventWriter {
     return id;
   }
 
-  /** Returns the open call that an Event is about. */
+  /** Returns the open tool call that an Event refers to. */
   findCall({ tool }: RecordedEvent): OpenCall | undefined {
     return tool === undefined ? undefined : this.session.findCall(tool);
   }
 
-  /**
-   * Returns the run of an Event. A reliable name comes first, then the open run, then any other
-   * name.
-   */
+  /** Prefers a reliable run id from the hook, then the open run, then an unreliable id. */
   findRun({ type, outsideRun }: RecordedEvent): string | undefined {
     if (outsideRun === true || type === 'session.started') return undefined;
     return this.exactRun() ?? this.session.run?.id ?? this.namedRunUnlessEnded();
   }
 
-  /** Returns the run that the hook names, if this agent's names are reliable. */
+  /** Returns the hook's run id, if this agent's ids are reliable. */
   exactRun(): string | undefined {
     const { run } = this.record;
     if (!this.#options.namedRuns || run === undefined) return undefined;
     return this.session.continuedRuns.get(run) ?? run;
   }
 
-  /** Returns the run that the hook names, unless that has ended. */
   namedRunUnlessEnded(): string | undefined {
     const { run } = this.record;
     return run === undefined || this.session.hasEnded(run) ? undefined : run;

@@ -1,5 +1,5 @@
-// What the level `redacted` leaves out of the Events about a call: copies of whole files, which are
-// more than half of all text, every copy of an edit but one, and the content of files like `.env`.
+// At the `redacted` level, tool Events omit whole-file copies (over half of all text), duplicate
+// copies of an edit, and the contents of files like `.env`.
 import {
   OMITTED_FILE,
   toStoredResult,
@@ -14,7 +14,6 @@ interface FileCall {
   readonly input: JsonValue;
 }
 
-/** Returns the payload of an Event about a call, without what `redacted` leaves out. */
 export function withoutFiles(
   type: string,
   data: JsonObject,
@@ -22,7 +21,7 @@ export function withoutFiles(
 ): JsonObject {
   if (type === 'tool.requested') {
     const args = withoutEditText(name, input);
-    // `args` stays for its digest.
+    // Keep `args`, which the digest is computed from.
     return args === input ? data : { ...data, args_redacted: args };
   }
   if (type === 'tool.completed') {

@@ -1,16 +1,15 @@
-// Turns the questions of agents into the fields of a form, and converts the answers in both
-// directions.
+// Converts an agent's questions to form fields, and answers in both directions.
 import { digest, type JsonObject, type JsonValue } from '@aepkit/envelope';
 import { defined, elementsOf, isNonEmptyString, isObject, own, ownString } from '@aepkit/utils';
 
 import { objects } from './read-json.js';
 
-/** Maximum number of fields of a form, and of choices of a field. More are left out. */
+/** The limit on fields per form and choices per field. Any more are dropped. */
 export const MAX_FORM_ITEMS = 100;
 
 /**
- * Maximum total length of the ids in a form, its answers or a list of calls, in UTF-16 units. If an
- * Event gets too large, nobody sees its request.
+ * The combined length of the ids in a form, its answers or a list of calls, in UTF-16 code units.
+ * An oversized Event would mean that nobody sees the request.
  */
 const MAX_ID_CHARS = 50_000;
 
@@ -25,8 +24,8 @@ export function createIdBudget(): (id: string) => boolean {
 }
 
 /**
- * Returns a field for each question of a list: a required select that also takes free text. Ids are
- * positions from 1 (AEP-0002 Annex A.1).
+ * Converts each question to a required select field that also accepts free text. Ids are 1-based
+ * positions (AEP-0002 Annex A.1).
  */
 export function questionFields(input: JsonObject | undefined): readonly JsonObject[] {
   return questionsOf(input).map((question, index) => {
@@ -48,14 +47,13 @@ export function questionFields(input: JsonObject | undefined): readonly JsonObje
   });
 }
 
-/** Returns the id of the question or choice at an index. */
 function toId(index: number): string {
   return String(index + 1);
 }
 
 /**
- * Returns the answers to a list of questions by the ids of {@link questionFields}: positions of
- * choices, or what the person wrote.
+ * Converts the agent's answers to choice ids or free text, keyed by the ids from
+ * {@link questionFields}.
  */
 export function questionAnswers(
   input: JsonObject | undefined,
@@ -70,8 +68,8 @@ export function questionAnswers(
 }
 
 /**
- * Claude Code joins several chosen labels with a comma. If a part is not a label, the whole answer
- * is free text.
+ * Claude Code joins multiple selections with commas. If any part isn't a label, the whole answer is
+ * free text.
  */
 function toFieldValue(question: JsonObject, answer: string): JsonValue {
   const labels = optionsOf(question).map((option) => own(option, 'label'));
@@ -80,8 +78,8 @@ function toFieldValue(question: JsonObject, answer: string): JsonValue {
   const chosen = parts.map((label) => labels.indexOf(label));
 
   if (chosen.includes(-1)) {
-    // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps free
-    // text such as `2` apart from it.
+    // An answer equal to a choice's id selects that choice (AEP-0006), so free text such as `2`
+    // gets a trailing space.
     const looksLikeId = labels.some((_, position) => toId(position) === answer);
     const freeText = looksLikeId ? `${answer} ` : answer;
     return isMulti ? [freeText] : freeText;
@@ -91,8 +89,8 @@ function toFieldValue(question: JsonObject, answer: string): JsonValue {
 }
 
 /**
- * Returns the answers to a list of questions as Claude Code takes them: labels or text by question.
- * It is the inverse of {@link questionAnswers}.
+ * The inverse of {@link questionAnswers}: returns labels or free text keyed by question, as Claude
+ * Code expects.
  */
 export function answersByQuestion(input: JsonObject | undefined, values: JsonObject): JsonObject {
   const answers = new Map<string, string>();
@@ -119,8 +117,8 @@ function optionsOf(question: JsonObject): readonly JsonObject[] {
 }
 
 /**
- * Returns the fields for an MCP elicitation. Ids are property keys and enum values, because answers
- * are given by them.
+ * Converts an MCP elicitation schema to fields. Property names and enum values serve as ids, since
+ * answers refer to them.
  */
 export function schemaFields(schema: JsonObject | undefined): readonly JsonObject[] {
   const properties = own(schema, 'properties');
@@ -146,7 +144,6 @@ export function schemaFields(schema: JsonObject | undefined): readonly JsonObjec
   return fields;
 }
 
-/** Returns a choice for each string in the `enum` of a property. */
 function enumChoices(property: JsonValue): { id: string; label: string }[] {
   const names = elementsOf(own(property, 'enumNames'));
   const choices = elementsOf(own(property, 'enum')).flatMap((id, index) =>
@@ -164,7 +161,7 @@ function fieldType(type: unknown): 'number' | 'boolean' | 'string' {
   return type === 'number' || type === 'boolean' ? type : 'string';
 }
 
-/** Returns the answers that a form can have: strings, numbers and booleans by id of their field. */
+/** Keeps only the values that a form can hold: strings, numbers and booleans. */
 export function formAnswers(values: JsonObject | undefined): JsonObject {
   const fits = createIdBudget();
   const simple = Object.entries(values ?? {}).filter(
@@ -174,10 +171,9 @@ export function formAnswers(values: JsonObject | undefined): JsonObject {
 }
 
 /**
- * Returns a mark for each answer that is a string: four digits of its digest. Without the form, a
- * choice looks like free text, so a capture level may remove it from the record.
- * {@link answersByField} later has the form, and finds the choice by its mark. A mark is too short
- * to reveal free text.
+ * Returns a mark, a four-digit digest, for each string answer. Without the form, a choice looks
+ * like free text and may be stripped from the record. {@link answersByField} later has the form,
+ * and recovers the choice from its mark. Marks are too short to reveal free text.
  */
 export function answerMarks(values: JsonValue | undefined): JsonObject {
   if (!isObject(values)) return {};
@@ -192,7 +188,7 @@ function toMark(text: string): string {
   return digest(text).slice(0, 4);
 }
 
-/** Returns the answers that fit the fields of their form. Choices are found by their marks. */
+/** Returns the answers that match their field's type, recovering choices from their marks. */
 export function answersByField(
   fields: readonly JsonValue[],
   values: JsonValue | undefined,
@@ -213,9 +209,7 @@ export function answersByField(
   return Object.fromEntries(answers);
 }
 
-/**
- * Returns the id of the choice with a mark. Two choices with the same mark cannot be told apart.
- */
+/** Returns the id of the choice with this mark, unless it's ambiguous. */
 function findChoice(field: JsonObject, mark: JsonValue | undefined): string | undefined {
   const ids = objects(own(field, 'choices')).map((choice) => own(choice, 'id') as string);
   const found = ids.filter((id) => toMark(id) === mark);

@@ -1,63 +1,62 @@
-// A gauge is a figure that rises and falls. Only its latest value matters, so it is not an Event.
+// Only a gauge's latest value matters, so gauges aren't stored as Events.
 import { own } from '@aepkit/utils';
 
-/** How much of a subscription is used in one period, such as five hours or a week. */
+/** How much of a subscription has been used in one window, such as five hours or a week. */
 export interface UsageLimit {
-  /** Length of the period in milliseconds. */
   readonly windowMs: number;
   /** From 0 to 100. */
   readonly usedPercent: number;
-  /** End of the period, in milliseconds since 1970. */
+  /** When the window resets, in milliseconds since 1970. */
   readonly resetsAt: number;
 }
 
-/** The prompt cache of a session. */
+/** A session's prompt cache. */
 export interface PromptCache {
-  /** When it ends unless a request comes, in milliseconds since 1970. */
+  /** When the cache expires unless it's used again, in milliseconds since 1970. */
   readonly endsAt: number;
-  /** Whether the agent asks for a cache that lasts an hour. That costs more. */
+  /** Whether the agent requests the more expensive one-hour cache. */
   readonly lastsAnHour: boolean;
-  /** Tokens that the first request after its end has to write again. */
+  /** How many tokens have to be cached again once it expires. */
   readonly tokens: number;
   readonly model: string;
 }
 
-/** The figures that an agent reports in a session. Never estimate one that is missing. */
+/** The readings that an agent reports for a session. Never estimate a missing one. */
 export interface Gauges {
-  /** When the agent got them, in milliseconds since 1970. Missing if it does not say so. */
+  /** When the agent took the readings, if known, in milliseconds since 1970. */
   readonly time?: number | undefined;
   /** Empty without a subscription. */
   readonly limits: readonly UsageLimit[];
-  /** How full the context is, from 0 to 100, as the terminal of the agent shows it. */
+  /** How full the context window is, from 0 to 100, as shown in the agent's terminal. */
   readonly contextPercent?: number | undefined;
   readonly cache?: PromptCache | undefined;
 }
 
 /**
- * Reads the JSON that an agent passes to the command of its status line. The package of an agent
- * can export one as `readStatusLine`. It returns undefined for input without a session.
+ * Parses the JSON that an agent passes to its status line command, or returns undefined if it has
+ * no session. Adapters can export this as `readStatusLine`.
  */
 export type ReadStatusLine = (
   input: unknown,
 ) => { readonly session: string; readonly gauges: Gauges } | undefined;
 
-/** No vendor has a longer period than a year. */
+/** No vendor has a window longer than a year. */
 const MAX_WINDOW_MS = 366 * 86_400_000;
-/** The year 2286. A later time has another unit than the adapter expects. */
+/** The year 2286. Anything later must be in the wrong unit. */
 const MAX_TIME_MS = 1e13;
 
-/** Returns an own member that is a number, or NaN. */
+/** Returns an own property if it's a number, and NaN otherwise. */
 export function ownNumber(value: unknown, name: string): number {
   const member = own(value, name);
   return typeof member === 'number' ? member : NaN;
 }
 
-/** Returns a percentage of at most 100. Undefined if it is NaN or negative. */
+/** Caps a percentage at 100. Returns undefined if it's negative or NaN. */
 export function checkPercent(percent: number): number | undefined {
   return percent >= 0 ? Math.min(100, percent) : undefined;
 }
 
-/** Returns those limits whose figures are plausible. */
+/** Filters out limits with implausible values. */
 export function checkLimits(limits: readonly UsageLimit[]): UsageLimit[] {
   return limits.flatMap(({ windowMs, usedPercent: given, resetsAt }) => {
     const usedPercent = checkPercent(given);

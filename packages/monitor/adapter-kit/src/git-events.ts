@@ -1,11 +1,11 @@
-// The Events for the repository and the branch of a session. No hook reports them.
+// Events for a session's repository and branch, which no hook reports.
 import { type VendorData, vendorEvent } from '@aepkit/activity/vendor-events';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
 import type { HookEvent } from './hook-event.js';
 
-/** Returns the Event for the branch that a session works on from now on. */
+/** Returns the Event that sets a session's current branch. */
 export function branchEvent(agent: string, branch: string): HookEvent {
   return {
     ...vendorEvent(agent, 'session.branch', { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) }),
@@ -13,15 +13,15 @@ export function branchEvent(agent: string, branch: string): HookEvent {
   };
 }
 
-/** Returns the Event for the project of a session, or for a hint of it. */
+/** Returns the Event that identifies a session's project, or hints at it. */
 export function projectEvent(agent: string, data: VendorData['session.project']): HookEvent {
   const event = vendorEvent(agent, 'session.project', defined(data));
   return { ...event, isContent: true, outsideRun: true };
 }
 
 /**
- * Returns the address of a Git remote without its scheme, user and password, so that all forms of
- * it are equal: `github.com/acme/web`. Undefined for a local path.
+ * Normalizes a Git remote to the form `github.com/acme/web`, dropping the scheme and credentials.
+ * Returns undefined for a local path.
  */
 export function toRemoteName(url = ''): string | undefined {
   const name = url

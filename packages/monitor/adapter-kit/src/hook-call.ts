@@ -8,22 +8,20 @@ import { isCount, isObject, own } from '@aepkit/utils';
 import { AdapterError, type AdapterErrorCode } from './errors.js';
 import { firstString } from './read-json.js';
 
-/** Maximum depth of a value that is taken from a payload. */
 export const MAX_PAYLOAD_DEPTH = 256;
 
-// A token is a short name here, not a credential. Metadata may contain only such words (AEP-0003
-// §9.2).
+// Here a token is a short name, not a credential. Metadata can't hold other text (AEP-0003 §9.2).
 const TOKEN = /^[A-Za-z0-9][A-Za-z0-9._:/@[\]-]{0,127}$/;
 
-// The name of a run is also safe in a path (AEP-0003 §9.6).
+// Run ids must also be safe to use in paths (AEP-0003 §9.6).
 const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
-/** Finds tokens that look like secrets. It is created on first use. */
+/** Detects tokens that look like secrets. Created lazily. */
 let secrets: Redactor | undefined;
 
 /**
- * Returns whether a value is a short name that the capture level `metadata` may show, such as that
- * of a model. False if it looks like a secret.
+ * Returns whether a value is safe to store as metadata: a short name, such as a model's, that
+ * doesn't look like a secret.
  */
 export function isToken(value: unknown): value is string {
   if (typeof value !== 'string' || !TOKEN.test(value)) return false;
@@ -31,57 +29,61 @@ export function isToken(value: unknown): value is string {
   return secrets.text(value) === value;
 }
 
-/** Returns whether a value can be the name of a run. */
 export function isRunId(value: unknown): value is string {
   return typeof value === 'string' && TOKEN.test(value) && RUN_ID.test(value);
 }
 
 /**
- * Reads the members of an untrusted object. Inherited members do not count, and lone surrogates are
- * replaced.
+ * Reads an untrusted object's own properties, replacing lone surrogates.
  *
- * `identifier`, `token`, `count` and `flag` return what `metadata` may show. `text`, `value` and
- * `object` return content.
+ * `identifier`, `token`, `count` and `flag` return values that are safe as metadata, while `text`,
+ * `value` and `object` return content.
  */
 export interface MemberReader {
-  /** Returns an identifier that must exist. Throws {@link AdapterError}. */
+  /**
+   * Returns a required identifier.
+   *
+   * @throws {@link AdapterError} if it's missing or invalid
+   */
   required(name: string): string;
   /**
-   * Returns an identifier, or undefined if it is absent, `null` or empty. Throws
-   * {@link AdapterError} if it is too long or another kind of value.
+   * Returns an identifier, or undefined if it's missing, `null` or empty.
+   *
+   * @throws {@link AdapterError} if it's too long, or isn't a string
    */
   identifier(name: string): string | undefined;
   /** Returns a short name that {@link isToken} accepts, or undefined. */
   token(name: string): string | undefined;
-  /** Returns an integer of at least 0, or undefined. */
+  /** Returns a non-negative integer, or undefined. */
   count(name: string): number | undefined;
   flag(name: string): boolean;
-  /** Returns a string that is not empty, or undefined. */
+  /** Returns a non-empty string, or undefined. */
   text(name: string): string | undefined;
   /**
-   * Returns any JSON value, `null` if it is absent. Throws {@link AdapterError} if it is nested too
-   * deeply or is not JSON.
+   * Returns any JSON value, or `null` if it's missing.
+   *
+   * @throws {@link AdapterError} if it's nested too deeply, or isn't JSON
    */
   value(name: string): JsonValue;
-  /** Returns a value that is an object, or undefined. */
+  /** Like `value`, but returns undefined for anything other than an object. */
   object(name: string): JsonObject | undefined;
 }
 
-/** One hook call, as a `HookMapping` of an adapter gets it. */
+/** A hook call, as passed to a `HookMapping`. */
 export interface HookCall extends MemberReader {
   readonly hook: string;
   readonly session: string;
 }
 
-/** Names of session and hook in the payloads of an agent. */
+/** Where to find the session id and hook name in an agent's payloads. */
 export interface PayloadNames {
-  /** Returns the session of a payload. Default: `session_id`. */
+  /** @defaultValue the payload's `session_id` */
   readonly session?: (payload: Readonly<Record<string, unknown>>) => unknown;
-  /** Returns the name of the hook. Default: `hook_event_name`. */
+  /** @defaultValue the payload's `hook_event_name` */
   readonly hook?: (payload: Readonly<Record<string, unknown>>) => unknown;
 }
 
-/** Reads a payload. Throws {@link AdapterError} `invalid-payload`. */
+/** @throws {@link AdapterError} `invalid-payload` if the session id or hook name is invalid */
 export function parseHookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
   const members = createMemberReader(payload, '$', 'invalid-payload');
   // The copy has no inherited members, so `session` and `hook` can read it directly.
@@ -98,10 +100,7 @@ export function parseHookCall(payload: unknown, { session, hook }: PayloadNames 
   };
 }
 
-/**
- * Returns a reader of an object at a path. Throws {@link AdapterError} with the code unless the
- * value is an object.
- */
+/** @throws {@link AdapterError} with the given code and path if the value isn't an object */
 export function createMemberReader(
   object: unknown,
   path: string,
@@ -142,8 +141,9 @@ export function createMemberReader(
 }
 
 /**
- * Returns a value in the form that a mapping may use, such as JSON that was in a string of the
- * payload. Throws {@link AdapterError} `invalid-payload` if it is nested too deeply.
+ * Sanitizes a value for use in a mapping, such as JSON parsed from a string in the payload.
+ *
+ * @throws {@link AdapterError} `invalid-payload` if it's nested too deeply
  */
 export function toJsonValue(value: unknown): JsonValue {
   return createMemberReader({ value }, '$', 'invalid-payload').value('value');

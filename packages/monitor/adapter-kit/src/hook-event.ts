@@ -1,4 +1,4 @@
-// The Events of a hook call before they have ids and positions. To lower an Event means to remove
+// A hook call's Events before they have ids and positions. To "lower" an Event is to remove the
 // content above its capture level.
 import { withoutSecretLines } from '@aepkit/activity/stored-edits';
 import { vendorName } from '@aepkit/activity/vendor-events';
@@ -26,71 +26,79 @@ import { isToken } from './hook-call.js';
 import type { Proposal } from './preview/proposal.js';
 import type { SessionRedactor } from './session-secrets.js';
 
-/** Payload of a {@link HookEvent}. Members that are undefined are left out. */
+/** The payload of a {@link HookEvent}. Undefined fields are omitted. */
 export interface HookData {
   readonly [name: string]: JsonValue | undefined | HookData | readonly HookData[];
 }
 
-/** The tool call that a hook is about. */
+/** The tool call that a hook refers to. */
 export interface ToolCall {
   readonly name: string;
-  /** Id of the call, if the agent gives one. Without it the call is found by name and input. */
+  /** The agent's id for the call. Without one, calls are matched by name and input. */
   readonly call?: string | undefined;
   readonly input: JsonValue;
 }
 
-/** An Event as a mapping returns it: with its whole payload, whatever the capture level is. */
+/** An Event as returned by a mapping, with its full payload regardless of capture level. */
 export interface HookEvent {
-  /** Default: `x.{agent}.session.{hook}`. */
+  /** @defaultValue `x.{agent}.session.{hook}` */
   readonly type?: SessionType | AgentType | VendorType;
-  /** Default: name of `tool`. For an answer: subject of the request. */
+  /**
+   * For an answer, this is the request's subject.
+   *
+   * @defaultValue the name of `tool`
+   */
   readonly subject?: string | undefined;
   readonly severity?: Severity | undefined;
   readonly data?: HookData;
   /**
-   * For a vendor type, which has no schema: whether `data` is stored only from the level `redacted`
-   * on. Default: it is metadata.
+   * Vendor types have no schema, so their `data` counts as metadata. Set this to store it only at
+   * `redacted` and above.
    */
   readonly isContent?: boolean;
   /**
-   * The tool call that the Event is about. Events of type `tool.*` get `data.tool` from it, and
-   * `tool.requested` gets `data.args`.
+   * The related tool call. Supplies `data.tool` for `tool.*`, and `data.args` for `tool.requested`.
    */
   readonly tool?: ToolCall;
   /**
-   * Prompt of a request at the level `metadata`, so it must have no content. Default:
-   * `{agent} requests {kind}: {subject}`.
+   * A request's prompt at the `metadata` level. It must not include content.
+   *
+   * @defaultValue `{agent} requests {kind}: {subject}`
    */
   readonly prompt?: string;
   /**
-   * For a request: all that it would do. A call that waits shows it as its preview. Without it, a
-   * permission can be given only in the terminal of the agent.
+   * Everything that a requested call would do, shown as a preview while the agent waits. Without
+   * it, permission can only be granted in the agent's terminal.
    */
   readonly proposal?: Proposal;
-  /** Fields of the answered form. Default: those of the request. */
+  /**
+   * The fields of the form being answered.
+   *
+   * @defaultValue the request's fields
+   */
   readonly fields?: readonly JsonObject[];
   /**
-   * Marks this request as a reminder of a dialog that another hook reports, too. It is left out if
+   * Marks this request as a reminder about a dialog that another hook also reports. It's dropped if
    * a request of one of these kinds is open.
    */
   readonly unless?: readonly string[];
   /**
-   * Whether the end of the run ends its tool calls, too. `run.cancelled` always does. With this
-   * flag, `x.{agent}.tool.unfinished` stands for every open call.
+   * Whether ending the run also ends its tool calls, as `run.cancelled` always does. On
+   * `x.{agent}.tool.unfinished`, it applies the Event to every open call.
    */
   readonly endsCalls?: boolean;
-  /** For `run.finished`: whether a subagent still works, so that the run may continue. */
+  /** On `run.finished`: a subagent is still working, so the run may continue. */
   readonly hasBackgroundWork?: boolean;
-  /** For `run.finished`: whether a hook has made the agent continue after an earlier end. */
+  /** On `run.finished`: a hook made the agent continue after an earlier end. */
   readonly isRepeated?: boolean;
   /**
-   * For `session.started`: whether another hook only implies it, as a prompt in an old chat of an
-   * editor does. It is left out if the session is live.
+   * On `session.started`: the start is only implied by another hook, such as a prompt in an old
+   * editor chat. It's dropped if the session is live.
    */
   readonly isImplied?: boolean;
   /**
-   * For `session.ended`: a tool whose dialog offers to continue in a new session. If a call of it
-   * is still open, the person has allowed that call, and the run has finished.
+   * On `session.ended`: a tool whose dialog offers to continue in a new session. If a call to it is
+   * still open, we infer that the user allowed it and that the run finished.
    */
   readonly handsOverAt?: string | undefined;
   /** Whether the Event belongs to no run. */
@@ -98,12 +106,12 @@ export interface HookEvent {
 }
 
 /**
- * Ids of tool calls that have ended. Their open requests are dismissed, and calls that no hook has
- * ended are marked as unfinished.
+ * The ids of tool calls that have ended. Their open requests are dismissed, and calls without a
+ * reported result are marked unfinished.
  */
 export interface EndedCalls {
   readonly endedCalls: readonly string[];
-  /** Events that come before these ends. Default: none. */
+  /** Events to emit before ending the calls. */
   readonly events?: readonly HookEvent[];
 }
 
@@ -116,8 +124,8 @@ export interface RecordedEvent extends Omit<
   readonly capture: Capture;
   readonly data?: JsonObject;
   /**
-   * The tool call: `input` is a digest, and is missing if the input has a secret. `command` is the
-   * digest of a shell command without its description, which agents word anew for each attempt.
+   * `input` is a digest, omitted if the input contains a secret. `command` is a digest of just the
+   * shell command, since agents reword its description on each attempt.
    */
   readonly tool?: Readonly<{ name: string; call?: string; input?: string; command?: string }>;
   /**
@@ -126,10 +134,9 @@ export interface RecordedEvent extends Omit<
   readonly marks?: JsonObject;
 }
 
-/** The data of an Event, and its capture level. */
 export type Payload = Pick<RecordedEvent, 'capture' | 'data'>;
 
-/** A payload, with the properties of its Event that decide what remains at a lower level. */
+/** A payload, plus the Event attributes that determine what survives lowering. */
 export interface LowerInput {
   readonly type: string;
   readonly data: JsonObject;
@@ -138,7 +145,7 @@ export interface LowerInput {
   readonly fields?: readonly JsonObject[] | undefined;
 }
 
-/** Capture levels and redaction of an adapter. */
+/** An adapter's capture levels and redaction settings. */
 export interface LowerOptions {
   readonly agent: string;
   readonly ceilings: Ceilings;
@@ -146,15 +153,15 @@ export interface LowerOptions {
   readonly maxContentBytes: number;
 }
 
-/** `by` of a denial that came from a rule or a hook. No stored answer has it. */
+/** The `by` of a denial from a rule or a hook. It never appears in stored answers. */
 export const BY_RULE = 'rule';
 
-/** Returns whether Events of a type are about a tool call, a message or the tokens of an answer. */
+/** Returns whether an Event type describes a tool call, a message or token usage. */
 export function isTurnDetail(type: string): boolean {
   return /(?:^|\.)(?:tool\.\w+|message\.\w+|run\.usage)$/.test(type);
 }
 
-/** Severity of Events that need attention. Others have none. */
+/** Only Events that need attention get a severity. */
 export const DEFAULT_SEVERITIES: Readonly<Record<string, Severity>> = {
   'attention.requested': 'notice',
   'run.failed': 'error',
@@ -162,19 +169,18 @@ export const DEFAULT_SEVERITIES: Readonly<Record<string, Severity>> = {
   'tool.denied': 'warning',
 };
 
-/** Info that the Events of one hook call share. */
+/** Context shared by all the Events of one hook call. */
 export interface CallContext {
-  /** Type of an Event that names none. */
   readonly defaultType: string;
-  /** Members that the `data` of every request gets. */
+  /** Fields to merge into every request's `data`. */
   readonly request: JsonObject;
-  /** Id of the subagent that called the hook. */
+  /** The subagent that fired the hook, if any. */
   readonly subagent: string | undefined;
-  /** Whether parts of the payload were too large to read. Digests would be wrong then. */
+  /** Whether parts of the payload were too large to read, which would make digests wrong. */
   readonly isOversized?: boolean;
 }
 
-/** Lowers an Event of a mapping to its capture level. */
+/** Lowers a mapped Event to its capture level. */
 export function recordEvent(
   event: HookEvent,
   context: CallContext,
@@ -196,7 +202,7 @@ export function recordEvent(
     subject,
     severity: event.severity ?? DEFAULT_SEVERITIES[type],
     ...(hasDigests ? payload : withoutDigests(payload)),
-    // `tool` serves to find an earlier call, so `tool.requested`, which starts a call, has none.
+    // `tool` is for looking up an earlier call, so `tool.requested` doesn't need it.
     tool: type === 'tool.requested' ? undefined : recordTool(tool, { level, hasDigests }, options),
     ...hints,
     unless: event.unless,
@@ -210,8 +216,8 @@ export function recordEvent(
 }
 
 /**
- * Like {@link recordEvent}, for `ReadOptions.omitsDetails`. Of the details of a turn, it keeps only
- * what a session remembers.
+ * Like {@link recordEvent}, but reduces turn details to what the session state needs. Implements
+ * `ReadOptions.omitsDetails`.
  */
 export function recordOmittedEvent(
   event: HookEvent,
@@ -219,7 +225,7 @@ export function recordOmittedEvent(
   options: LowerOptions,
 ): RecordedEvent {
   const { type = context.defaultType, tool, outsideRun } = event;
-  // A call without an id is found by the digest of its input. At `none`, no call has an id.
+  // Calls without an id, which at `none` is all of them, are matched by their input digest.
   const hasId = tool?.call !== undefined && ceilingOf(options.ceilings, type) !== 'none';
   const needsPayload = tool === undefined ? type.startsWith('tool.') : !hasId;
   if (needsPayload || !isTurnDetail(type)) return recordEvent(event, context, options);
@@ -255,10 +261,10 @@ function learnSecrets(
   if (!isRedacted || kept !== data) redactor.learn?.(data);
   if (![ceiling, ...Object.values(ceilings)].includes('redacted')) return;
 
-  // `args_redacted` is a part of `args`, and the others are ids.
+  // `args_redacted` is a subset of `args`, and the other two are ids.
   const { tool: _tool, message_id: _id, args_redacted: _args, ...content } = kept;
   redactor.value(content);
-  // The start of the call may be missing, or have had another input.
+  // We may have missed the start of the call, or its input may have changed since.
   if (tool !== undefined && type !== 'tool.requested') mayHaveSecret(tool.input, redactor);
 }
 
@@ -273,18 +279,18 @@ function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerO
     : lowerPayload(input, level, options);
 }
 
-/** Lowers an Event, and leaves out what its level does not store of the files of its call. */
+/** Lowers an Event, also dropping any file contents that its level doesn't store. */
 function lowerCall(event: HookEvent, input: LowerInput, options: LowerOptions): Payload {
   const { tool } = event;
   const { type } = input;
   const isRedacted = ceilingOf(options.ceilings, type) === 'redacted';
   const data = isRedacted && tool !== undefined ? withoutFiles(type, input.data, tool) : input.data;
-  // A secret in content that is dropped, such as a file that was read, may be repeated elsewhere.
+  // Secrets in dropped content, such as a file that was read, may show up again elsewhere.
   if (!isRedacted || data !== input.data) options.redactor.learn?.(input.data);
 
   const payload = lowerEvent(event, { ...input, data }, options);
-  // A digest has to be that of the original. But nothing has searched the original result for
-  // secrets, which its digest could give away.
+  // A digest must cover the original result, but that hasn't been fully scanned, so the digest
+  // could leak a secret.
   return data.result === input.data.result ? payload : withoutDigests(payload);
 }
 
@@ -294,7 +300,7 @@ function withoutDigests(payload: Payload): Payload {
   return { ...payload, data };
 }
 
-/** Returns a flag in the form of a record, which leaves out false. */
+/** Records omit flags that are false. */
 export function onlyTrue(flag: boolean | undefined): true | undefined {
   return flag === true ? true : undefined;
 }
@@ -305,7 +311,7 @@ function withoutContent(fields: readonly JsonObject[]): readonly JsonObject[] {
   return shown?.fields as readonly JsonObject[];
 }
 
-/** At `none` there is no digest and no id of a call. */
+/** At `none`, neither digests nor call ids are kept. */
 function recordTool(
   tool: ToolCall | undefined,
   { level, hasDigests }: { readonly level: Capture; readonly hasDigests: boolean },
@@ -319,7 +325,7 @@ function recordTool(
   return defined({ name, call, input: digest(input), command: command && digest(command) });
 }
 
-/** Only an answer that comes without the fields of its form needs marks. */
+/** Marks are only needed if an answer arrives without its form's fields. */
 function findMarks({ type, data, fields }: LowerInput): JsonObject | undefined {
   if (type !== 'attention.answered' || fields !== undefined) return undefined;
   return answerMarks(own(own(data, 'answer'), 'values'));
@@ -341,7 +347,7 @@ function buildData(
   });
 }
 
-/** Returns a payload without content above `level`, and the capture level of the result. */
+/** Strips content above `level`, and returns the result with its actual capture level. */
 export function lowerPayload(
   { type, data, ...context }: LowerInput,
   level: Capture,
@@ -353,7 +359,7 @@ export function lowerPayload(
   return defined({ capture: lowered.capture, data: lowered.data });
 }
 
-/** Like {@link lowerPayload}, for a payload that is content as a whole. */
+/** Like {@link lowerPayload}, but treats the entire payload as content. */
 export function lowerContent(
   data: JsonObject,
   capture: Capture,
@@ -364,8 +370,8 @@ export function lowerContent(
 }
 
 /**
- * Like {@link lowerPayload}, for a message of the agent. Its text is redacted and cut as an answer
- * is, and has at most the level of answers. Without text, there is no data.
+ * Treats an agent's message like an answer, with the same redaction, truncation and ceiling. If no
+ * text remains, the data is dropped.
  */
 export function lowerMessage(
   { data }: LowerInput,
@@ -381,7 +387,7 @@ export function lowerMessage(
     : { capture: lowered.capture, data: { ...data, text } };
 }
 
-/** Like {@link lowerMessage}, for `x.*.tool.diffs`, which is treated as a call's result is. */
+/** Treats `x.*.tool.diffs` like a tool result. */
 export function lowerDiffs({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
   const type = 'tool.completed';
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
@@ -397,7 +403,7 @@ export function lowerDiffs({ data }: LowerInput, capture: Capture, options: Lowe
     : { capture: lowered.capture, data: defined({ tool: lowered.data?.tool, diffs }) };
 }
 
-/** Like {@link lowerDiffs}, for `x.*.tool.exited`. Its task and its exit code are metadata. */
+/** Treats the output in `x.*.tool.exited` like a tool result, and the rest as metadata. */
 export function lowerExit({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
   const type = 'tool.completed';
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));

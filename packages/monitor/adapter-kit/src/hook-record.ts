@@ -1,5 +1,4 @@
-// A record is a hook call in the form that the hook command sends to the collector, or stores in a
-// spool.
+// A record is a serialized hook call, which the hook command sends to the collector or spools.
 import { vendorName } from '@aepkit/activity/vendor-events';
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import type { Preview } from '@aepkit/preview';
@@ -26,43 +25,39 @@ import { isIdempotencyKey } from './idempotency-key.js';
 import { parsePreview } from './preview/record-preview.js';
 import { objects } from './read-json.js';
 
-/** Version of the records that this release writes and reads. */
 export const RECORD_VERSION = 3;
 
-/** Maximum number of Events in a record. */
 const MAX_RECORD_EVENTS = 100;
 
-/** Maximum number of tool calls that one record ends. */
+/** How many tool calls one record can end. */
 export const MAX_CALLS = 1000;
 
-/**
- * Latest time of a hook call, in milliseconds since 1970. An Event has four digits for the year.
- */
+/** Event timestamps have four-digit years. */
 export const MAX_TIME_MS: number = Date.UTC(9999, 11, 31);
 
 /**
- * One hook call at its capture level, as JSON. It has all that its Events need except the state of
- * the session, so it can wait on the disk: positions, runs and causes are added later.
+ * One hook call as JSON, lowered to its capture level. It doesn't depend on session state, so it
+ * can be spooled to disk. Positions, runs and causes are added later.
  */
 export interface HookRecord extends Ceilings {
   readonly v: typeof RECORD_VERSION;
   readonly agent: string;
   readonly hook: string;
-  /** The agent in whose settings the hook is, if that is not `agent`. It is in no Event. */
+  /** The agent whose settings contain the hook, if it isn't `agent`. Not included in Events. */
   readonly hooksOf?: string;
   readonly session: string;
   /** When the hook was called, in milliseconds since 1970. */
   readonly time: number;
-  /** Idempotency key of this call: a ULID, and the id of its first Event. */
+  /** The call's idempotency key, a ULID that's also the id of its first Event. */
   readonly key?: string;
-  /** The run that the agent names. */
+  /** The agent's own run id. */
   readonly run?: string;
   readonly events: readonly RecordedEvent[];
   /** Ids of tool calls that have ended. */
   readonly endedCalls?: readonly string[];
-  /** The process of the agent, as `@aepkit/agents/process` names it. It is in no Event. */
+  /** The agent's process, as identified by `@aepkit/agents/process`. Not included in Events. */
   readonly process?: string;
-  /** The unredacted input of a call that waits for a decision. Never store such a record. */
+  /** The unredacted input of a call awaiting a decision. Never store a record that has one. */
   readonly preview?: Preview;
 }
 
@@ -81,7 +76,7 @@ const RECORD_MEMBERS = [
   'endedCalls',
   'process',
   'preview',
-  // Only on the way to the owner's collector. `HookAdapter.parse` remembers and drops them.
+  // Only sent to the owner's collector, where `HookAdapter.parse` remembers and strips them.
   'secrets',
 ];
 const EVENT_MEMBERS = [
@@ -104,8 +99,9 @@ const EVENT_MEMBERS = [
 ];
 
 /**
- * Checks a record from a disk or a network, and lowers it to the capture levels in `options`.
- * Throws {@link AdapterError} `invalid-record`.
+ * Validates a record from disk or the network, and lowers it to the capture levels in `options`.
+ *
+ * @throws {@link AdapterError} `invalid-record` if the record is malformed
  */
 export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   const record = createStrictReader(value, '$', RECORD_MEMBERS);
@@ -147,7 +143,6 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   });
 }
 
-/** Returns the strings of a list. Undefined for any other value. */
 function onlyStrings(list: unknown): string[] | undefined {
   return Array.isArray(list) ? list.filter((item: unknown) => typeof item === 'string') : undefined;
 }
@@ -163,8 +158,8 @@ function parseCeilings(record: MemberReader): Ceilings {
   };
 }
 
-// Any type except `control.*`, because commands and acks do not come from hooks (AEP-0004). Of
-// `attention.*`, only these three.
+// Excludes `control.*`, because commands and acks don't come from hooks (AEP-0004), and all but
+// three `attention.*` types.
 const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
 
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
@@ -216,8 +211,8 @@ function parseTool(value: JsonObject | undefined, path: string): RecordedEvent['
 const DIGEST = /^[0-9a-f]{32}$/;
 
 /**
- * Returns the part of a payload that `options.ceilings` allow. Redacted content is redacted again,
- * because `options.redactor` may know more secrets.
+ * Lowers a payload to `options.ceilings`. Redacted content is redacted again, because our redactor
+ * may know more secrets than the sender's.
  */
 function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions): Payload {
   const { type, data } = input;
@@ -227,17 +222,16 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
   if (vendorName(type) === 'tool.exited') return lowerExit(input, level, options);
   if (level === capture && level !== 'redacted') return { capture, data };
-  // A vendor type has no schema that says which members are content. So above `metadata`, all of
-  // them count as content.
+  // Vendor types have no schema to say which fields are content, so above `metadata` they all are.
   if (type.startsWith('x.')) return lowerContent(data, level, options);
   const shown = lowerPayload(input, level, options);
-  // Keep the original digests, because the content may have been cut since they were taken.
+  // Keep the original digests, because the content may have been truncated since.
   const digests = Object.entries(data).filter(
     ([name, value]) => name.endsWith('_digest') && typeof value === 'string' && DIGEST.test(value),
   );
   if (digests.length === 0) return shown;
 
-  // The sender may not have known a secret that is in the content.
+  // The content may include a secret that the sender didn't know about.
   const redacted = level === 'redacted' ? shown.data : undefined;
   const all = Object.entries({ ...shown.data, ...Object.fromEntries(digests) });
   const kept = mayHaveSecret(data, options.redactor, redacted)
@@ -253,10 +247,7 @@ function parseLevel(members: MemberReader, name: string, path: string): Capture 
   );
 }
 
-/**
- * Returns a reader of an object that may have only these members. An unknown member could contain
- * content, so it is rejected.
- */
+/** Rejects unknown fields, since they could smuggle in content. */
 function createStrictReader(value: unknown, path: string, names: readonly string[]): MemberReader {
   const members = createMemberReader(value, path, 'invalid-record');
   if (Object.keys(value as object).some((name) => !names.includes(name))) {
@@ -270,8 +261,8 @@ function reject(path: string, message: string): never {
 }
 
 /**
- * Returns whether a full spool may drop this hook call before others (AEP-0003 §8.4). That is so if
- * all its Events are `info` or less, and none is about a session, a run or a request.
+ * Returns whether a full spool may drop this call first (AEP-0003 §8.4): all its Events are `info`
+ * or lower, and none concerns a session, run or request.
  */
 export function isExpendable({ events, endedCalls }: HookRecord): boolean {
   return endedCalls === undefined && events.every(isMinor);
@@ -283,11 +274,7 @@ function isMinor({ type, severity = 'info' }: RecordedEvent): boolean {
   );
 }
 
-/**
- * Returns whether a hook call may leave no Event although it was accepted, because another hook has
- * reported the same.
- */
+/** Returns whether an accepted call may produce no Events, because it duplicates another hook. */
 export function mayBeSilent({ events }: HookRecord): boolean {
-  // `unless` lists kinds of requests. If one of them is open, the Event is left out.
   return events.length > 0 && events.every(({ unless }) => unless !== undefined);
 }

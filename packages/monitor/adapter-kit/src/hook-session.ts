@@ -26,32 +26,30 @@ import { BACKGROUND, COMPACTION, UNANNOUNCED } from './run-events.js';
 import { parseSentAnswer, type SentAnswer } from './sent-answers.js';
 import { STEERING } from './steering.js';
 
-/** Maximum number of open calls and ended runs that are remembered for each session. */
+/** How many open calls and ended runs each session remembers. */
 const MAX_REMEMBERED = 1000;
 
 /**
- * Two equal `session.started` within this time, in milliseconds, are duplicates. Only the time can
- * tell: a start has no id, and a killed agent starts the session again without having ended it.
+ * Identical `session.started` Events this close together are duplicates. Timing is the only clue:
+ * starts have no id, and a killed agent restarts its session without ending it.
  */
 const SAME_START_MS = 5000;
 
-/** The parts of the source of a session. */
+/** The components of a session's `source`. */
 type SessionNames = Readonly<Record<'host' | 'agent' | 'session', string>>;
 
-/** Attributes of an Event besides its payload. */
 type Placement = Pick<EventInfo, 'run' | 'cause'> & { readonly id: string; readonly time: number };
 
-/** A run without an end. */
 export interface OpenRun {
   readonly id: string;
-  /** Id of its `run.started`. */
+  /** The id of its `run.started`. */
   readonly event: string;
-  /** Its start, in milliseconds since 1970. */
+  /** When it started, in milliseconds since 1970. */
   readonly time: number;
   readonly isCompaction: boolean;
 }
 
-/** A `run.finished` that a hook has reported, and that waits for its confirmation. */
+/** A `run.finished` that a hook has reported, but that isn't confirmed yet. */
 export interface ProposedEnd {
   readonly payload: Payload;
   /** Milliseconds since 1970. */
@@ -60,64 +58,59 @@ export interface ProposedEnd {
 }
 
 /**
- * One session of an agent with hooks. Numbers its Events, and finds the run or call that a hook is
- * about.
+ * The state of one agent session. Assigns positions to its Events, and finds the run or call that a
+ * hook refers to.
  */
 export class HookSession extends SessionState {
-  /** A session keeps its first source, even if the host has another name now (AEP-0001 §5.2). */
+  /** A session keeps its original source even if the host is renamed (AEP-0001 §5.2). */
   source: string;
   /** Whether the session has continued after its `session.ended`, and has not ended again. */
   resumed = false;
-  /** The run that was started last, until it ends. */
+  /** The latest run, while it's open. */
   run: OpenRun | undefined;
-  /** The end of the open run, unless the agent has continued since. */
+  /** Cleared if the agent continues working. */
   proposedEnd: ProposedEnd | undefined;
-  /** The run that was open last, if it has finished. `answer` is a digest of its data. */
+  /** The latest run, if it finished. `answer` is a digest of its data. */
   finishedRun: { readonly id: string; readonly answer: string } | undefined;
-  /** By the name that the agent gave to its work after a notice: the run that this continues. */
+  /** Maps the new run id that an agent uses after a notice to the run that it continues. */
   readonly continuedRuns: BoundedMap<string> = new BoundedMap<string>(MAX_REMEMBERED);
-  /** Time of the latest Event, in milliseconds since 1970. 0 without Events. */
+  /** The time of the latest Event in milliseconds since 1970, or 0 if there are none. */
   lastAt = 0;
-  /** Time of the latest start of the session, or start or end of a run, in the same unit. */
+  /** When the session last started, or a run last started or ended. */
   boundaryAt = 0;
-  /** Whether the agent works outside of any run. */
+  /** Whether the agent is working outside of any run. */
   isBusy = false;
   /** Unannounced runs whose prompt is still to come. */
   readonly runsWithoutPrompt: BoundedMap<true> = new BoundedMap<true>(MAX_REMEMBERED);
-  /**
-   * Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is
-   * unknown.
-   */
+  /** When a permission prompt was last answered, or NaN if unknown. */
   permissionAnsweredAt: number = Number.NaN;
-  /** Answers that the agent has not confirmed yet, by the id of their open request. */
+  /** Answers that the agent hasn't confirmed yet, by request id. */
   readonly sentAnswers: Map<string, SentAnswer> = new Map<string, SentAnswer>();
-  /** Open calls that are stored as denied, and whether with a reason. */
+  /** Open calls that were stored as denied, and whether a reason was included. */
   readonly denials: WeakMap<OpenCall, boolean> = new WeakMap<OpenCall, boolean>();
-  /** Open calls that the agent has certainly left behind. In memory only. */
+  /** Open calls that the agent has definitely abandoned. Lost on restore. */
   readonly abandonedCalls: WeakSet<OpenCall> = new WeakSet<OpenCall>();
-  /** An end that came while no run was known. The transcript may name its run. In memory only. */
+  /** An end that arrived before its run, which the transcript may yet reveal. Lost on restore. */
   earlyEnd: { readonly event: RecordedEvent; readonly time: number } | undefined;
   readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
   #start: { readonly time: number; readonly digest: string } | undefined;
   /** Digest of the latest prompt. */
   #prompt: string | undefined;
-  /** Digest of the name of the session. */
+  /** Digest of the session's name. */
   #name: string | undefined;
-  /** Open calls that the main agent has made, as opposed to a subagent. */
+  /** Open calls made by the main agent rather than a subagent. */
   readonly #ownCalls = new WeakSet<OpenCall>();
   readonly #asked = new WeakMap<OpenRequest, RequestFacts>();
   readonly #startedAt = new WeakMap<OpenCall, number>();
-  /** Start of each call that began while nothing asked. The next request empties it. */
+  /** Start times of calls that began while no request was open. Reset by the next request. */
   #calledAt = new WeakMap<OpenCall, number>();
-  /** The command that has asked for the end of a run. */
+  /** The command that asked to cancel a run. */
   #cancel: { readonly run: string | undefined; readonly command: string | undefined } | undefined;
   #epoch = 0;
   #nextSeq = 0;
 
-  /**
-   * @param deleted highest position of the Events that were deleted. The session continues after it
-   */
+  /** @param deleted the highest position of any deleted Events. Numbering continues after it */
   constructor(names: SessionNames, deleted?: Pick<Position, 'epoch' | 'seq'>) {
     super(MAX_REMEMBERED);
     this.#names = names;
@@ -129,8 +122,8 @@ export class HookSession extends SessionState {
   }
 
   /**
-   * Updates the state with the next Event of the session, a stored or a new one. The last stored
-   * Event may come twice: a restore reads it again for its `seq`.
+   * Applies the session's next Event, whether stored or new. The last stored Event may arrive
+   * twice, because restoring reads it again for its `seq`.
    */
   restore(event: AepEvent): void {
     if (event.seq === undefined) return;
@@ -189,7 +182,7 @@ export class HookSession extends SessionState {
     if (data !== undefined && data.subagent === undefined) this.#ownCalls.add(call);
   }
 
-  /** Runs while the request that an Event answers is still open. */
+  /** Must run before `apply`, while the answered request is still open. */
   #trackDenial({ type, subject = '', cause, data }: AepEvent): void {
     const isAnswer = type === 'attention.answered' && ownString(data?.answer, 'option') === 'deny';
     if (!isAnswer && !(vendorName(type) === 'tool.status' && data?.status === 'denied')) return;
@@ -198,7 +191,7 @@ export class HookSession extends SessionState {
     if (call !== undefined) this.denials.set(call, reason !== undefined);
   }
 
-  /** Returns when an open call has started, in milliseconds since 1970. */
+  /** Returns when an open call started, in milliseconds since 1970. */
   startOf(call: OpenCall): number {
     return this.#startedAt.get(call) ?? 0;
   }
@@ -206,7 +199,7 @@ export class HookSession extends SessionState {
   #trackRequest({ id, data, cause = '' }: AepEvent, askedAt: number): void {
     const request = this.openRequests.get(id);
     if (request === undefined || this.#asked.has(request)) return;
-    // Without data, nothing says that the terminal shows the request.
+    // Without data, we can't assume that the terminal is showing the request.
     const isHeldBack = data === undefined || data.expires_at !== undefined;
     const call = this.calls.get(cause);
     const calledAt = call === undefined ? undefined : this.#calledAt.get(call);
@@ -243,7 +236,7 @@ export class HookSession extends SessionState {
     this.#cancel = data?.phase === 'cancelling' ? { run, command: cause } : undefined;
   }
 
-  /** The end of a run that a command has asked for names that command (AEP-0004 §6). */
+  /** A run cancelled by a command cites that command as its cause (AEP-0004 §6). */
   #findCause(type: string, { run, cause }: Placement): string | undefined {
     const isOutcome = type === 'run.cancelled' && run === this.#cancel?.run;
     return (isOutcome ? this.#cancel?.command : undefined) ?? cause;
@@ -264,7 +257,7 @@ export class HookSession extends SessionState {
   }
 
   #trackRun({ type, id, run, subject }: AepEvent, time: number): void {
-    // An import adds past runs after the present one, which stays open.
+    // An import can append past runs after the current one, which stays open.
     const isPast = this.run !== undefined && time < this.run.time;
     if (type === 'run.started' && run !== undefined && !isPast) {
       this.run = { id: run, event: id, time, isCompaction: subject === COMPACTION };
@@ -284,7 +277,7 @@ export class HookSession extends SessionState {
     }
   }
 
-  /** Returns whether the agent means the open run by this name. */
+  /** Returns whether this id refers to the open run, directly or as a continuation. */
   isOpenRun(name: string): boolean {
     return (this.continuedRuns.get(name) ?? name) === this.run?.id;
   }
@@ -294,19 +287,17 @@ export class HookSession extends SessionState {
     return name !== this.run?.id && !this.continuedRuns.has(name) && !this.hasEnded(name);
   }
 
-  /** Whether any Event has named a run. */
   get hasRuns(): boolean {
     return this.runs.size > 0;
   }
 
-  /** Returns whether any Event has named this run. */
+  /** Returns whether any Event has referred to this run. */
   hasMentioned(run: string): boolean {
     return this.runs.has(run);
   }
 
   /**
-   * Makes an Event at the next position. An `agent.*` Event belongs to no session, so it gets no
-   * position.
+   * Creates an Event at the next position. `agent.*` Events have no session, and so no position.
    */
   place(
     event: Pick<RecordedEvent, 'type' | 'subject' | 'severity' | 'capture' | 'data'>,
@@ -343,20 +334,14 @@ export class HookSession extends SessionState {
     return wire;
   }
 
-  /**
-   * Returns whether a run ended after `time`, the time of a hook call in milliseconds since 1970.
-   * If so, an import has added the run already.
-   */
+  /** A run that ended after a hook call's `time` must have been added by an import. */
   hasEndedAfter(run: string, time: number): boolean {
     return this.hasEnded(run) && Date.parse(this.runs.get(run)?.time ?? '') > time;
   }
 
-  /**
-   * Returns whether an earlier Event has reported the same start or end. `time` is in milliseconds
-   * since 1970.
-   */
+  /** Returns whether an earlier Event reported the same start, end or name. */
   isDuplicate(event: EventInfo, time: number): boolean {
-    // Without its data, a name says nothing.
+    // If the name was stripped, there's nothing to store.
     if (vendorName(event.type) === 'session.named') {
       return event.data === undefined || this.#name === dataDigest(event);
     }
@@ -373,10 +358,9 @@ export class HookSession extends SessionState {
   }
 
   /**
-   * Finds the open call that a hook is about: by its id or, if a hook has none, by name and input.
-   * Of several that look the same, it is the oldest one that is not marked as unfinished.
-   *
-   * With `preferUnasked`, a call without an open request comes first.
+   * Finds the open call that a hook refers to, by id or else by name and input. Among identical
+   * calls, picks the oldest that isn't marked unfinished. `preferUnasked` favors calls that have no
+   * open request.
    */
   findCall(
     { name, call, input }: NonNullable<RecordedEvent['tool']>,
@@ -386,13 +370,13 @@ export class HookSession extends SessionState {
     const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
     if (named !== undefined) return named;
 
-    // At capture `none` an Event has no digest, so the name has to do.
+    // At the `none` level there are no digests, so only names can be compared.
     const agree = (one?: string, other?: string): boolean =>
       one === undefined || other === undefined || one === other;
     const possible = open.filter(
       (other) => other.name === name && agree(other.callId, call) && agree(other.digest, input),
     );
-    // An input with a secret has no digest either. That tells its call from those that have one.
+    // An input containing a secret has no digest either, which sets it apart from those that do.
     const exact = possible.filter((other) => other.digest === input);
     const alike = exact.length > 0 ? exact : possible;
     const alive = alike.filter(({ unfinished }) => !unfinished);
@@ -402,12 +386,11 @@ export class HookSession extends SessionState {
     return unasked ?? alive[0] ?? alike[0];
   }
 
-  /** Returns whether the latest prompt had this text. */
   isLatestPrompt(text: string): boolean {
     return this.#prompt === digest(text);
   }
 
-  /** Returns the open requests about the main agent's calls that have not ended. */
+  /** Returns the open requests for the main agent's in-flight calls. */
   ownRequests(): readonly OpenRequest[] {
     return this.requests().filter((request) => {
       const call = this.calls.get(request.call ?? '');
@@ -415,7 +398,6 @@ export class HookSession extends SessionState {
     });
   }
 
-  /** Returns the open requests about a tool call. */
   requestsAbout(call: string): readonly OpenRequest[] {
     return this.requests().filter((request) => request.call === call);
   }

@@ -1,4 +1,4 @@
-// For adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
+// A toolkit for turning an agent's hook calls into Events. Start with `defineAdapter`.
 export {
   compareFiles,
   type DiffText,
@@ -83,7 +83,7 @@ export { isFromTraces, TRACE_HOST } from './trace-source.js';
 export type { AdapterDefinition } from './define-adapter.js';
 export type { AdapterSpec, HookMapping, RequestHook } from './adapter-spec.js';
 export type { CommonHook, CommonSpec, PermissionDetails } from './common-hooks.js';
-export type { PluginHost, PluginMessage } from './session-calls.js';
+export type { PluginHost, PluginMessage } from './plugin-host.js';
 export type { LineReader, SessionHeader } from './session-reader.js';
 export type { AdapterErrorCode } from './errors.js';
 export type {

@@ -1,7 +1,6 @@
-// Hooks report single moments: they omit ends, repeat each other, and do not know the ids of
-// earlier Events. This file fills in `run` and `cause`, drops duplicates, and adds the missing
-// ends. A run is a turn. A call is a tool call. A request is a question to a person. `none` is the
-// capture level without any `data`.
+// Hooks are stateless: they miss ends, duplicate each other, and don't know the ids of earlier
+// Events. This file fills in `run` and `cause`, drops duplicates, and infers the missing ends. For
+// a run's states and the other stages, see docs/contributing/turns.md.
 import { UNREPORTED, type VendorName, vendorName } from '@aepkit/activity/vendor-events';
 import type { WireEvent } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
@@ -23,19 +22,16 @@ import { dataDigest, type HookSession } from './hook-session.js';
 import { answerTo, RequestLinker } from './link-requests.js';
 import { BACKGROUND, CRASHED, UNANNOUNCED } from './run-events.js';
 
-/** A prompt that an agent carries into a new session is up to this much older than its start. */
+/** A prompt carried over into a new session can predate that session by this much. */
 const FIRST_PROMPT_LEAD_MS = 10_000;
-/** Without their content, Events of these types say nothing. */
+/** Events of these types are pointless once their content is stripped. */
 const ONLY_CONTENT = new Set<VendorName | undefined>([
   'message.replied',
   'tool.diffs',
   'tool.exited',
 ]);
 
-/**
- * Makes the Events of a hook call: links them to what is open in the session, and closes what they
- * end.
- */
+/** Links a hook call's Events to what's open in the session, and closes whatever they end. */
 export function linkEvents(record: HookRecord, options: LinkOptions): readonly WireEvent[] {
   const linker = new Linker(record, options);
   if (options.isRestarted === true) linker.crashRun(options.session.lastAt);
@@ -52,9 +48,9 @@ export class Linker {
   readonly #options: LinkOptions;
   readonly #session: HookSession;
   /**
-   * Whether the next `tool.requested` of this hook call repeats an open call. Qwen Code reports a
-   * call with its permission prompt, without an id. Once the call is allowed, another hook reports
-   * the answer and then the same call with an id, so `isDuplicate` cannot match the two.
+   * Whether this hook call's next `tool.requested` repeats an open call. Qwen Code first reports a
+   * call in its permission prompt, without an id. Once it's allowed, another hook reports the
+   * answer and then the same call with an id, so `isDuplicate` can't match the two.
    */
   #isNextCallRepeated = false;
 
@@ -84,15 +80,12 @@ export class Linker {
     else this.#addOther(event);
     if (type === 'session.compacted') this.#endCompaction();
 
-    // If too many calls are open, give up the oldest one.
+    // If too many calls are open, give up on the oldest.
     const overdue = this.#session.overdueCall();
     if (overdue !== undefined) this.#markUnfinished(overdue);
   }
 
-  /**
-   * Closes the tool calls with these ids. For a call that a person has denied, no other hook
-   * reports an end.
-   */
+  /** Closes tool calls by id. No other hook reports the end of a call that the user denied. */
   endCalls(ids: readonly string[]): void {
     for (const id of ids) {
       // Only the id is known, so a match by name does not count.
@@ -105,7 +98,7 @@ export class Linker {
     }
   }
 
-  /** Finishes the open run as its last `Stop` has proposed, if there is such a proposal. */
+  /** Finishes the open run if a `Stop` has proposed that. */
   confirmEnd(): void {
     const { run, proposedEnd } = this.#session;
     if (run === undefined || proposedEnd === undefined) return;
@@ -115,8 +108,8 @@ export class Linker {
   }
 
   /**
-   * Fails the open run because the agent's process is gone. Returns false if there is none, or if
-   * it had stopped and only its confirmation was missing.
+   * Fails the open run because the agent's process is gone. Returns false if no run is open, or if
+   * it had stopped and was only awaiting confirmation.
    */
   crashRun(time: number = this.#record.time): boolean {
     const { run, proposedEnd } = this.#session;
@@ -124,7 +117,7 @@ export class Linker {
     this.#withdrawEnd();
     for (const request of this.#session.requests()) this.requests.dismiss(request);
     this.#markAllUnfinished();
-    // The subject says it at the capture level `none`, too.
+    // Unlike `data`, the subject survives at the `none` level.
     const attributes = { subject: CRASHED, severity: 'error', run: run.id, time } as const;
     this.#writer.emitInferred(
       'run.failed',
@@ -134,10 +127,6 @@ export class Linker {
     return true;
   }
 
-  /**
-   * If the run ended after the time of this hook call, an import of the transcript has added the
-   * run already.
-   */
   #isImportedRun(): boolean {
     const { run, time } = this.#record;
     if (run === undefined || run === this.#session.run?.id) return false;
@@ -174,22 +163,22 @@ export class Linker {
     }
   }
 
-  /** A compaction that a person has asked for is a run of its own. */
+  /** A manual compaction is a run of its own. */
   #endCompaction(): void {
     const { run } = this.#session;
     if (run?.isCompaction !== true) return;
     this.#writer.emitInferred('run.finished', {}, { run: run.id, cause: run.event });
   }
 
-  /** Returns whether an Event of the agent itself is the first sign of an unannounced run. */
+  /** Returns whether an Event from the main agent is the first sign of an unannounced run. */
   #revealsRun({ type, data }: RecordedEvent): boolean {
     const { run } = this.#record;
     const { unannouncedRuns, namedRuns } = this.#options;
     if (!unannouncedRuns || namedRuns || run === undefined) return false;
-    // Without data, the call could be that of a subagent.
+    // Without data, we can't rule out a subagent.
     const isOwnCall =
       type === 'tool.requested' && data !== undefined && data.subagent === undefined;
-    // If the session begins with the end of a run, its start is not worth making up.
+    // If the first thing we see is the end of a run, don't invent a start for it.
     const isEnd =
       (type === 'run.finished' || type === 'run.failed') && this.#session.boundaryAt > 0;
     return (isOwnCall || isEnd) && this.#session.isNewRun(run);
@@ -204,7 +193,7 @@ export class Linker {
     return subject === UNANNOUNCED && this.#session.runsWithoutPrompt.has(this.#record.run ?? '');
   }
 
-  /** Handles a prompt. It need not start a run. */
+  /** Handles a prompt, which doesn't always start a run. */
   #takePrompt(event: RecordedEvent): void {
     const { run } = this.#record;
     if (this.#isLatePrompt(event)) this.#emitPrompt('run.prompt', 'prompt', event, run);
@@ -216,9 +205,9 @@ export class Linker {
   #isOldPrompt({ subject }: RecordedEvent, run: string): boolean {
     const { namedRuns, unannouncedRuns } = this.#options;
     const leadMs = unannouncedRuns && !this.#session.hasRuns ? FIRST_PROMPT_LEAD_MS : 0;
-    // The transcript of a live session is read more than once, and also has its past.
+    // A live session's transcript includes earlier turns, and is read more than once.
     const isPast = this.#record.time + leadMs < this.#session.boundaryAt;
-    // An agent with `unannouncedRuns` has named runs only in an import, which wants the past.
+    // With `unannouncedRuns`, runs are only named during an import, which does want earlier turns.
     const isNamed = namedRuns && (unannouncedRuns || subject !== UNANNOUNCED);
     if (isNamed) return this.#session.hasEnded(run);
     return subject === UNANNOUNCED && (isPast || !this.#session.isNewRun(run));
@@ -226,8 +215,7 @@ export class Linker {
 
   #startRun(event: RecordedEvent): void {
     this.#leaveRun();
-    // If the agent has no new name for the run, use the idempotency key of the hook call. It stays
-    // the same if the call arrives again.
+    // Without a fresh run id from the agent, use the idempotency key, which is stable on retries.
     const run = this.#writer.namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId();
     const cause = this.#writer.emit(event, { run });
 
@@ -242,26 +230,26 @@ export class Linker {
     }
   }
 
-  /** Ends what is open, because the next run starts. */
+  /** Closes everything that's open before the next run starts. */
   #leaveRun(): void {
     this.confirmEnd();
     for (const request of this.#session.requests()) {
-      // The user's prompt answers a request for input. The user has left any other request without
-      // an answer.
+      // A new prompt answers a request for input, and abandons any other request.
       if (request.memory.kind === 'input' && request.call === undefined) {
         this.requests.settle(request, {});
       } else this.requests.dismiss(request);
     }
     this.#markAllUnfinished();
-    // Esc calls no hook. A transcript does record it, so there the turn has simply broken off.
+    // Esc fires no hook. Transcripts do record it, so there a missing end means the turn was cut
+    // off.
     this.#cancelRun(this.#options.namedRuns ? UNREPORTED : undefined);
   }
 
-  /** Continues the open run if the prompt is the notice of a background task. */
+  /** Continues the open run if the prompt is a notice from a background task. */
   #continueRun({ data }: RecordedEvent): boolean {
     const { run } = this.#session;
     if (run === undefined || data?.trigger !== 'agent' || this.#options.namedRuns) return false;
-    // The notice has a new name, although the run has had no `Stop`. So that was interrupted.
+    // A new run id without a preceding `Stop` means that the open run was interrupted.
     if (this.#record.run !== undefined && this.#session.proposedEnd === undefined) return false;
     this.#withdrawEnd();
     this.#writer.emitInferred(
@@ -272,7 +260,7 @@ export class Linker {
     return true;
   }
 
-  /** Stores a prompt that a person has typed during a run. */
+  /** Stores a prompt that the user typed during a run. */
   #addPrompt(event: RecordedEvent): void {
     const { data } = event;
     if (data?.trigger !== 'user' || this.#options.readsQueue === true) return;
@@ -281,7 +269,7 @@ export class Linker {
     this.#emitPrompt('message.submitted', 'text', event, this.#session.run?.id);
   }
 
-  /** Makes a vendor Event that has the prompt of a `run.started`. It is content as a whole. */
+  /** Emits the prompt from a `run.started` as a vendor Event, whose entire payload is content. */
   #emitPrompt(name: VendorName, member: string, { data, capture }: Payload, run?: string): void {
     const text = ownString(data, 'prompt');
     const type = this.#writer.vendorType(name);
@@ -290,7 +278,7 @@ export class Linker {
     this.#writer.emit({ type, capture, data: { [member]: text } }, { run });
   }
 
-  /** `run.finished` needs no such rule: in an observed session, it is only a proposal. */
+  /** `run.finished` is exempt, because in an observed session it's only a proposal. */
   #mayEndSubagent({ type }: RecordedEvent): boolean {
     const { unmarkedSubagents, isObserved = false } = this.#options;
     return unmarkedSubagents && isObserved && (type === 'run.failed' || type === 'run.cancelled');
@@ -303,7 +291,7 @@ export class Linker {
     if (run === undefined || this.#session.hasEnded(run)) {
       const { run: named, time } = this.#record;
       if (named === undefined) this.#session.earlyEnd = { event, time };
-      // We missed the start of this turn, but its dialogs are gone all the same.
+      // We missed the start of this turn, but its dialogs are gone regardless.
       if (run === undefined) this.#closeOwnRequests();
       this.#addLateAnswer(event);
     } else {
@@ -313,7 +301,7 @@ export class Linker {
 
   #endKnownRun(event: RecordedEvent, run: string): void {
     const open = this.#session.run;
-    // Esc has ended work outside of any run, such as a shell command of the person.
+    // Esc interrupted work outside of any run, such as the user's own shell command.
     if (event.type === 'run.cancelled' && !this.#session.hasMentioned(run)) return;
     const isOpen = open?.id === run;
     if (isOpen && event.type !== 'run.cancelled') this.#closeOwnRequests();
@@ -323,13 +311,13 @@ export class Linker {
     this.#writer.emit(event, { run, cause: isOpen ? open.event : undefined });
   }
 
-  /** An agent that has stopped shows no dialog for its own calls, even if subagents work on. */
+  /** A stopped agent shows no dialogs for its own calls, even if subagents are still working. */
   #closeOwnRequests(): void {
     if (this.#options.unmarkedSubagents) return;
     for (const request of this.#session.ownRequests()) this.requests.closeAsNotRun(request);
   }
 
-  /** Returns whether the end of the open run has to wait for its confirmation. */
+  /** Returns true if the end was stored as a proposal, to be confirmed later. */
   #proposeEnd(end: RecordedEvent, run: string): boolean {
     const { proposedEnd } = this.#session;
     const isFinished = end.type === 'run.finished';
@@ -343,14 +331,14 @@ export class Linker {
     return true;
   }
 
-  /** The agent has continued after `Stop`. What it said there is not its last answer. */
+  /** The agent continued after `Stop`, so keep what it said as an intermediate answer. */
   #withdrawEnd(): void {
     const { run, proposedEnd } = this.#session;
     if (run === undefined || proposedEnd === undefined) return;
     this.#emitAnswer('run.answer', proposedEnd.payload, { run: run.id });
   }
 
-  /** A hook has made the agent continue, but nothing showed that before the run had finished. */
+  /** A hook made the agent continue, but we only found out after the run had finished. */
   #addLateAnswer(end: RecordedEvent): void {
     const { finishedRun } = this.#session;
     if (end.isRepeated !== true || finishedRun === undefined) return;
@@ -359,7 +347,7 @@ export class Linker {
     this.#emitAnswer('run.answer', end, { run: finishedRun.id });
   }
 
-  /** Makes a vendor Event with the payload of a `run.finished`, which has the same category. */
+  /** Emits a `run.finished` payload as a vendor Event in the same capture category. */
   #emitAnswer(
     name: VendorName,
     { capture, data }: Payload,
@@ -370,10 +358,7 @@ export class Linker {
     });
   }
 
-  /**
-   * Tool calls can outlast their run, and so can their requests. A permission prompt without a call
-   * ends with the run.
-   */
+  /** Tool calls and their requests can outlive a run. A permission prompt with no call can't. */
   #closeWithRun(end: RecordedEvent): void {
     const endsCalls = end.endsCalls === true || end.type === 'run.cancelled';
     for (const request of this.#session.requests()) {
@@ -381,13 +366,13 @@ export class Linker {
       if (!endsCalls && !isWithoutCall) continue;
       if (end.type !== 'run.cancelled') this.requests.closeAsNotRun(request);
       else if (this.#isRefused(request)) this.requests.settle(request, answerTo(request, 'deny'));
-      // The person may have interrupted a call that they had allowed in the terminal.
+      // The user may have allowed the call in the terminal and then interrupted it.
       else this.requests.dismiss(request);
     }
     if (endsCalls) this.#markAllUnfinished();
   }
 
-  /** Returns whether a person has cancelled a run by refusing this request in the terminal. */
+  /** Returns whether the user cancelled the run by denying this request in the terminal. */
   #isRefused(request: OpenRequest): boolean {
     const { commands, watchedTools } = this.#options;
     const { id, subject = '' } = request.memory;
@@ -397,10 +382,7 @@ export class Linker {
     return commands.every(({ value }) => value !== callId);
   }
 
-  /**
-   * A session has one `session.ended` (AEP-0002 §2.5), so the end of a resumed one has a type of
-   * its own.
-   */
+  /** A session has only one `session.ended` (AEP-0002 §2.5), so later ends use a vendor type. */
   #endSession(event: RecordedEvent): void {
     this.confirmEnd();
     this.#handOver(event);
@@ -430,17 +412,17 @@ export class Linker {
     const call = this.#writer.findCall(event);
     const run = call?.run ?? this.#writer.findRun(event);
     for (const request of this.requests.findAbout(event, call)) {
-      // A rule of the agent has denied the call, so no person was needed.
+      // One of the agent's rules denied the call, without involving the user.
       if (event.type === 'tool.denied') this.requests.dismiss(request, 'auto', run);
-      // A tool that ran was allowed to.
+      // If the tool ran, it must have been allowed.
       else this.requests.settle(request, answerTo(request, 'allow'), { run });
     }
     this.#writer.emit(event, { run, cause: call?.id });
   }
 
   /**
-   * Records that a person has allowed or denied a call in the terminal. At `none` the Event has no
-   * data, so `option` is undefined and the call stays open.
+   * Records a decision made in the terminal. At the `none` level the Event has no data, so `option`
+   * is undefined and the call stays open.
    */
   #answerPermission(event: RecordedEvent): void {
     const call = this.#writer.findCall(event);
@@ -455,8 +437,7 @@ export class Linker {
       this.requests.settle(request, answerTo(request, option), { run: call?.run });
     }
     if (call === undefined || call.unfinished) return;
-    // Without a request or a digest, only the name of the tool has matched. That could be another
-    // call.
+    // Without a request or a digest, only the tool name matched, so it could be another call.
     const isCertain = request !== undefined || call.digest !== undefined;
     this.#isNextCallRepeated = call.callId === undefined && isCertain;
   }
@@ -465,7 +446,7 @@ export class Linker {
   #deny(event: RecordedEvent, call: OpenCall | undefined, request: OpenRequest | undefined): void {
     const reason = ownString(event.data?.answer, 'text');
     const capture = reason === undefined ? 'metadata' : event.capture;
-    // The agent can't tell our hook from the user's, so this may be an answer that was sent.
+    // The agent can't tell our hook from the user's, so this may be a decision that we sent.
     const isByRule = event.data?.by === BY_RULE;
     if (request !== undefined) {
       const attributes = { run: call?.run, capture };
@@ -485,7 +466,7 @@ export class Linker {
     if (!call.unfinished) this.#markUnfinished(call);
   }
 
-  /** Ends a call whose outcome a transcript has, but not its id. */
+  /** Ends a call for which the transcript has an outcome but no id. */
   #setStatus(event: RecordedEvent): void {
     const call = this.#writer.findCall(event);
     const status = ownString(event.data, 'status');
@@ -516,7 +497,7 @@ export class Linker {
     this.#writer.emitInferred(this.#writer.vendorType(UNFINISHED), data, link);
   }
 
-  /** Stores what no answer has said yet: that a call was denied, or why. */
+  /** Records a denial or its reason, unless an answer already has. */
   #markDenied(call: OpenCall, given: string | undefined, capture: Payload['capture']): void {
     const type = this.#writer.vendorType('tool.status');
     const isAllowed = captureRank(ceilingOf(this.#record, type)) >= captureRank(capture);
@@ -538,12 +519,11 @@ export class Linker {
   }
 }
 
-/** See `HookEvent.endsCalls`. */
 function isEndOfCalls({ type, endsCalls }: RecordedEvent): boolean {
   return endsCalls === true && vendorName(type) === UNFINISHED;
 }
 
-/** The answer to a form can name a tool as well, but it comes with the `fields` of the form. */
+/** Form answers can refer to a tool too, but they come with `fields`. */
 function isPermissionAnswer({ type, tool, fields }: RecordedEvent): boolean {
   return type === 'attention.answered' && tool !== undefined && fields === undefined;
 }

@@ -1,4 +1,4 @@
-// Opens and closes requests: the questions of an agent to a person.
+// Opens and closes requests: an agent's permission prompts and questions.
 import { digest, type JsonObject } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';
@@ -17,13 +17,10 @@ import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
 import { isSameAnswer, toBarePayload } from './sent-answers.js';
 
-/**
- * A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later
- * reminder belongs to a new permission prompt.
- */
+/** A reminder can arrive this long after its prompt was answered. Any later, it's a new prompt. */
 const LATE_REMINDER_MS = 2000;
 
-/** Makes the Events about requests, for one hook call. */
+/** Emits the request Events for one hook call. */
 export class RequestLinker {
   readonly #writer: EventWriter;
   readonly #record: HookRecord;
@@ -38,12 +35,12 @@ export class RequestLinker {
   /**
    * Opens a request. Hooks report three kinds:
    *
-   * - A full request names its tool or subject. `PermissionRequest` and `Elicitation` of Claude
-   *   Code are examples.
-   * - A reminder has `unless`. `Notification` of Claude Code reports a dialog that a full request
-   *   reports as well, before or after it.
-   * - A bare request has none of these. `Notification` of Gemini CLI and Copilot CLI is their only
-   *   report of a permission prompt.
+   * - A full request has a tool or subject, like Claude Code's `PermissionRequest` and
+   *   `Elicitation`.
+   * - A reminder has `unless`, like Claude Code's `Notification`. A full request reports the same
+   *   dialog, either earlier or later.
+   * - A bare request has none of these. Gemini CLI and Copilot CLI only report permission prompts
+   *   this way.
    */
   open(event: RecordedEvent): void {
     if (this.#isNeedlessReminder(event)) return;
@@ -52,14 +49,14 @@ export class RequestLinker {
     const isBare = !isReminder && tool === undefined && subject === undefined;
     const askedCall =
       tool === undefined ? undefined : this.#session.findCall(tool, { preferUnasked: true });
-    // A bare request is about the call that was reported last.
+    // A bare request refers to the most recent call.
     const call = isBare ? this.#session.openCalls().at(-1) : askedCall;
     if (this.#isDuplicateRequest(event, call)) return;
     // An agent doesn't wait for our hook once another one has refused the call.
     if (askedCall?.callId !== undefined && this.#session.abandonedCalls.has(askedCall)) return;
 
     const run = this.#writer.findRun(event);
-    // If the reminder came first, this request replaces it, because it says more.
+    // A full request supersedes an earlier reminder.
     if (!isReminder) {
       for (const reminder of this.#openReminders(tool === undefined ? 'input' : 'permission')) {
         this.dismiss(reminder, 'auto', run);
@@ -69,8 +66,8 @@ export class RequestLinker {
   }
 
   /**
-   * Returns true only if it is certain. Different requests look the same at `none`, or if their
-   * calls were not reported yet.
+   * Errs toward false, since distinct requests look alike at the `none` level, or before their
+   * calls are reported.
    */
   #isDuplicateRequest(event: RecordedEvent, call: OpenCall | undefined): boolean {
     if (event.data === undefined) return false;
@@ -78,10 +75,7 @@ export class RequestLinker {
     return this.#session.requests().some((open) => open.call === call?.id && asksSame(open, event));
   }
 
-  /**
-   * Stored Events have no `unless`. So any open request without a call and a subject counts as a
-   * reminder.
-   */
+  /** `unless` isn't stored, so any open request with neither call nor subject is a reminder. */
   #openReminders(kind: string): readonly OpenRequest[] {
     return this.#session
       .requests()
@@ -91,10 +85,7 @@ export class RequestLinker {
       );
   }
 
-  /**
-   * Returns whether the dialog of a reminder is open already, or was just answered. `unless` lists
-   * the kinds that this dialog can have.
-   */
+  /** Returns whether a reminder's dialog is already open, or was just answered. */
   #isNeedlessReminder({ unless = [] }: RecordedEvent): boolean {
     if (this.#session.requests().some(({ memory }) => unless.includes(memory.kind))) return true;
     return (
@@ -104,8 +95,8 @@ export class RequestLinker {
   }
 
   /**
-   * Returns the open requests about a call. If the agent asked before it reported the call, a
-   * single request about the same tool counts.
+   * Returns a call's open requests. In case the agent asked before reporting the call, falls back
+   * to an unambiguous request for the same tool.
    */
   findAbout({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
     const linked = call === undefined ? [] : this.#session.requestsAbout(call.id);
@@ -116,16 +107,13 @@ export class RequestLinker {
     return unlinked.length === 1 ? unlinked : [];
   }
 
-  /** Closes a request that a person has answered or left in the terminal. How is not known. */
+  /** Closes a request that was handled in the terminal, when the actual answer is unknown. */
   close(request: OpenRequest, how: 'answered' | 'dismissed'): void {
     if (how === 'answered') this.settle(request, {});
     else this.dismiss(request);
   }
 
-  /**
-   * Answers or dismisses a form. The hook does not know the id of the request, so it is found by
-   * tool or subject.
-   */
+  /** Answers or dismisses a form. Hooks don't know request ids, so match by tool or subject. */
   answerForm(event: RecordedEvent): void {
     const { type, subject, tool, marks } = event;
     const call = this.#writer.findCall(event);
@@ -144,8 +132,7 @@ export class RequestLinker {
 
     const { fields = [] } = request.memory;
     const given = own(own(event.data, 'answer'), 'values');
-    // The record may lack the chosen strings. Their marks, which are short digests, find them among
-    // the choices.
+    // The chosen strings may have been stripped from the record, so recover them from their marks.
     const values = marks === undefined ? given : answersByField(fields, given, marks);
     const data = {
       ...event.data,
@@ -159,8 +146,8 @@ export class RequestLinker {
   }
 
   /**
-   * Closes a request with the answer that the agent has applied. Unless that answer was sent to it,
-   * the person gave it in the interface of the agent (`oob`: out of band).
+   * Closes a request with the answer that the agent applied. Unless we sent that answer, the user
+   * gave it out of band (`oob`), in the agent's own UI.
    */
   settle(
     { memory: { id } }: OpenRequest,
@@ -185,8 +172,7 @@ export class RequestLinker {
   /**
    * Closes a request without an answer (AEP-0002 §7.2).
    *
-   * @param resolution `dismissed`: the person left the dialog or denied it in the agent. `auto`: it
-   *   was closed without a person
+   * @param resolution `dismissed` if the user closed or denied the dialog, `auto` if nobody did
    */
   dismiss(
     { memory: { id } }: OpenRequest,
@@ -200,7 +186,7 @@ export class RequestLinker {
     );
   }
 
-  /** Closes a request with the answer that was sent to it. */
+  /** Closes a request with the answer that we sent. */
   #confirm(id: string): void {
     const sent = this.#session.sentAnswers.get(id);
     if (sent === undefined) return;
@@ -212,7 +198,7 @@ export class RequestLinker {
     this.#closeAsAnswered(data, { subject: id, run, cause: sent.command, capture });
   }
 
-  /** The agent has continued without the call of a request. That confirms a denial. */
+  /** The agent moved on without running the call, which confirms any denial that we sent. */
   closeAsNotRun(request: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed'): void {
     const { id } = request.memory;
     if (this.#session.sentAnswers.get(id)?.option === 'deny') this.#confirm(id);
@@ -221,8 +207,7 @@ export class RequestLinker {
 }
 
 /**
- * Returns the `answer` for an option. It is empty for forms and requests for input, which have no
- * options.
+ * Builds the `answer` for an option. Forms and input requests have no options, so theirs is empty.
  */
 export function answerTo(
   { memory: { kind } }: OpenRequest,
@@ -244,8 +229,8 @@ function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolea
 }
 
 /**
- * A request that names a tool can be of any kind: a tool that asks questions has a form, and at
- * `none` the kind is unknown. Without a name, only a permission prompt is about a tool.
+ * A request that names a tool can be of any kind, since question tools use forms and the kind is
+ * unknown at `none`. Without a name, only permission prompts qualify.
  */
 function isAboutTool(
   { memory: { kind, subject } }: OpenRequest,

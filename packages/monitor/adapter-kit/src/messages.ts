@@ -1,5 +1,5 @@
-// What an agent says besides the answer of a turn. The core type for that is still reserved, so the
-// Event has a vendor type with the payload of AEP-0007 §2.
+// An agent's messages, other than a turn's final answer. The core type is still reserved, so these
+// use a vendor type with the payload from AEP-0007 §2.
 import { vendorEvent } from '@aepkit/activity/vendor-events';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { ownString } from '@aepkit/utils';
@@ -13,28 +13,32 @@ const KINDS = ['message', 'reasoning', 'plan', 'report'] as const;
 
 /** One finished block of text. */
 export interface AgentMessage {
-  /** Unique in its session, and the same each time that it is read, by a plugin or from a file. */
+  /** Unique within the session, and the same whether it comes from a plugin or a transcript. */
   readonly id: string;
-  /** `report`: the last words of a `subagent`. Default: `message`. */
+  /**
+   * A `report` is a subagent's final message.
+   *
+   * @defaultValue 'message'
+   */
   readonly kind?: (typeof KINDS)[number] | undefined;
-  /** Never a signature, or encrypted reasoning (AEP-0007 §7). */
+  /** Must not be a signature or encrypted reasoning (AEP-0007 §7). */
   readonly text: string | undefined;
   readonly subagent?: string | undefined;
   /**
-   * Marks the answer of a turn, for agents whose hooks leave it out. An import that adds the end of
-   * the turn skips this message, because that end has the same text.
+   * Marks the turn's answer, for agents whose hooks omit it. An import that adds the end of the
+   * turn skips this message, since the end has the same text.
    */
   readonly isAnswer?: boolean | undefined;
 }
 
-/** Returns whether a message has more than white space. Others get no Event. */
+/** Returns false for blank messages, which don't get an Event. */
 export function hasText({ text = '' }: Pick<AgentMessage, 'text'>): boolean {
   return text.trim() !== '';
 }
 
 /**
- * Returns the Event of a message: `x.{agent}.message.replied`. It is stored only from the capture
- * level `redacted` on, and only if answers are stored, too.
+ * Returns `x.{agent}.message.replied`. It's only stored at `redacted` and above, and only if
+ * answers are too.
  */
 export function messageEvent(agent: string, message: AgentMessage): HookEvent {
   const { kind = 'message', text, subagent, isAnswer } = message;
@@ -43,7 +47,7 @@ export function messageEvent(agent: string, message: AgentMessage): HookEvent {
   return { ...vendorEvent(agent, 'message.replied', data), subject: id };
 }
 
-/** Maps the common hook `Message`, whose members are an {@link AgentMessage}. */
+/** Maps the common `Message` hook, whose payload is an {@link AgentMessage}. */
 export function mapMessage(agent: string, call: HookCall): HookEvent {
   return messageEvent(agent, {
     id: call.required('id'),
@@ -57,8 +61,8 @@ export function mapMessage(agent: string, call: HookCall): HookEvent {
 const TASK_NOTICE = /^\s*<task-notification>\s*<task-id>([\w-]{1,100})<\/task-id>/;
 
 /**
- * Returns the report of a background subagent from its `<task-notification>`, in the form that
- * Claude Code has introduced. Undefined for other texts.
+ * Extracts a background subagent's report from a Claude Code-style `<task-notification>`. Returns
+ * undefined for any other text.
  *
  * @param time when the notice was written, in milliseconds since 1970
  */
@@ -72,7 +76,7 @@ export function findTaskReport(notice: string, time: number): AgentMessage | und
   return { id: `${subagent}.${time}`, kind: 'report', text, subagent };
 }
 
-/** Returns the thoughts in the parts of a message, in the forms that the APIs of models have. */
+/** Extracts the reasoning from a message's parts, in any of the common model API formats. */
 export function thinkingText(content: unknown): string {
   return objects(content)
     .filter(({ type, thought }) => type === 'thinking' || type === 'reasoning' || thought === true)

@@ -1,78 +1,78 @@
-// Agents call no hook for Esc, "No" or a crash. So the collector also looks at them.
+// Agents fire no hook for Esc, "No" or a crash, so the collector also observes them directly.
 
-/** State of an agent in one session, as far as that can be seen from outside. */
+/** An agent's state in one session, as seen from outside. */
 export interface Observation {
   /**
-   * - `busy`: it works, and shows no dialog.
-   * - `waiting`: it shows a dialog.
-   * - `idle`: it waits for a prompt.
-   * - `gone`: it has left the session.
-   * - `unknown`: a source is missing or strange. Never guess another state.
+   * - `busy`: working, with no dialog open.
+   * - `waiting`: showing a dialog.
+   * - `idle`: waiting for a prompt.
+   * - `gone`: no longer in the session.
+   * - `unknown`: a source is missing or unrecognized. Use this rather than guessing.
    */
   readonly state: 'busy' | 'waiting' | 'idle' | 'gone' | 'unknown';
-  /** Start of this state, in milliseconds since 1970. */
+  /** When this state began, in milliseconds since 1970. */
   readonly since: number;
-  /** With `busy`: id of the run that it works on, if the source names it. */
+  /** When `busy`, the current run's id, if the source has it. */
   readonly run?: string | undefined;
-  /** With `idle`: why the agent refused the latest prompt, as when a user's hook blocks it. */
+  /** When `idle`, why the latest prompt was refused, for example by one of the user's hooks. */
   readonly refusal?: string | undefined;
-  /** Commands that run now. Each `value` is the id of a tool call. Undefined: not known. */
+  /** The running commands, if known. Each `value` is a tool call id. */
   readonly commands?: readonly RunningCommand[] | undefined;
-  /** With `busy`: whether the agent has ended its turn, and only its subagents work. */
+  /** When `busy`, whether the agent has ended its turn and only subagents are still working. */
   readonly hasBackgroundWork?: boolean | undefined;
-  /** Whether the agent decides its permission prompts itself, so that they ask nobody. */
+  /** Whether the agent reviews its own permission prompts instead of asking the user. */
   readonly isReviewed?: boolean | undefined;
-  /** Name that the person or the agent has given to the session. */
+  /** The session's name, as set by the user or the agent. */
   readonly name?: string | undefined;
 }
 
 /** A child process of the agent. */
 export interface RunningCommand {
-  /** Value of the environment variable that was asked for. */
+  /** The value of the requested environment variable. */
   readonly value: string;
   /** Milliseconds since 1970. */
   readonly startedAt: number;
 }
 
-/** Whether the latest turn of a transcript has ended, and since when, in ms since 1970. */
+/** The state of a transcript's latest turn. `since` is in milliseconds since 1970. */
 export interface TranscriptTurn {
   readonly isOpen: boolean;
   readonly since: number;
-  /** Id of an open turn, as its hook calls name it. */
+  /** The id that hook calls use for the open turn. */
   readonly run?: string | undefined;
   /** Why the agent refused its prompt, if it did. */
   readonly refusal?: string;
-  /** Ids of the subagents that work, if the transcript tells. */
+  /** The ids of active subagents, if the transcript tracks them. */
   readonly subagents?: readonly string[];
-  /** Whether the agent's own review decides the permission prompts of the turn. Default false. */
+  /** Set if the agent's automatic review decides this turn's permission prompts. */
   readonly isReviewed?: boolean;
 }
 
 /** Sources that the collector can read for an adapter. No method throws. */
 export interface Sources {
   readonly session: string;
-  /** Id of the agent's process. Undefined if that is not known to run on this machine. */
+  /** The agent's process id, if it's known to be running on this machine. */
   readonly pid: number | undefined;
-  /** See `TranscriptReader.turn`. Undefined without a transcript. */
+  /** The latest turn in the transcript, if there is one. */
   readonly turn: TranscriptTurn | undefined;
   /**
-   * Returns the last 256 KiB of a file, or undefined if it cannot be read.
+   * Returns the last 256 KiB of a file, or undefined if it's unreadable.
    *
-   * @param path relative to the folder with the settings of the agent
+   * @param path relative to the agent's settings folder
    */
   readFile(path: string): string | undefined;
   /**
-   * Returns the children of the agent's process that have an environment variable. Returns
-   * undefined unless a request is open, and on systems other than Linux.
+   * Returns the agent's child processes that have this environment variable. Only available on
+   * Linux, and only while a request is open.
    */
   findCommands(variable: string): readonly RunningCommand[] | undefined;
 }
 
 /**
- * Says what an agent does. The package of an agent can export one as `observe`. The collector calls
- * it twice a second for each live session. It also notices when the process has ended.
+ * Reports what an agent is doing. Adapters can export this as `observe`. The collector calls it
+ * twice a second for each live session, and detects process exits by itself.
  */
 export type Observe = (sources: Sources) => Observation;
 
-/** The result of {@link Observe} if its sources say nothing. */
+/** What {@link Observe} returns when its sources are inconclusive. */
 export const UNKNOWN: Observation = { state: 'unknown', since: 0 };

@@ -9,9 +9,9 @@ import {
 
 import { AdapterError } from './errors.js';
 
-/** Redaction and digests need about a kilobyte for each value, so this is below the default. */
+/** Lower than the default, because redaction and digests use about a kilobyte per value. */
 const PAYLOAD_LIMITS: JsonLimits = { maxValues: 100_000 };
-/** In a payload that exceeds the limits, lists and objects beyond these are left out. */
+/** In an oversized payload, arrays and objects beyond these limits are omitted. */
 const MAX_KEPT_VALUES = 1000;
 const MAX_KEPT_DEPTH = 32;
 const OMITTED = '"[OMITTED:too-large]"';
@@ -20,25 +20,23 @@ const OMITTED = '"[OMITTED:too-large]"';
 type Damage = 'oversized' | 'repaired';
 const damages = new WeakMap<object, Damage>();
 
-/**
- * Matches a number with at least 16 digits, or with an exponent. Text without one skips the slow
- * check of each number.
- */
+/** Matches a number with an exponent or 16 or more digits. Other text can skip the slow reviver. */
 const MAYBE_LARGE_NUMBER = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
 
 /**
- * Parses the payload of a hook call. Throws {@link AdapterError} `invalid-payload`.
+ * Parses a hook payload leniently.
  *
- * Ids of other programs can be integers with 18 digits, which JavaScript would round. Such an
- * integer becomes a string, as RFC 8785 advises. So does a number that would become infinite.
+ * Integers that JavaScript would round, such as 18-digit ids, become strings, as RFC 8785 advises.
+ * So do numbers that would overflow.
  *
- * Programs between agent and hook can damage the text, and a repaired call is better than a lost
- * one. So bytes that are not UTF-8 are replaced, and control characters in strings become spaces.
- * UTF-16 is read as well. If the text is cut off, its last member is left out.
+ * The text can be damaged on its way to the hook, and a repaired call is better than a lost one.
+ * Invalid UTF-8 is replaced, control characters in strings become spaces, UTF-16 is accepted, and
+ * truncated text loses its last field.
  *
- * A payload with more than 100,000 values or 256 levels loses its large lists and objects, and its
- * call is stored without content. A hook can't answer a call that was repaired or shortened.
+ * A payload with more than 100,000 values or 256 levels loses its large arrays and objects, and is
+ * stored without content. A hook can't answer a call that was repaired or shortened.
  *
+ * @throws {@link AdapterError} `invalid-payload` if the text is beyond repair
  * @example
  * parsePayload('{"id":1497549923779084388}') // { id: '1497549923779084388' }
  */
@@ -50,7 +48,7 @@ export function parsePayload(payload: string | Uint8Array): unknown {
     throw new AdapterError('invalid-payload', '$', 'has too many members');
   }
 
-  // Errors of the parser are not passed on, because they quote the payload.
+  // Discard parser errors, because they quote the payload.
   const whole = ignoreErrors(() => parse(kept));
   // Valid JSON has tabs and line breaks only between values, so replacing them with spaces is safe.
   const repair = (): unknown => parse(withoutCutMember(kept.replace(/\p{Cc}/gu, ' ')));
@@ -62,15 +60,12 @@ export function parsePayload(payload: string | Uint8Array): unknown {
   return value;
 }
 
-/**
- * Parses JSON that an agent has put into a string of a payload. Returns undefined if it is invalid,
- * or exceeds the limits of a payload.
- */
+/** Parses JSON embedded in a string, or returns undefined if it's invalid or too large. */
 export function parseEmbedded(text: string): JsonValue | undefined {
   return tryParseJson(text, PAYLOAD_LIMITS);
 }
 
-/** Returns how a result of {@link parsePayload} differs from its text. Undefined if it doesn't. */
+/** Returns how {@link parsePayload} had to alter a payload, if at all. */
 export function findDamage(payload: unknown): Damage | undefined {
   return damages.get(payload as object);
 }
@@ -79,10 +74,10 @@ function isWithinLimits(text: string): boolean {
   return ignoreErrors(() => countJsonValues(text, PAYLOAD_LIMITS)) !== undefined;
 }
 
-/** A list or an object that is being read. */
+/** An array or object that's being scanned. */
 interface Container {
   readonly start: number;
-  /** Number of parts that were left out before it began. */
+  /** How many ranges had been omitted when it opened. */
   readonly omittedBefore: number;
   values: number;
 }
@@ -136,8 +131,7 @@ function decode(bytes: Uint8Array): string {
 
 function parse(text: string): unknown {
   if (!MAYBE_LARGE_NUMBER.test(text)) return JSON.parse(text);
-  // `context.source` is the number as it was written. Older JavaScript engines do not pass it, so
-  // there the number is rounded.
+  // `context.source` is the number's source text. Older engines don't provide it, and so round.
   return JSON.parse(
     text,
     (_name: string, value: unknown, context?: { readonly source?: string }) =>
@@ -145,10 +139,7 @@ function parse(text: string): unknown {
   );
 }
 
-/**
- * Returns a JSON text up to its last complete member, and closes the lists and objects that are
- * open there.
- */
+/** Trims JSON to its last complete value, and closes any open arrays and objects. */
 function withoutCutMember(text: string): string {
   const closing: string[] = [];
   let end = 0;
@@ -165,8 +156,8 @@ function withoutCutMember(text: string): string {
 }
 
 /**
- * Returns whether a number would become infinite, or is an integer that would be rounded. One with
- * a fraction or an exponent is not an id, and may be rounded.
+ * Returns whether a number would overflow, or is an integer that would be rounded. Numbers with a
+ * fraction or exponent aren't ids, so rounding them is fine.
  */
 function losesDigits(value: number, source: string | undefined): boolean {
   if (source === undefined || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return false;

@@ -1,7 +1,7 @@
-// Steps of a to-do list and retries, as Annex A of AEP-0002 maps them.
+// To-do items and retries, mapped as in AEP-0002 Annex A.
 import type { HookEvent } from './hook-event.js';
 
-/** Returns the Event for a step that was added to a to-do list, or has been completed. */
+/** Returns the Event for a to-do item that was added or completed. */
 export function taskEvent(
   change: 'planned' | 'completed',
   id: string | undefined,
@@ -11,7 +11,7 @@ export function taskEvent(
   return { type: `progress.task.${change}`, subject: id, data: { task: { id, title }, status } };
 }
 
-/** Returns the Event for a request to the model that has failed, and will be sent again. */
+/** Returns the Event for a failed model request that will be retried. */
 export function retryEvent(attempt: number | undefined, message: string | undefined): HookEvent {
   return { type: 'progress.status', subject: 'retry', data: { phase: 'retry', attempt, message } };
 }

@@ -1,20 +1,20 @@
-// Agents report more than the words of a person as a prompt. This file tells the two apart.
+// Agents mix their own context and notices into prompts. This file isolates what the user typed.
 import { vendorEvent } from '@aepkit/activity/vendor-events';
 
 import type { HookEvent } from './hook-event.js';
 import { UNANNOUNCED } from './run-events.js';
 
-/** The line in the terminal for a note from aepkit. */
+/** What the terminal displays for a note from aepkit. */
 export const NOTE_SUMMARY = 'Note from aepkit';
-/** The words with which a model gets such a note. They must say where it comes from. */
+/** Introduces a note to the model. It must say where the note came from. */
 export const NOTE_INTRODUCTION = 'This note was sent through aepkit, not typed in this terminal:';
 
-/** Subject of the `run.started` of work that neither a person nor a background task has caused. */
+/** The `run.started` subject for work caused by neither the user nor a background task. */
 export const UNPROMPTED = 'unprompted';
 
-/** Tags in which an editor tells the agent about open files and selected lines. */
+/** Tags that editors use to report open files and selections. */
 const EDITOR_TAGS = 'ide_opened_file|ide_selection';
-/** Tags in which an agent writes to its own model, in the name of the user. */
+/** Tags that agents use to inject instructions into user messages. */
 const REMINDER_TAGS =
   'system[-_]reminder|current_datetime|environment_(?:context|details)|(?:session|hook)_context|' +
   'user_instructions|turn_aborted|mode_notice';
@@ -24,26 +24,26 @@ const REMINDER_END = new RegExp(`</(${REMINDER_TAGS})>$`);
 const MAX_TAG_CHARS = 30;
 /** Such as `<task-notification>` and `<system_notification>`. */
 const NOTICE_START = /^\s*<([a-z]{1,20}[-_]notification|teammate-message)(?: [^>]{0,1000})?>/;
-/** VS Code sends this when a command in the background has ended or waits for input. */
+/** VS Code sends this when a background command exits or needs input. */
 const TERMINAL_NOTICE = /^\[Terminal [\w-]{1,50} notification: ([^.\]]{1,200})/;
 
-/** pi replaces `/skill:name` by the text of the skill. */
+/** pi expands `/skill:name` to the skill's text. */
 const SKILL = /^<skill name="([^"]{1,200})"[^>]*>\n[^]*\n<\/skill>/;
-/** Gemini CLI and Qwen Code append the files that a prompt names with `@`. */
+/** Gemini CLI and Qwen Code append any files that a prompt mentions with `@`. */
 const REFERENCED_FILES = '\n--- Content from referenced files ---';
 
 /** Claude Code wraps a long paste in these, each on a line of its own. */
 const PASTE_TAG = /^<pasted_content id="\w{1,32}">\n|\n<\/pasted_content id="\w{1,32}">$/gm;
 
-/** The app and the editor extension of Codex put their context between two headings. */
+/** Codex's app and editor extension put their context between two headings. */
 const CONTEXT_HEADING =
   /^\s*# (?:Context from my IDE setup|Files mentioned by the user|In app browser):/;
 const REQUEST_HEADING = '\n## My request for Codex:';
 
 /**
- * Returns the start of a turn, without the context that an editor or the agent has put around the
- * words of the person. If no person wrote the prompt, as with the notice of a background task,
- * `trigger` is `agent`, and the text says so.
+ * Returns the `run.started` for a prompt, without any context that the editor or agent wrapped
+ * around it. For generated prompts, such as a background task's notice, `trigger` is `agent` and
+ * the text says so.
  */
 export function promptEvent(text: string | undefined): HookEvent {
   if (text === undefined) return { type: 'run.started', data: { trigger: 'user' } };
@@ -57,13 +57,13 @@ export function promptEvent(text: string | undefined): HookEvent {
     : { type: 'run.started', data: { trigger: 'user', prompt } };
 }
 
-/** Returns the start of a turn in which the agent works on by itself. */
+/** Returns the `run.started` for a turn that the agent began on its own. */
 export function unpromptedEvent(): HookEvent {
   const data = { trigger: 'agent', prompt: 'The agent continued without a prompt' };
   return { type: 'run.started', subject: UNPROMPTED, data };
 }
 
-/** Returns what a notice says, which may be nothing. Undefined for any other text. */
+/** Returns a notice's summary, which may be empty, or undefined if the text isn't a notice. */
 export function findNotice(text: string): string | undefined {
   const [start, tag] = NOTICE_START.exec(text) ?? [];
   if (start === undefined) return TERMINAL_NOTICE.exec(text)?.[1];
@@ -72,7 +72,6 @@ export function findNotice(text: string): string | undefined {
   return unescapeXml(summary?.[1] ?? (/^\s*[<{]/.test(body) ? '' : body.trim()));
 }
 
-/** Returns the text of an element in a notice. */
 export function unescapeXml(text: string): string {
   return text
     .replaceAll('&lt;', '<')
@@ -82,18 +81,18 @@ export function unescapeXml(text: string): string {
     .replaceAll('&amp;', '&');
 }
 
-/** Returns the start of a turn that only the transcript shows, because no hook reports it. */
+/** Returns the `run.started` for a turn that only appears in the transcript. */
 export function unannouncedPromptEvent(text: string): HookEvent {
   return { ...promptEvent(text), subject: UNANNOUNCED };
 }
 
-/** Returns the Event for a prompt that the agent has taken in the middle of a turn. */
+/** Returns the Event for a prompt that the agent picked up mid-turn. */
 export function addedPromptEvent(agent: string, text: string): HookEvent {
   const data = { text: removeMarkup(text) };
   return { ...vendorEvent(agent, 'message.submitted', data), isContent: true };
 }
 
-/** Returns the start of a turn that the notice of a background task has caused. */
+/** Returns the `run.started` for a turn triggered by a background task's notice. */
 export function noticeEvent(text = ''): HookEvent {
   const heading = 'Notice from a background task';
   const summary = text.trim();
@@ -116,7 +115,7 @@ function removeMarkup(text: string): string {
   return typed === text ? text : typed.trim();
 }
 
-/** If nothing follows the context, or its end is missing, the text stays as it is. */
+/** Leaves the text alone if the closing heading is missing, or nothing follows it. */
 function cutHeadings(text: string): string {
   const at = CONTEXT_HEADING.test(text) ? text.indexOf(REQUEST_HEADING) : -1;
   const request = at < 0 ? '' : text.slice(at + REQUEST_HEADING.length);

@@ -1,4 +1,4 @@
-// The first step of an adapter: from the payload of a hook call to its record.
+// An adapter's first step: turning a hook payload into a record.
 import type { JsonObject } from '@aepkit/envelope';
 import type { SessionSecrets } from '@aepkit/redaction';
 import {
@@ -40,9 +40,7 @@ export interface CallReader {
   readonly now: () => number;
 }
 
-/**
- * Returns the record of a hook call. Throws {@link AdapterError} `invalid-payload`, `invalid-key`.
- */
+/** @throws {@link AdapterError} `invalid-payload` or `invalid-key` if either is malformed */
 export function readCall(
   payload: unknown,
   options: ReadOptions,
@@ -87,16 +85,15 @@ export function readCall(
   });
 }
 
-/** What a hook call says, before anything is lowered or linked. */
+/** A mapped hook call, before it's lowered or linked. */
 export interface CallDescription {
   readonly events: readonly HookEvent[];
-  /** The run that the agent names. */
+  /** The agent's own run id. */
   readonly run: string | undefined;
   /** Id of the subagent that made the call. */
   readonly subagent: string | undefined;
 }
 
-/** See `AdapterDefinition.describe`. */
 export function describeCall(
   spec: AdapterSpec,
   payload: unknown,
@@ -119,7 +116,7 @@ function limitCeilings(own: Ceilings, { ceiling, ceilings }: ReadOptions): Ceili
   return ceiling === undefined ? own : lowerCeilings(own, resolveCeilings({ ceiling, ceilings }));
 }
 
-/** The turns and the end of a subagent are not those of the session. */
+/** A subagent can't start or end the session or its turns. */
 function isAllowedForSubagent({ type }: HookEvent): boolean {
   return !/^(?:run|session)\./.test(type ?? '');
 }
@@ -128,7 +125,6 @@ function isValidTime(time: number | undefined): time is number {
   return time !== undefined && time >= 0 && time <= MAX_TIME_MS;
 }
 
-/** Returns the result of the table for a call. */
 function mapCall(
   { hooks }: AdapterSpec,
   call: HookCall,
@@ -140,30 +136,27 @@ function mapCall(
 }
 
 /**
- * Returns how and until when a request can be answered. `terminal` is undefined if no hook waits
- * for the answer.
+ * Describes how and until when a request can be answered. `terminal` is undefined if no hook is
+ * waiting.
  */
 function describeResponding(
   terminal: TerminalPrompt | undefined,
   expiresAt: number | undefined,
 ): JsonObject {
-  // `oob` is out of band: only the terminal of the agent can answer.
+  // `oob` means out of band: only the agent's terminal can answer.
   if (terminal === undefined) return { respond_via: ['oob'] };
   // A request that the terminal shows as well does not expire.
   if (terminal === 'meanwhile' || expiresAt === undefined) return { respond_via: ['control'] };
   return { respond_via: ['control'], expires_at: new Date(expiresAt).toISOString() };
 }
 
-/**
- * Returns `x.{agent}.session.` and the name of the hook in snake case, where each inner capital
- * starts a word (AEP-0002 Annex A).
- */
+/** Converts `BeforeModel` to `x.{agent}.session.before_model` (AEP-0002 Annex A). */
 function toVendorType(agent: string, hook: string): string {
   const words = hook.replace(/(?<!^)(?=[A-Z])/g, '_').toLowerCase();
   return `x.${agent}.session.${words.replace(/[^a-z0-9_]/g, '_').slice(0, 64)}`;
 }
 
-/** Returns the valid ids of tool calls, as many as fit into a record. At `none`, it has no ids. */
+/** Returns as many valid call ids as fit in a record. At `none`, records carry no ids. */
 function recordCallIds(
   ids: readonly unknown[] | undefined,
   ceilings: Ceilings,

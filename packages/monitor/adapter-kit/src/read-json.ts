@@ -1,22 +1,20 @@
-// Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member
-// never causes an error.
+// Accessors for untrusted JSON. They ignore inherited properties, and never throw.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isCount, isObject, own, ownString } from '@aepkit/utils';
 
-/** Returns the objects of a list, at most `max` of them. */
+/** Returns up to `max` objects from an array, skipping other values. */
 export function objects(value: unknown, max?: number): readonly JsonObject[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]).filter(isObject).slice(0, max) : [];
 }
 
-/** Returns an own member that is an integer above 0. Returns 0 for anything else. */
+/** Returns an own property if it's a positive integer, and 0 otherwise. */
 export function ownCount(value: unknown, name: string): number {
   const member = own(value, name);
   return isCount(member) && member > 0 ? member : 0;
 }
 
 /**
- * Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool
- * calls are left out.
+ * Extracts the text from a string or a list of parts, skipping reasoning, images and tool calls.
  */
 export function messageText(content: unknown): string | undefined {
   const text = typeof content === 'string' ? content : joinTextParts(objects(content));
@@ -30,14 +28,14 @@ function joinTextParts(parts: readonly JsonObject[]): string {
     .join('\n');
 }
 
-/** Returns the first of these own members that is a string and not empty. */
+/** Returns the first of these own properties that's a non-empty string. */
 export function firstString(value: unknown, ...names: readonly string[]): string | undefined {
   return names
     .map((name) => ownString(value, name))
     .find((text) => text !== undefined && text !== '');
 }
 
-/** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */
+/** Parses an own property as a date, returning milliseconds since 1970 or NaN. */
 export function ownTime(value: unknown, name = 'timestamp'): number {
   return Date.parse(ownString(value, name) ?? '');
 }

@@ -1,4 +1,5 @@
-// Compares what an agent does with what its hooks have reported, and stores the difference.
+// Compares an agent's observed state with what its hooks reported, and emits the difference. See
+// docs/contributing/turns.md for how this affects the end of a turn.
 import { vendorType } from '@aepkit/activity/vendor-events';
 import type { WireEvent } from '@aepkit/envelope';
 import type { OpenRequest } from '@aepkit/taxonomy/producer';
@@ -13,18 +14,17 @@ import { findRequestEnd, type RequestFacts } from './request-end.js';
 import { nameEvent } from './transcript.js';
 
 /**
- * A state counts when it has lasted this long, in milliseconds. Sources lag behind hooks by up to
- * 0.7 s, and an agent can be idle for a moment between two parts of its work.
+ * How long a state must last before we trust it. Sources lag behind hooks by up to 0.7 s, and an
+ * agent can be briefly idle between steps.
  */
 const SETTLE_MS = 750;
-/** A source shows the dialog of a request within this many milliseconds, if there still is one. */
+/** How long a source can take to show that a request's dialog is open. */
 const DIALOG_MS = 2000;
-/** A source that was last written this long before a run does not follow that run. */
+/** A source last updated this long before a run started isn't tracking that run. */
 const STALE_MS = 5000;
-/** If only the source says that the agent works on after `Stop`, that counts for 10 minutes. */
+/** How long a `busy` source alone can keep a run open after `Stop`. */
 const MAX_PROPOSAL_MS = 600_000;
 
-/** Parts of {@link reconcile}. */
 export interface ReconcileOptions extends LinkOptions {
   readonly name: string;
   readonly lowering: LowerOptions;
@@ -32,7 +32,7 @@ export interface ReconcileOptions extends LinkOptions {
   readonly now: number;
 }
 
-/** Makes the Events that bring a session in line with an observation. Usually there are none. */
+/** Emits the Events that bring a session in line with an observation, usually none. */
 export function reconcile(
   observation: Observation,
   options: ReconcileOptions,
@@ -49,7 +49,7 @@ export function reconcile(
   ];
 }
 
-/** Between turns, nobody knows why the agent has left. */
+/** If the agent exits between turns, we can't tell why. */
 function endSession(time: number, options: ReconcileOptions): readonly WireEvent[] {
   const linker = createLinker(time, options);
   const data = linker.crashRun() ? { reason: 'killed' } : {};
@@ -67,7 +67,7 @@ function closeRequests(observation: Observation, options: ReconcileOptions): rea
   return linker.events;
 }
 
-/** If an answer was sent to the request, `answered` confirms it. */
+/** `answered` also confirms any answer that we sent. */
 function findEnd(
   observation: Observation,
   request: OpenRequest,
@@ -78,18 +78,18 @@ function findEnd(
   if (wasAnsweredBeforeHook(observation, facts, now)) return 'answered';
   if (sent === undefined) return findRequestEnd(observation, facts);
 
-  // Once the answer is sent, no hook holds the agent back any more.
+  // Once the answer is sent, the hook no longer blocks the agent.
   const released = facts.isHeldBack ? { ...facts, isHeldBack: false, askedAt: sent.time } : facts;
   const end = findRequestEnd(observation, released);
-  // The end of the run knows whether the agent has gone on, or was interrupted.
+  // Wait for the end of the run, which shows whether the agent moved on or was interrupted.
   if (end === 'dismissed') return session.run === undefined ? end : undefined;
-  // An agent is also busy if the terminal was quicker, and has allowed the call.
+  // The agent would also be busy if the user had allowed the call in the terminal first.
   return sent.option === 'deny' ? undefined : end;
 }
 
 /**
- * A terminal can show its dialog, and get the answer, before the hook has started. Then the agent
- * is busy again since a time between the start of the call and the request.
+ * A dialog can open and be answered before the hook even starts. In that case, the agent became
+ * busy again between the start of the call and the request.
  */
 function wasAnsweredBeforeHook(
   { state, since }: Observation,
@@ -100,7 +100,7 @@ function wasAnsweredBeforeHook(
   return since > calledAt && since <= askedAt;
 }
 
-/** An agent that is idle does wait for input. */
+/** Excludes plain input requests, since an idle agent really is waiting for input. */
 function isDialog({ memory, call }: OpenRequest): boolean {
   return call !== undefined || memory.kind === 'permission' || memory.kind === 'form';
 }
@@ -128,7 +128,7 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
   return linker.events;
 }
 
-/** Reports work outside of any run. A run may follow, but until then nothing is known of one. */
+/** Reports work outside of any run, including work whose run hasn't been reported yet. */
 function followOtherWork(
   observation: Observation,
   options: ReconcileOptions,
@@ -150,18 +150,18 @@ interface Stopped {
   readonly now: number;
 }
 
-/** Returns whether a run has ended with its last `Stop`. */
+/** Returns whether the last `Stop` really ended the run. */
 function isConfirmed(observation: Observation, stopped: Stopped): boolean {
   const { state, since } = observation;
   const { run, proposedEnd, session, now } = stopped;
-  // The agent is idle for a moment before it takes a queued prompt, or the notice of a subagent.
+  // The agent is briefly idle before it picks up a queued prompt or a subagent's notice.
   if (state === 'idle' && since >= proposedEnd.time) return hasSettled(observation, now);
   if (proposedEnd.hasBackgroundWork || observation.hasBackgroundWork === true) return false;
 
-  // From here on, the hook is believed unless a source contradicts it.
+  // From here on, trust the hook unless a source contradicts it.
   const ageMs = now - proposedEnd.time;
   if (ageMs < SETTLE_MS) return false;
-  // A slow start can delay a run's first hook by more than that, so a matching id wins.
+  // A slow start can delay a run's first hook by more than `STALE_MS`, so a matching id wins.
   const isStale = since < run.time - STALE_MS && observation.run !== run.id;
   if (state === 'busy') return isStale || ageMs > MAX_PROPOSAL_MS;
   if (state === 'waiting' && session.requests().some(isDialog)) return false;
@@ -179,7 +179,7 @@ function link(event: HookEvent, time: number, options: ReconcileOptions): readon
   return linker.events;
 }
 
-/** Returns a linker for a hook call that the agent has not made. */
+/** Creates a linker for a synthetic hook call. */
 function createLinker(time: number, options: ReconcileOptions): Linker {
   const { agent, ceilings } = options.lowering;
   const call = { agent, hook: '', session: options.name, time, events: [] };

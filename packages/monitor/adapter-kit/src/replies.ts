@@ -1,40 +1,38 @@
-// Types with which an adapter says how the next prompt of a person can reach its agent.
 
 /**
- * The channels through which a reply reaches an agent that was started as usual. Its package can
- * export them as `replies`. The collector takes the first that works, in the order of these
- * members.
+ * The channels for delivering a reply to an agent that was started normally. Adapters can export
+ * this as `replies`. The collector tries them in the order listed here.
  */
 export interface Replies {
-  /** Whether the plugin of the adapter takes the message `{ type: 'prompt', text }`. */
+  /** Set if the adapter's plugin handles `{ type: 'prompt', text }` messages. */
   readonly plugin?: true;
-  /** Returns a command of the agent that gives a running session a prompt. It gets no shell. */
+  /** Returns a command that sends a prompt to a running session. It's run without a shell. */
   readonly command?: (session: string, text: string) => readonly [string, ...string[]];
   /**
-   * Whether the agent ignores `command` while its latest turn is one that was stopped. The reply
-   * then goes to the server of its `Steering`, or into the input of its `Startup`.
+   * Set if the agent ignores `command` after an interrupted turn. The reply then goes through
+   * `Steering.server` or `Startup.input` instead.
    */
   readonly stallsAfterStop?: true;
-  /** How to type into the agent's terminal. This needs an `observe` that knows when it is idle. */
+  /** How to type into the agent's terminal. Requires an `observe` that detects when it's idle. */
   readonly terminal?: TerminalInput;
-  /** How to wake the agent with a note, which its model does not take for words of the person. */
+  /** How to wake the agent with a note, which the model doesn't treat as coming from the user. */
   readonly note?: NoteHook;
 }
 
-/** The input line in the terminal of an agent. */
+/** The input line in an agent's terminal. */
 export interface TerminalInput {
   /**
-   * Returns the visible text of the input, which is empty if nothing is typed. Undefined if keys
-   * go to something else, such as a dialog, and for any screen that it doesn't recognize.
+   * Returns the input's visible text, which may be empty. Returns undefined if something else has
+   * focus, such as a dialog, or if the screen isn't recognized.
    */
   readonly read: (screen: Screen) => string | undefined;
-  /** Keys that empty the input of an idle agent. */
+  /** The keystrokes that clear an idle agent's input. */
   readonly clearKeys: readonly Keystroke[];
-  /** Matches a reply that the agent would treat as a command, and not as a prompt. */
+  /** Matches replies that the agent would treat as commands rather than prompts. */
   readonly commands: RegExp;
   /**
-   * Longest paste that the agent treats as typed text, in characters. It has at most one line.
-   * Default: a text of any length can be one paste.
+   * The longest single-line paste that the agent treats as typed text. Without this, any text is
+   * pasted in one go.
    */
   readonly maxPasteChars?: number;
 }
@@ -46,35 +44,32 @@ export type Keystroke = 'Escape' | `C-${string}`;
 export interface Screen {
   /** The characters of each line. */
   readonly lines: readonly (readonly Cell[])[];
-  /** Index of the line with the cursor. Undefined if the terminal doesn't tell. */
+  /** The cursor's line index, if the terminal reports it. */
   readonly cursorLine: number | undefined;
-  /** Its column, from 0. Undefined if the cursor is hidden, or if the terminal doesn't tell. */
+  /** The cursor's zero-based column, if it's visible and the terminal reports it. */
   readonly cursorColumn?: number | undefined;
 }
 
 /** A character on a {@link Screen}. */
 export interface Cell {
   readonly char: string;
-  /** `faint` is dim or grey. `inverse` wins against the others. */
+  /** `faint` is dim or gray. `inverse` takes precedence over the others. */
   readonly appearance: 'plain' | 'faint' | 'coloured' | 'inverse';
 }
 
-/**
- * A hook that waits in the background. It wakes its agent when it prints a note on standard error,
- * and ends with the exit code 2.
- */
+/** A background hook that wakes its agent by printing a note to stderr and exiting with code 2. */
 export interface NoteHook {
-  /** Hooks that start it. */
+  /** The hook events that start it. */
   readonly events: readonly string[];
-  /** First version of the agent that is known not to wait for it. */
+  /** The oldest agent version known not to block on it. */
   readonly oldest: string;
   /**
-   * Variable in which the agent gives a hook the id of its session. Other programs run the same
-   * hooks, but would wait for this one. They do not set the variable.
+   * The environment variable that holds the session id. Other programs run the same hooks and would
+   * block on this one, but they don't set the variable.
    */
   readonly sessionVariable: string;
-  /** Its longest life, in the unit of the agent. */
+  /** Its maximum lifetime, in the agent's timeout unit. */
   readonly timeout: number;
-  /** Further members of its entry in the settings. */
+  /** Extra fields for its entry in the settings. */
   readonly entry: Readonly<Record<string, string | boolean>>;
 }

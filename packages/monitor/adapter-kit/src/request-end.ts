@@ -1,32 +1,29 @@
 import type { Observation } from './observation.js';
 
-/**
- * Returns how an observation shows that the agent no longer waits for an answer to a request.
- * Undefined if it may still wait.
- */
+/** Infers from an observation how a request ended, or returns undefined if it may still be open. */
 export function findRequestEnd(
   { state, since, commands = [] }: Observation,
   { askedAt, isHeldBack, callId }: RequestFacts,
 ): 'answered' | 'dismissed' | undefined {
   if (state === 'gone') return 'dismissed';
   if (state === 'idle' && since > askedAt) return 'dismissed';
-  // The terminal does not show this request yet, so nobody can have answered there.
+  // The terminal isn't showing this request yet, so nobody can have answered there.
   if (isHeldBack) return undefined;
-  // A command that is older than the request may be asking for more rights.
+  // A command that predates the request may be asking for extra permissions.
   const hasStarted = commands.some(
     ({ value, startedAt }) => value === callId && startedAt > askedAt,
   );
   return hasStarted || (state === 'busy' && since > askedAt) ? 'answered' : undefined;
 }
 
-/** What {@link findRequestEnd} has to know of a request. */
+/** What {@link findRequestEnd} needs to know about a request. */
 export interface RequestFacts {
   /** Milliseconds since 1970. */
   readonly askedAt: number;
-  /** Whether the terminal asks only after the hook has ended. Such a request has `expires_at`. */
+  /** Whether the terminal only prompts after the hook exits. Such requests have `expires_at`. */
   readonly isHeldBack: boolean;
-  /** The agent's id of the tool call that it is about. */
+  /** The agent's id for the related tool call. */
   readonly callId?: string | undefined;
-  /** Start of that call, in the same unit as `askedAt`. Only if nothing else has asked since. */
+  /** When that call started, provided that there's been no other request since. */
   readonly calledAt?: number | undefined;
 }

@@ -1,17 +1,17 @@
-// Runs whose start or end is not as simple as one prompt and one `Stop`.
+// Runs that don't simply start with a prompt and end with `Stop`.
 import type { HookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
 
-/** Subject of a `run.end_proposed` while a subagent works in the background. */
+/** The `run.end_proposed` subject while a subagent is working in the background. */
 export const BACKGROUND = 'background';
-/** Subject of the `run.started` of a compaction that a person has asked for. */
+/** The `run.started` subject for a manual compaction. */
 export const COMPACTION = 'compaction';
-/** Subject of the `run.started` of a run that the agent has started without a hook call. */
+/** The `run.started` subject for a run that began without a hook call. */
 export const UNANNOUNCED = 'unannounced';
-/** Subject and `reason` of the `run.failed` of a run whose agent has vanished. */
+/** The `run.failed` subject and `reason` when the agent's process has died. */
 export const CRASHED = 'crashed';
 
-/** Maps `Stop`, in the form that Claude Code has introduced. */
+/** Maps a Claude Code-style `Stop` hook. */
 export function stopEvent(call: HookCall): HookEvent {
   return {
     type: 'run.finished',
@@ -21,8 +21,8 @@ export function stopEvent(call: HookCall): HookEvent {
 }
 
 /**
- * Maps `PreCompact`. A compaction that a person has asked for is a run, which ends with
- * `session.compacted`. Any other one is part of a run.
+ * Maps `PreCompact`. A manual compaction is a run of its own, which ends with `session.compacted`.
+ * An automatic one is part of the current run.
  */
 export function compactionEvent(call: HookCall): HookEvent | undefined {
   if (call.token('trigger') !== 'manual') return undefined;

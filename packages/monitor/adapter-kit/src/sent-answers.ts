@@ -1,5 +1,5 @@
-// An answer from elsewhere counts only when the agent shows its effect. Until then the session has
-// just the ack of the command, which says "going to try" (AEP-0004 §1).
+// A remote answer only counts once the agent acts on it. Until then, the session has just the
+// command's ack, which means "going to try" (AEP-0004 §1).
 import type { AepEvent, Capture, JsonObject } from '@aepkit/envelope';
 import { canonicalJson } from '@aepkit/envelope/internal';
 import { isAllowing } from '@aepkit/preview';
@@ -7,28 +7,27 @@ import { defined, own, ownString } from '@aepkit/utils';
 
 /** An answer that is on its way to the agent. */
 export interface SentAnswer {
-  /** Id of its command. */
+  /** The id of the command that carried it. */
   readonly command: string | undefined;
-  /** Time of its ack, in milliseconds since 1970. */
+  /** When it was acknowledged, in milliseconds since 1970. */
   readonly time: number;
-  /** Undefined for a form, and at the capture level `none`. */
+  /** Undefined for forms, and at the `none` level. */
   readonly option: string | undefined;
-  /** Name of the sender of the command. */
+  /** Who sent the command. */
   readonly by: string | undefined;
   /**
-   * Payload of its `attention.answered`, with reason and values. It stays in memory only, because
-   * an ack has no members for content.
+   * The full `attention.answered` payload, including reason and values. It's only kept in memory,
+   * because acks can't carry content.
    */
   readonly whole?: AnswerPayload;
 }
 
-/** Payload of an `attention.answered`, and the capture level that it needs. */
 interface AnswerPayload {
   readonly capture: Capture;
   readonly data: JsonObject;
 }
 
-/** Returns the answer that an ack is about. */
+/** Reconstructs an answer from its ack. */
 export function parseSentAnswer({ cause, time, data }: AepEvent): SentAnswer {
   return {
     command: cause,
@@ -38,7 +37,7 @@ export function parseSentAnswer({ cause, time, data }: AepEvent): SentAnswer {
   };
 }
 
-/** Returns the payload of the `attention.answered` for an answer, without content. */
+/** Returns a metadata-only `attention.answered` payload. */
 export function toBarePayload({ option, by }: SentAnswer): AnswerPayload {
   return {
     capture: 'metadata',
@@ -47,8 +46,8 @@ export function toBarePayload({ option, by }: SentAnswer): AnswerPayload {
 }
 
 /**
- * Returns whether the answer that an agent has applied can be the one that was sent. If not, the
- * person was quicker in the terminal.
+ * Returns whether the answer that the agent applied could be the one we sent. If not, the user
+ * answered in the terminal first.
  */
 export function isSameAnswer(sent: SentAnswer, applied: JsonObject): boolean {
   if (applied.option === 'allow') return isAllowing(sent.option);

@@ -1,4 +1,13 @@
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
+// Most agents don't say how a turn ended, so the state at `endTurn` decides:
+//
+//     idle → working       on a prompt or notice, or on any work if `reopensTurns` is set
+//     working → answered   on an answer
+//     working → failed     on an error
+//     answered, failed → working, if work continues. An answer or error also replaces the other
+//     working, answered, failed → idle, reported as cancelled, finished or failed
+//
+// For the stages that follow this one, see docs/contributing/turns.md.
+import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { CommandExit } from './command-exit.js';
@@ -9,86 +18,103 @@ import { type Rewind, TurnStarts } from './rewinds.js';
 import type { ResponseTokens } from './tokens.js';
 import { type TranscriptStep, transcriptStep } from './transcript.js';
 
-/** Maximum number of tool calls without an end that a session remembers. */
 const MAX_OPEN_CALLS = 1000;
-/**
- * A prompt within this many milliseconds after the last step of a turn counts as typed while the
- * agent worked. See `steer`.
- */
+/** A prompt this soon after a turn's last step was probably typed while the agent was working. */
 const MAX_STEER_MS = 5000;
 
 type Members = Readonly<Record<string, JsonValue | undefined>>;
 
+/** The hook that reports a turn ending in each state. */
+const END_HOOKS = { working: 'Interrupt', answered: 'Stop', failed: 'StopFailure' } as const;
+
+interface Idle {
+  readonly state: 'idle';
+  /** A notice that becomes the prompt of a new turn if work follows. */
+  readonly notice?: { readonly id: string; readonly time: number; readonly summary: string };
+}
+
+interface OpenTurn {
+  readonly state: keyof typeof END_HOOKS;
+  /** The time and payload to report if the turn ends in this state. */
+  readonly time: number;
+  readonly members: Members;
+  /** Distinguishes the end of a reopened turn from earlier ends after the same prompt. */
+  readonly endId: string;
+}
+
+/** What the main agent did last. Text is buffered because it may turn out to be the answer. */
+type Activity =
+  | { readonly type: 'none' | 'call' }
+  | { readonly type: 'text'; readonly message: AgentMessage & { readonly time: number } };
+
+interface SessionCallsOptions {
+  /**
+   * Whether an answer or tool call between turns opens one. Transcript readers need this, but a
+   * plugin can receive events after their turn has ended.
+   *
+   * @defaultValue false
+   */
+  readonly reopensTurns?: boolean;
+}
+
 /**
- * Reports what happens in one session as calls of the common hooks; see `commonSpec`. A plugin and
- * a reader of transcripts that both use it name turns and calls alike, so an import does not add
- * again what the plugin has reported.
+ * Reports a session's activity as calls to the hooks in `commonSpec`. When a plugin and a
+ * transcript reader both use it, they agree on turn and call ids, so an import doesn't duplicate
+ * what the plugin reported.
  */
 export class SessionCalls {
-  /** Number of answers that a reader has left out, because they are copies from another session. */
+  /** How many responses the reader skipped as copies from another session. */
   copies = 0;
   readonly #session: string;
   readonly #send: (step: TranscriptStep) => void;
   readonly #calls = new BoundedMap<Members>(MAX_OPEN_CALLS);
   readonly #starts = new TurnStarts();
+  readonly #reopensTurns: boolean;
+  #turn: Idle | OpenTurn = { state: 'idle' };
+  #activity: Activity = { type: 'none' };
   #time = 0;
   #subagent: string | undefined;
-  #turn: string | undefined;
-  /**
-   * The prompt after which steps are named. A turn that `#reopen` starts leaves it as it is,
-   * so that a step keeps the name under which earlier versions have stored it.
-   */
-  #prompt: string | undefined;
-  /** Tells the end of reopened work from the earlier ends after the same prompt. */
-  #endId = '';
-  /** A notice that has come between turns. */
-  #notice: { readonly id: string; readonly time: number; readonly summary: string } | undefined;
+  #turnId: string | undefined;
+  /** Part of every step id. `#reopen` leaves it alone, so that ids match those already stored. */
+  #promptId: string | undefined;
   #name: string | undefined;
-  /** How the turn ends if nothing follows. Undefined between turns. */
-  #ending:
-    { readonly hook: CommonHook; readonly time: number; readonly members: Members } | undefined;
-  /** The latest text of the agent, while it may still become the answer of the turn. */
-  #said: (AgentMessage & { readonly time: number }) | undefined;
-  /** Whether the agent itself has started a call, and none has ended since. */
-  #isCalling = false;
-  readonly #reopens: boolean;
 
-  /**
-   * @param reopens whether an answer or a call outside of any turn opens one. A reader needs that,
-   *   but a plugin can hear of things after the end of their turn. Default false
-   */
-  constructor(session: string, send: (step: TranscriptStep) => void, reopens = false) {
-    this.#reopens = reopens;
+  constructor(
+    session: string,
+    send: (step: TranscriptStep) => void,
+    { reopensTurns = false }: SessionCallsOptions = {},
+  ) {
+    this.#reopensTurns = reopensTurns;
     this.#session = session;
     this.#send = send;
   }
 
-  /** Whether a turn has started and not ended. */
+  /** Whether a turn is open. */
   get isWorking(): boolean {
-    return this.#ending !== undefined;
+    return this.#turn.state !== 'idle';
   }
 
-  /** Whether the open turn finishes if nothing follows. */
+  /** Whether the open turn would count as finished if it ended now. */
   get hasAnswered(): boolean {
-    return this.#ending?.hook === 'Stop';
+    return this.#turn.state === 'answered';
   }
 
-  /** Whether the open turn fails if nothing follows. */
+  /** Whether the open turn would count as failed if it ended now. */
   get hasFailed(): boolean {
-    return this.#ending?.hook === 'StopFailure';
+    return this.#turn.state === 'failed';
   }
 
   /** Whether any turn has started. */
   get hasTurn(): boolean {
-    return this.#turn !== undefined;
+    return this.#turnId !== undefined;
   }
 
   /**
-   * Sets the time and the subagent for the next reports. Its prompts and
-   * answers do not start or end turns.
+   * Sets the time and subagent for subsequent reports. A subagent's prompts and answers don't start
+   * or end turns.
    *
-   * @param time milliseconds since 1970. If it is 0 or NaN, the last time stays
-   * @param subagent id of a subagent. Default: the agent itself
+   * @param time milliseconds since 1970. Pass 0 or NaN to keep the previous time
+   * @param subagent a subagent's id, or undefined for the main agent
    */
   at(time: number, subagent?: string): this {
     if (time > 0) this.#time = time;
@@ -97,19 +123,19 @@ export class SessionCalls {
   }
 
   /**
-   * Reports a hook call. If a turn has several calls of this hook, give each its own `id`.
-   * Otherwise an import drops them as duplicates.
+   * Reports a hook call. If a hook occurs more than once in a turn, give each call its own `id`, or
+   * imports will drop them as duplicates.
    */
   report(hook: string, members: Members = {}, id = ''): void {
     const common = {
       session_id: this.#session,
       hook_event_name: hook,
       time: this.#time,
-      turn_id: this.#turn,
+      turn_id: this.#turnId,
       agent_id: this.#subagent,
     };
-    const stepId = [this.#session, this.#prompt, this.#subagent, hook, id].join(' ');
-    // The end of a turn and a message bring their own time.
+    const stepId = [this.#session, this.#promptId, this.#subagent, hook, id].join(' ');
+    // Turn ends and messages carry their own time.
     const time = typeof members.time === 'number' ? members.time : this.#time;
     this.#send(transcriptStep(common, { id: stepId, time, members }));
   }
@@ -117,55 +143,57 @@ export class SessionCalls {
   /**
    * Ends the open turn and starts the next.
    *
-   * @param prompt empty if a person's prompt has no text. Undefined if no person wrote it
+   * @param prompt empty if the user's prompt has no text, undefined if the user didn't send one
    */
   startTurn(id: string, prompt: string | undefined): void {
-    // Nobody has interrupted the open turn.
-    if (prompt === undefined && this.#ending?.hook === 'Interrupt') this.answered();
+    // Without a prompt, nobody interrupted the open turn.
+    if (prompt === undefined && this.#turn.state === 'working') this.answered();
     this.#startTurn(id, 'UserPromptSubmit', { prompt });
   }
 
-  /** Ends the open turn, and starts one that the notice of a background task has caused. */
+  /** Ends the open turn, and starts one triggered by a background task's notice. */
   startNoticeTurn(id: string, text = ''): void {
     this.#startTurn(id, 'BackgroundNotice', { summary: findNotice(text) ?? text });
   }
 
   /**
-   * Notes that the agent has told its model of something, such as the end of a background task.
-   * Between turns, the work that follows is a turn of its own.
+   * Records a notice to the model, such as a background task finishing. Between turns, any work
+   * that follows becomes a new turn.
    */
   noticed(id: string, text = ''): void {
     if (this.#subagent !== undefined || this.isWorking) return;
-    this.#notice = { id, time: this.#time, summary: findNotice(text) ?? text };
+    const notice = { id, time: this.#time, summary: findNotice(text) ?? text };
+    this.#turn = { state: 'idle', notice };
   }
 
   /**
-   * Starts a turn with a prompt that may have been typed while the agent worked. If the last step
-   * of the open turn was less than 5 seconds before, that turn counts as finished, not cancelled.
+   * Starts a turn with a prompt that may have been typed while the agent was working. If the open
+   * turn's last step was under 5 seconds ago, it counts as finished rather than cancelled.
    */
   steer(id: string, prompt: string | undefined): void {
-    if (this.#ending?.hook === 'Interrupt' && this.#time - this.#ending.time < MAX_STEER_MS) {
+    if (this.#turn.state === 'working' && this.#time - this.#turn.time < MAX_STEER_MS) {
       this.answered();
     }
     this.startTurn(id, prompt);
   }
 
   /**
-   * Notes a text of the agent. It becomes a message when anything follows but {@link answered} with
-   * the same text. So an answer is stored once. Texts of subagents are left out.
+   * Buffers text from the main agent. It's reported as a message unless {@link answered} follows
+   * with the same text, so an answer is only stored once.
    *
-   * @param id see {@link AgentMessage.id}
+   * @param id becomes {@link AgentMessage.id}
    */
   said(id: string, text: string | undefined): void {
     if (this.#subagent !== undefined || !hasText({ text })) return;
     this.#reopen(id);
     this.continued(id);
-    this.#said = { id, text, time: this.#time };
-    // A plugin can hear of a text after the call that follows it.
-    if (this.#isCalling) this.#reportSaid();
+    const message = { id, text, time: this.#time };
+    // A plugin can receive text after the tool call that followed it.
+    if (this.#activity.type === 'call') this.report('Message', message, id);
+    else this.#activity = { type: 'text', message };
   }
 
-  /** Reports a message now, such as thinking. Those of subagents, and empty ones, are left out. */
+  /** Reports a message, such as reasoning, immediately. Skips blank and subagent messages. */
   message(message: AgentMessage): void {
     if (this.#subagent !== undefined || !hasText(message)) return;
     if (message.kind !== 'report') this.#reopen(message.id);
@@ -173,58 +201,56 @@ export class SessionCalls {
   }
 
   /**
-   * Notes an answer of the agent. If nothing follows, the turn has finished.
+   * Records an answer. If nothing follows, the turn finished.
    *
-   * @param reason why the model has stopped, in the agent's words, such as `length`
+   * @param reason the agent's stop reason, such as `length`
    */
   answered(text?: string, reason?: string): void {
     if (hasText({ text })) this.#reopen(String(this.#time));
-    if (this.#subagent === undefined && text === this.#said?.text) this.#said = undefined;
-    this.#setEnding('Stop', { last_assistant_message: text, stop_reason: reason });
+    const isBuffered = this.#activity.type === 'text' && this.#activity.message.text === text;
+    if (this.#subagent === undefined && isBuffered) this.#activity = { type: 'none' };
+    this.#enter('answered', { last_assistant_message: text, stop_reason: reason });
   }
 
   /**
-   * Notes that the agent continues its turn. If it had answered, this reports that answer, which
-   * the end of the turn will not have. `id` must be new in this turn.
+   * Records that the turn is continuing. Any earlier answer is reported now, since the turn won't
+   * end with it. `id` must be unique within the turn.
    */
   continued(id: string): void {
-    this.#setEnding('Interrupt', {}, id);
+    this.#enter('working', {}, id);
   }
 
-  /** Notes an error of the model. If nothing follows, the turn has failed. */
+  /** Records a model error. If nothing follows, the turn failed. */
   failed(message: string | undefined, type?: string): void {
-    this.#setEnding('StopFailure', { error: type, error_details: message });
+    this.#enter('failed', { error: type, error_details: message });
   }
 
-  /** Notes an error that may not belong to the turn. It can't fail one that has its answer. */
+  /** Records an error that may be unrelated, and so can't fail a turn that has an answer. */
   errorLogged(message: string | undefined, type?: string): void {
     if (!this.hasAnswered) this.failed(message, type);
   }
 
-  /** Notes that the agent has not finished. If nothing follows, the turn was cancelled. */
+  /** Records that the agent isn't done. If nothing follows, the turn was cancelled. */
   unfinished(): void {
-    this.#setEnding('Interrupt', {});
+    this.#enter('working', {});
   }
 
-  /**
-   * Ends the open turn as finished, failed or cancelled, depending on the last call of `answered`,
-   * `failed` or `unfinished`.
-   */
+  /** Ends the open turn as finished, failed or cancelled, depending on its state. */
   endTurn(): void {
-    this.#reportSaid();
-    if (this.#ending === undefined || this.#subagent !== undefined) return;
-    const { hook, time, members } = this.#ending;
-    this.#ending = undefined;
-    this.report(hook, { ...members, time }, this.#endId);
+    this.#flushText();
+    if (this.#turn.state === 'idle' || this.#subagent !== undefined) return;
+    const { state, time, members, endId } = this.#turn;
+    this.#turn = { state: 'idle' };
+    this.report(END_HOOKS[state], { ...members, time }, endId);
   }
 
-  /** Reports the start of a tool call, unless that call is already open, or lacks id or name. */
+  /** Reports the start of a tool call, unless it's already open or lacks an id or name. */
   startCall(id: string | undefined, name: string | undefined, input: JsonValue | undefined): void {
     if (id === undefined || name === undefined || this.#calls.has(id)) return;
     this.#calls.set(id, { tool_call_id: id, tool_name: name, tool_input: input });
     this.#reopen(id);
     this.continued(id);
-    if (this.#subagent === undefined) this.#isCalling = true;
+    if (this.#subagent === undefined) this.#activity = { type: 'call' };
     this.reportCall(id, 'PreToolUse');
   }
 
@@ -238,10 +264,7 @@ export class SessionCalls {
     return this.#calls.get(id ?? '')?.tool_input;
   }
 
-  /**
-   * Reports a hook call about an open tool call. Returns false, and reports nothing, if there is no
-   * such call.
-   */
+  /** Reports a hook for an open tool call, or returns false if there's no such call. */
   reportCall(id: string | undefined, hook: string, members: Members = {}): boolean {
     const call = this.#calls.get(id ?? '');
     if (call !== undefined) this.report(hook, { ...call, ...members }, id);
@@ -249,8 +272,8 @@ export class SessionCalls {
   }
 
   /**
-   * Reports the end of an open tool call. `denied`: a person did not allow it, and `output` is
-   * their reason. `unfinished`: it was interrupted, and ends with its turn.
+   * Reports the end of an open tool call. For `denied`, `output` is the user's reason. An
+   * `unfinished` call was interrupted, and ends with its turn.
    */
   endCall(
     id: string | undefined,
@@ -262,38 +285,40 @@ export class SessionCalls {
     if (outcome === 'denied') {
       this.reportCall(id, 'PermissionReply', { allowed: false, reason: output });
     }
-    if (this.#subagent === undefined) this.#isCalling = false;
+    if (this.#subagent === undefined && this.#activity.type === 'call') {
+      this.#activity = { type: 'none' };
+    }
     this.#calls.delete(id ?? '');
-    // Moves the time of the ending forward, so that a cancelled turn ends with its last call.
-    if (this.#ending?.hook === 'Interrupt' && this.#said === undefined) this.unfinished();
+    // Advance the turn's end time, so that a cancelled turn ends with its last call.
+    if (this.#turn.state === 'working' && this.#activity.type !== 'text') this.unfinished();
   }
 
-  /** Reports the end of a command that has outlasted its call, if there is one. */
+  /** Reports the exit, if any, of a command that outlived its call. */
   exited(id: string, exit: CommandExit | undefined): void {
     if (exit !== undefined) this.report('CommandExit', exit, id);
   }
 
-  /** Reports the tokens and the cost of one response of a model, if it has any. */
+  /** Reports one model response's tokens and cost, unless both are zero. */
   usage(id: string | undefined, tokens: ResponseTokens): void {
     const { input, output, usd = 0 } = tokens;
     if (input + output === 0 && !(usd > 0)) return;
-    if (this.#notice !== undefined) this.#reopen(this.#notice.id);
+    if (this.#turn.state === 'idle' && this.#turn.notice) this.#reopen(this.#turn.notice.id);
     this.report('Usage', { ...tokens, usd: usd > 0 ? usd : undefined }, id);
   }
 
-  /** Reports the name of the session if it is new. The name of a subagent does not count. */
+  /** Reports the session's name if it changed. Ignored for subagents. */
   named(name: string): void {
     if (this.#subagent !== undefined || name === '' || name === this.#name) return;
     this.#name = name;
     this.report('SessionName', { name }, name);
   }
 
-  /** Reports that a person has taken back a turn and all after it. Ignores any other id. */
-  takeBack(turn: string | undefined): void {
-    this.#reportRewind(this.#starts.takeBack(turn, this.#time));
+  /** Reports that the user undid a turn and everything after it. Ignores unknown ids. */
+  rewindTo(turn: string | undefined): void {
+    this.#reportRewind(this.#starts.rewindTo(turn, this.#time));
   }
 
-  /** Call it before each prompt if the lines form a tree. See {@link TurnStarts.branch}. */
+  /** Detects rewinds in a tree-structured transcript. Call it before each prompt. */
   branch(parent: unknown): void {
     this.#reportRewind(this.#starts.branch(parent, this.#time));
   }
@@ -305,97 +330,54 @@ export class SessionCalls {
   #startTurn(id: string, hook: CommonHook, members: Members): void {
     if (this.#subagent !== undefined) return;
     this.endTurn();
-    this.#turn = id;
-    this.#prompt = id;
+    this.#turnId = id;
+    this.#promptId = id;
     this.#starts.add(this.#time, id);
-    this.#endId = '';
-    this.#notice = undefined;
-    this.#isCalling = false;
-    this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
+    this.#open('');
     this.report(hook, members);
   }
 
-  /** Work outside of any turn belongs to the notice before it, or else to the latest turn. */
+  /** Work between turns belongs to the preceding notice, or else to the latest turn. */
   #reopen(id: string): void {
-    if (!this.#reopens || this.isWorking || this.#subagent !== undefined) return;
-    const notice = this.#notice;
-    const isFirst = !this.hasTurn;
-    this.#notice = undefined;
-    this.#endId = id;
-    this.#isCalling = false;
-    this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
-    if (notice === undefined && !isFirst) return;
-    this.#turn = notice?.id ?? id;
-    if (notice === undefined) this.report('UserPromptSubmit', {}, id);
-    else this.report('BackgroundNotice', { summary: notice.summary, time: notice.time }, notice.id);
-  }
-
-  #reportSaid(): void {
-    const said = this.#said;
-    if (said === undefined || this.#subagent !== undefined) return;
-    this.#said = undefined;
-    this.report('Message', { ...said }, said.id);
-  }
-
-  /** @param id names the answer that this ending replaces, if there is one */
-  #setEnding(hook: CommonHook, members: Members, id?: string): void {
-    const before = this.#ending;
-    if (this.#subagent !== undefined) return;
-    const answer = before?.members.last_assistant_message;
-    const isAnswered = typeof answer === 'string' && hasText({ text: answer });
-    // Some agents follow their answer with an empty message.
-    if (isAnswered && hook === 'Stop' && (members.last_assistant_message ?? '') === '') return;
-    if (isAnswered && answer !== members.last_assistant_message) {
-      const earlier = { ...before?.members, time: before?.time };
-      this.report('EarlierAnswer', earlier, id ?? `answer ${before?.time}`);
+    if (!this.#reopensTurns || this.#turn.state !== 'idle' || this.#subagent !== undefined) return;
+    const { notice } = this.#turn;
+    this.#open(id);
+    if (notice !== undefined) {
+      this.#turnId = notice.id;
+      this.report('BackgroundNotice', { summary: notice.summary, time: notice.time }, notice.id);
+    } else if (!this.hasTurn) {
+      this.#turnId = id;
+      this.report('UserPromptSubmit', {}, id);
     }
-    this.#reportSaid();
-    if (before !== undefined) this.#ending = { hook, time: this.#time, members };
   }
-}
 
-/** A message of the collector to a plugin. `stop` asks it to end the turn of the session. */
-export interface PluginMessage extends JsonObject {
-  readonly type: string;
-  readonly session: string;
-}
+  #open(endId: string): void {
+    this.#turn = { state: 'working', time: this.#time, members: {}, endId };
+    this.#activity = { type: 'none' };
+  }
 
-/**
- * Connection of a plugin to aepkit. An agent without hook commands loads a plugin into its own
- * process. Its package exports `createPlugin(host)` from the entry `./plugin`, and `@aepkit/agents`
- * provides the host. No method throws, and only `passPausePoint` waits for the collector.
- */
-export interface PluginHost {
-  /** Returns milliseconds since 1970. */
-  now(): number;
-  /** Creates the reporter of a session. */
-  session(id: string): SessionCalls;
-  /**
-   * Returns a handler for the agent that never fails and has no result, whatever `handler` does.
-   */
-  guard<Args extends unknown[]>(
-    handler: (...args: Args) => unknown,
-  ): (...args: Args) => Promise<void>;
-  /**
-   * Adds a listener for answers that people give in aepkit. It gets the `output` of the adapter,
-   * parsed. Returns a function that removes it.
-   */
-  onOutput(listener: (output: JsonValue) => unknown): () => void;
-  /**
-   * Adds a listener for the messages of the collector. A session gets messages from its
-   * `SessionStart` to its `SessionEnd`. Returns a function that removes the listener.
-   */
-  onMessage(listener: (message: PluginMessage) => unknown): () => void;
-  /**
-   * Call it before a tool call runs. It resolves immediately, unless the session is paused or
-   * stopped, or has reported a Git command that a guardrail may hold. If it resolves to a string,
-   * the call must not run, and the model should get that as the reason. Undefined lets it run.
-   * It needs a listener of {@link onMessage}.
-   */
-  passPausePoint(session: string): Promise<string | undefined>;
-  /**
-   * Resolves when the calls so far are written to the hook command, so that the agent can exit
-   * without losing them. Waits at most a second.
-   */
-  flush(): Promise<void>;
+  #flushText(): void {
+    if (this.#activity.type !== 'text' || this.#subagent !== undefined) return;
+    const { message } = this.#activity;
+    this.#activity = { type: 'none' };
+    this.report('Message', { ...message }, message.id);
+  }
+
+  /** Moves an open turn to `state`. An answer that this supersedes is reported under `id`. */
+  #enter(state: OpenTurn['state'], members: Members, id?: string): void {
+    if (this.#subagent !== undefined) return;
+    const turn = this.#turn;
+    if (turn.state !== 'idle') {
+      const answer = turn.members.last_assistant_message;
+      const nextAnswer = members.last_assistant_message ?? '';
+      if (typeof answer === 'string' && hasText({ text: answer }) && answer !== nextAnswer) {
+        // Some agents follow their answer with an empty message.
+        if (state === 'answered' && nextAnswer === '') return;
+        const earlier = { ...turn.members, time: turn.time };
+        this.report('EarlierAnswer', earlier, id ?? `answer ${turn.time}`);
+      }
+      this.#turn = { ...turn, state, time: this.#time, members };
+    }
+    this.#flushText();
+  }
 }

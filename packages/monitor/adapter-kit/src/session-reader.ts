@@ -11,7 +11,7 @@ import { ownTime } from './read-json.js';
 import { SessionCalls } from './session-calls.js';
 import { type TranscriptReader, type TranscriptStep, transcriptStep } from './transcript.js';
 
-/** Description of a session, from the first line of its transcript. */
+/** Session metadata from the first line of a transcript. */
 export interface SessionHeader {
   /** Undefined if this line does not start a session. */
   readonly session: string | undefined;
@@ -21,16 +21,15 @@ export interface SessionHeader {
   readonly model?: string | undefined;
   /** The Git branch, from any line that names it. */
   readonly branch?: string | undefined;
-  /** Address of the repository's remote. */
+  /** The URL of the Git remote. */
   readonly remote?: string | undefined;
-  /** Version of the agent. */
+  /** The agent's version. */
   readonly version?: string | undefined;
 }
 
-/** Reports what a line of a transcript means. Returns false if its form is unknown. */
+/** Reports one transcript line to `calls`. Returns false if the line isn't recognized. */
 export type LineReader = (calls: SessionCalls, line: JsonValue, header: SessionHeader) => boolean;
 
-/** The session that the lines are about. */
 interface OpenSession {
   readonly calls: SessionCalls;
   readonly header: SessionHeader;
@@ -38,11 +37,11 @@ interface OpenSession {
 }
 
 /**
- * Creates the reader of a transcript with one session, or with several that a person has joined.
- * Each step has its Events already, so the adapter's table does not need the common hooks.
+ * Creates a reader for a transcript with one session, or several concatenated. Steps come with
+ * their Events, so the adapter doesn't have to map the common hooks.
  *
- * @param readLine gets every line, also the first one
- * @param sessionOfFile id in the name of the file. It counts if the first line is missing
+ * @param readLine receives every line, including the first
+ * @param sessionOfFile the session id from the file name, used if the first line is missing
  */
 export function sessionReader(
   agent: string,
@@ -57,15 +56,13 @@ export function sessionReader(
 
   const add = (step: TranscriptStep): void => {
     const call = parseHookCall(step.payload);
-    // Leave out hooks that are not common, such as Cline's `Question`. Nobody can answer a past
-    // question.
+    // Skip agent-specific hooks such as Cline's `Question`, since it's too late to answer them.
     if (Object.hasOwn(hooks, call.hook)) {
       steps.push({ ...step, events: [hooks[call.hook as CommonHook](call) as HookEvent] });
     }
   };
 
-  // `at(0)` keeps the last time and switches back to the agent itself. For a subagent, `endTurn`
-  // does nothing.
+  // `endTurn` ignores subagents, so switch to the main agent. `at(0)` keeps the current time.
   const endTurn = (): void => known?.calls.at(0).endTurn();
 
   const start = (header: SessionHeader): void => {
@@ -73,7 +70,7 @@ export function sessionReader(
     if (header.session === undefined || !(header.time > 0)) return;
     endTurn();
     earlierCopies += known?.calls.copies ?? 0;
-    known = { calls: new SessionCalls(header.session, add, true), header };
+    known = { calls: new SessionCalls(header.session, add, { reopensTurns: true }), header };
     known.calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
     const remote = toRemoteName(header.remote);
     if (remote !== undefined) addGitStep(header, projectEvent(agent, { remote }));

@@ -1,7 +1,7 @@
 import type { RememberingRedactor, SecretMemory } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
-/** A redaction pipeline. That of `@aepkit/redaction` can remember the secrets of a session. */
+/** A redactor that may be able to remember a session's secrets, as `@aepkit/redaction` can. */
 export interface SessionRedactor extends Redactor, Partial<Pick<RememberingRedactor, 'learn'>> {
   remembering?(memory?: SecretMemory): SessionRedactor;
 }

@@ -1,37 +1,38 @@
 import type { TerminalInput } from './replies.js';
 
 /**
- * How aepkit starts an agent in a terminal. Its package can export this as `startup`. A prompt is
- * never an argument: it's pasted into `input`.
+ * How aepkit starts an agent in a terminal. Adapters can export this as `startup`. Prompts are
+ * always pasted into `input`, never passed as arguments.
  */
 export interface Startup {
-  /** Name of its program. */
+  /** The executable's name. */
   readonly program: string;
   /** Returns the arguments that reopen a session. The id never looks like a flag. */
   readonly resumeArgs: (session: string) => readonly string[];
   readonly remote: RemoteStart;
-  /** Variables that it needs to look the same in tmux. Default: none. */
+  /** Environment variables that the agent needs to render normally in tmux. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Its input line. `read` must not mistake a login or a trust dialog for it. */
+  /** The agent's input line. `read` must not mistake a login or trust dialog for it. */
   readonly input: TerminalInput;
 }
 
-/** What keeps a start from the page or a phone as safe as one at the machine. */
+/** Safeguards that make starting from the page or a phone as safe as starting locally. */
 export interface RemoteStart {
   /**
-   * Files and folders with which a project can run code or change permissions, such as `.mcp.json`.
-   * They count in the working folder and above it, and must be as they were at a local start.
+   * Files and folders that let a project run code or change permissions, such as `.mcp.json`.
+   * They're checked in the working folder and its ancestors, and must be unchanged since a local
+   * start.
    */
   readonly projectSettings: readonly string[];
-  /** Where "Always allow" saves its rules. Default: outside the project. */
+  /** Where "Always allow" saves its rules, if that's inside the project. */
   readonly savedRules?: SavedRules;
-  /** Matches a flag, in the arguments joined by spaces, whose limits a remote start would drop. */
+  /** Matches restrictive flags that a remote start would drop, in the space-joined arguments. */
   readonly limitingFlags: RegExp;
-  /** Returns the JSON or TOML files that `plan` needs, in rising order of precedence. */
+  /** Returns the JSON or TOML files that `plan` needs, lowest precedence first. */
   readonly files: (place: StartPlace) => readonly string[];
-  /** Texts that mark the lines of a transcript that `plan` needs. Default: none. */
+  /** Substrings that identify the transcript lines that `plan` needs. */
   readonly transcriptMarks?: readonly string[];
-  /** Returns how to start the agent so that it asks, without loosening any of its settings. */
+  /** Decides how to make the agent ask for permission, without loosening any of its settings. */
   readonly plan: (situation: StartSituation) => StartPlan;
 }
 
@@ -46,23 +47,23 @@ export interface SavedRules {
 
 /** Where an agent is about to start. */
 export interface StartPlace {
-  /** Settings folder of its account. */
+  /** The account's settings folder. */
   readonly account: string;
   /** The main checkout. */
   readonly project: string;
-  /** From the root of its own checkout down to the working folder. */
+  /** Every folder from the checkout's root down to the working folder. */
   readonly folders: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 /** What an agent would find if it started now. */
 export interface StartSituation extends StartPlace {
-  /** Those of its `files` that exist, in the same order. */
+  /** The `files` that exist, parsed and in the same order. */
   readonly layers: readonly { readonly file: string; readonly settings: unknown }[];
   readonly isResume: boolean;
   /**
-   * The last line with each of the `transcriptMarks`, parsed, oldest first. They come from the
-   * resumed session, or else from the last one that the person started in this checkout.
+   * The last line matching each of the `transcriptMarks`, parsed, oldest first. They come from the
+   * session being resumed, or else from the user's last session in this checkout.
    */
   readonly earlier: readonly unknown[];
 }
@@ -71,10 +72,12 @@ export interface StartSituation extends StartPlace {
 export type StartPlan =
   | {
       readonly args: readonly string[];
-      /** Names of the variables for its login and provider. A final `*` matches any ending. */
+      /**
+       * The environment variables that its login and provider need. A trailing `*` is a wildcard.
+       */
       readonly variables: readonly string[];
     }
   | {
-      /** Continues "aepkit won't start it because", and ends with the remedy. */
+      /** Completes the sentence "aepkit won't start it because", then says how to fix that. */
       readonly refusal: string;
     };

@@ -5,52 +5,52 @@ import type { JsonObject } from '@aepkit/envelope';
 import type { AgentServer } from './agent-server.js';
 import type { Keystroke, Screen } from './replies.js';
 
-/** Longest time that an agent waits at a pause point, in seconds: 30 minutes. */
+/** How long an agent can wait at a pause point: 30 minutes. */
 export const MAX_PAUSE_S = 1800;
 
-/** Subject of a `progress.status` whose `phase` says that an agent stops, pauses or continues. */
+/** The `progress.status` subject for stopping, pausing and resuming. `phase` says which. */
 export const STEERING = 'steering';
 
-/** Reason for a stop, for the model and the terminal. */
+/** The stop reason shown to the model and in the terminal. */
 export const STOP_REASON = 'Stopped from aepkit';
 
 /**
- * The channels that stop and pause an agent. Its package can export one as `steering`. Declare only
- * what you have tried with the real agent.
+ * The channels for stopping and pausing an agent. Adapters can export this as `steering`. Only
+ * declare what you've tested against the real agent.
  */
 export interface Steering {
-  /** Hooks for whose output the agent waits, by name. Default: none. */
+  /** The hooks that block the agent, by name. */
   readonly pausePoints?: Readonly<Record<string, PausePoint>>;
   /**
-   * Whether the plugin of the adapter ends the turn at the message `stop`, and calls
-   * `PluginHost.passPausePoint` before each tool call. Default false.
+   * Set if the adapter's plugin ends the turn on a `stop` message, and calls
+   * `PluginHost.passPausePoint` before each tool call.
    */
   readonly plugin?: boolean;
   /**
-   * Returns the keys that end a turn in the terminal. While the agent keeps working, it's called
-   * every few seconds, with `attempt` counting up from 0. Default: no key is safe.
+   * Returns the keystrokes that interrupt a turn. Called every few seconds until the agent stops,
+   * with `attempt` counting from 0. Omit it if no keystroke is safe.
    */
   readonly stopKeys?: (screen: Screen, attempt: number) => readonly Keystroke[];
   /**
-   * Whether SIGTERM makes it report the end of its session and restore its terminal. This needs an
-   * `observe` that says `unknown` unless the process runs this very session. Default false.
+   * Set if SIGTERM makes the agent report the end of its session and restore the terminal. Requires
+   * an `observe` that returns `unknown` unless the process is running this exact session.
    */
   readonly quitsOnSigterm?: boolean;
-  /** A server of the agent that can end the turns that it runs. Default: none. */
+  /** The agent's server, if it has one that can interrupt turns. */
   readonly server?: AgentServer;
 }
 
-/** A hook at which the collector can stop an agent, or let it wait. */
+/** A hook where the collector can stop or pause an agent. */
 export interface PausePoint {
   /** Whether the hook comes before a tool call, and may wait for {@link MAX_PAUSE_S}. */
   readonly pauses?: boolean;
   /** Output that ends the turn. A call that is about to start must not run. */
   readonly stop?: JsonObject;
-  /** Returns output that denies only the call. The model reads the reason, and works on. */
+  /** Returns output that denies just this call. The model sees the reason and carries on. */
   readonly deny?: (reason: string) => JsonObject;
 }
 
-/** Returns output of `PreToolUse` that denies a call, in the form that Claude Code introduced. */
+/** Returns Claude Code-style `PreToolUse` output that denies a call. */
 export function denyCall(reason: string): JsonObject {
   return {
     hookSpecificOutput: {
@@ -61,5 +61,5 @@ export function denyCall(reason: string): JsonObject {
   };
 }
 
-/** Output that ends a turn, in the form that Claude Code has introduced. */
+/** Claude Code-style hook output that ends the turn. */
 export const END_TURN: JsonObject = { continue: false, stopReason: STOP_REASON };

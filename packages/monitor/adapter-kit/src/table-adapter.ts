@@ -66,7 +66,7 @@ const VENDOR_STATE_TYPES: readonly VendorName[] = [
   'session.ended',
 ];
 
-/** The {@link HookAdapter} of a table of hooks. */
+/** A {@link HookAdapter} driven by an {@link AdapterSpec}. */
 export class TableAdapter implements HookAdapter {
   readonly agent: string;
   readonly stateTypes: readonly string[];
@@ -197,7 +197,7 @@ export class TableAdapter implements HookAdapter {
 
   identify({ key: id, session, events }: HookRecord): ReturnType<HookAdapter['identify']> {
     if (id === undefined) return undefined;
-    // An Event about the agent has the source of the agent, not of the session.
+    // `agent.*` Events use the agent's source rather than the session's.
     if (events[0]?.type.startsWith('agent.') === true) {
       return { source: sourceUri({ host: this.#host, agent: this.agent }), id };
     }
@@ -311,8 +311,8 @@ export class TableAdapter implements HookAdapter {
       this.#sessions.set(name, session);
       return events;
     } catch (error) {
-      // The session may have counted positions for Events that are now discarded. Forget it, so
-      // that these positions can be used again.
+      // The session may have assigned positions to Events that are now discarded. Evict it, so that
+      // those positions are reused.
       this.#sessions.delete(name);
       throw error;
     }

@@ -1,39 +1,42 @@
-// Tokens of models, and their Event.
 import { vendorEvent, vendorName } from '@aepkit/activity/vendor-events';
 import { ownString } from '@aepkit/utils';
 
 import type { HookEvent } from './hook-event.js';
 import { objects, ownCount } from './read-json.js';
 
-/** Tokens of one response of a model. */
+/** The token usage of one model response. */
 export interface ResponseTokens {
   readonly model?: string | undefined;
   /** Speed or service tier that changes the price, such as `fast`, `priority` or `flex`. */
   readonly tier?: string | undefined;
-  /** Number of responses, if these are sums. Null: unknown. Default 1. */
+  /**
+   * How many responses these counts cover, or null if unknown.
+   *
+   * @defaultValue 1
+   */
   readonly requests?: number | null | undefined;
-  /** All input, including what came from and went to the cache. */
+  /** All input, including cache reads and writes. */
   readonly input: number;
   /** All output, including reasoning. */
   readonly output: number;
-  /** Input that came from the cache. */
+  /** Input read from the cache. */
   readonly cacheRead?: number | undefined;
-  /** Input that went to the cache. */
+  /** Input written to the cache. */
   readonly cacheWrite?: number | undefined;
-  /** The part of `cacheWrite` that the cache keeps for an hour. It costs more. */
+  /** The part of `cacheWrite` that went to the more expensive one-hour cache. */
   readonly cacheWrite1h?: number | undefined;
   /**
-   * What the agent says the response cost, in US dollars. 0 counts as unknown, as NaN does:
-   * agents also write it for subscriptions and for models that they have no price for.
+   * The cost in US dollars, according to the agent. Both NaN and 0 mean unknown, since agents also
+   * report 0 for subscriptions and unpriced models.
    */
   readonly usd?: number | undefined;
 }
 
 /**
- * Returns all output of a response. Agents and providers differ in whether `output` includes the
- * `reasoning`, and the `total` tells which. Without a total, it doesn't.
+ * Returns a response's output tokens, including reasoning. Providers differ on whether `output`
+ * already includes `reasoning`, so this infers it from `total`. Without a total, it assumes not.
  *
- * @param counts `input` includes the cache. A missing count is 0
+ * @param counts `input` includes cached tokens. Pass 0 for missing counts
  */
 export function countOutput(
   counts: Readonly<Record<'input' | 'output' | 'reasoning' | 'total', number>>,
@@ -44,8 +47,8 @@ export function countOutput(
 }
 
 /**
- * Returns the Event for the tokens of one response: `x.{agent}.run.usage`. A response can bill
- * several models. The hooks of agents do not report tokens, but transcripts and plugins do.
+ * Returns the `x.{agent}.run.usage` for one response, which can bill several models. Usage mostly
+ * comes from transcripts and plugins, since few hooks report it.
  */
 export function usageEvent(agent: string, ...billed: readonly ResponseTokens[]): HookEvent {
   const models = billed.map((tokens) => ({
@@ -63,7 +66,7 @@ export function usageEvent(agent: string, ...billed: readonly ResponseTokens[]):
   return vendorEvent(agent, 'run.usage', { models, ...cost });
 }
 
-/** Returns the model and the counts of each item in a {@link usageEvent}. None for other Events. */
+/** Reads the models and counts back from a {@link usageEvent}. Empty for other Events. */
 export function readUsageEvent({ type, data }: HookEvent): readonly ResponseTokens[] {
   if (vendorName(type) !== 'run.usage') return [];
   return objects(data?.models).map((item) => ({
@@ -76,19 +79,19 @@ export function readUsageEvent({ type, data }: HookEvent): readonly ResponseToke
   }));
 }
 
-/** Counts of which only `cacheWrite1h` is part of another. `fresh` is input without the cache. */
+/** These don't overlap, except that `cacheWrite` includes `cacheWrite1h`. `fresh` is uncached. */
 type Counts = Readonly<
   Record<'fresh' | 'output' | 'cacheRead' | 'cacheWrite' | 'cacheWrite1h', number>
 >;
 
-/** Maximum number of models in {@link TokenSums}. Further ones count as one without a name. */
+/** Any further models are lumped together as one unnamed model. */
 const MAX_MODELS = 50;
 
-/** Sums of tokens by model. It finds what the totals of an agent have beyond its answers. */
+/** Per-model token totals, for finding usage that an agent's individual responses don't explain. */
 export class TokenSums {
   readonly #models = new Map<string | undefined, Counts>();
 
-  /** The sums that are not zero. Their number of requests is unknown. */
+  /** The non-zero totals. Their request counts are unknown. */
   get models(): readonly ResponseTokens[] {
     return Array.from(
       this.#models,
@@ -104,7 +107,7 @@ export class TokenSums {
     ).filter(({ input, output }) => input + output > 0);
   }
 
-  /** Adds tokens to the sums of their models. */
+  /** Adds tokens to their models' totals. */
   add(list: readonly ResponseTokens[]): this {
     for (const tokens of list) {
       const hasRoom = this.#models.has(tokens.model) || this.#models.size < MAX_MODELS;
@@ -114,8 +117,8 @@ export class TokenSums {
   }
 
   /**
-   * Takes tokens off, down to zero. A gateway can answer with another name than the agent has asked
-   * for. Such tokens come off the largest sum, so that they do not count twice.
+   * Subtracts tokens, stopping at zero. A gateway can respond under a different model name than was
+   * requested, so unknown models come off the largest total to avoid double counting.
    */
   subtract(list: readonly ResponseTokens[]): this {
     const known = list.filter(({ model }) => this.#models.has(model));
@@ -143,7 +146,7 @@ export class TokenSums {
   }
 }
 
-/** Sorts the most input first. */
+/** Largest first. */
 function byInput(a: ResponseTokens, b: ResponseTokens): number {
   return b.input - a.input;
 }

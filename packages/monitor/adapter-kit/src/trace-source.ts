@@ -1,10 +1,7 @@
-/**
- * Host in the `source` of Events that are made from traces. A trace does not say where its agent
- * runs.
- */
+/** The `source` host for Events derived from traces, which don't say where the agent runs. */
 export const TRACE_HOST = 'otlp';
 
-/** Returns whether the Events of a source were made from traces. */
+/** Returns whether a source's Events were derived from traces. */
 export function isFromTraces(source: string): boolean {
   return source.startsWith(`aep://${TRACE_HOST}/`);
 }

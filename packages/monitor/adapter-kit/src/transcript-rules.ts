@@ -1,4 +1,13 @@
-// What holds for the transcripts of every agent, whatever its reader reports.
+// Turn rules that apply to every agent's transcript. The latest turn goes through these states:
+//
+//     none, ended → open   on a start
+//     open → ended         on an end
+//     open → ending        on a failure, or an end directly followed by a promptless start
+//     ending → open        if work resumes, which discards the pending end
+//     ending → ended       on the next prompt, or when the session or the file ends
+//
+// In any state, a promptless start is deferred until work follows. It then continues the turn, or
+// opens a new one if that has ended. For the other stages, see docs/contributing/turns.md.
 import { plainType, vendorEvent, vendorType } from '@aepkit/activity/vendor-events';
 import { RUN_ENDS } from '@aepkit/taxonomy/producer';
 import { BoundedMap, ignoreErrors, ownString } from '@aepkit/utils';
@@ -8,20 +17,19 @@ import type { HookEvent } from './hook-event.js';
 import { UNPROMPTED, unpromptedEvent } from './prompts.js';
 import { errorEvent, type TranscriptReader, type TranscriptStep } from './transcript.js';
 
-/** Maximum number of sessions that are remembered for one file. Nearly always there is one. */
+/** Per file, although there's almost always just one. */
 const MAX_SESSIONS = 20;
 
 /**
- * Wraps a reader so that its steps follow these rules. Every import reads through it. A live
- * session doesn't, since hooks report its turns.
+ * Wraps a reader so that its steps follow the rules below. Every import uses this. Live sessions
+ * don't, since hooks report their turns.
  *
- * - Only a person or a named notice starts a turn. A start without a `prompt` member, or with
- *   nothing but markup in it, continues the open turn. Between turns it becomes a notice, provided
- *   that any work follows.
- * - An error fails a turn only if it ended the work, so a failure waits for the next prompt or the
- *   end of the file.
- * - No answer is lost. One that turns out not to end its turn is kept as `x.{agent}.run.answer`.
- * - No call is left running by `end`.
+ * - Only the user or an explicit notice starts a turn. A start with no `prompt`, or only markup,
+ *   continues the open turn. Between turns it becomes a notice, provided that work follows.
+ * - An error only fails a turn if no work follows, so failures are held until the next prompt or
+ *   the end of the file.
+ * - An answer that turns out not to end its turn is kept as `x.{agent}.run.answer`.
+ * - `end` leaves no call running.
  *
  * Steps keep their ids, so a file that was imported without these rules isn't counted again.
  *
@@ -54,7 +62,7 @@ export function withRules(reader: TranscriptReader, adapter: AdapterDefinition):
   };
 }
 
-/** A step of the agent itself, with its first Event and the run that it names. */
+/** A step by the main agent, with its first Event and its run id. */
 interface OwnStep {
   readonly step: TranscriptStep;
   readonly event: HookEvent;
@@ -62,22 +70,27 @@ interface OwnStep {
   readonly run: string | undefined;
 }
 
-interface Turn {
+interface TurnStart {
   readonly start: OwnStep;
-  /** The reader's present name for the turn. It changes when a promptless start joins it. */
-  run: string | undefined;
-  /** The latest end that was passed on. */
-  end?: OwnStep;
+  /** The reader's current id for the turn, which changes when a promptless start joins it. */
+  readonly run: string | undefined;
 }
+
+type Turn =
+  | { readonly state: 'none'; readonly run?: never }
+  | (TurnStart & { readonly state: 'open' })
+  | (TurnStart & {
+      readonly state: 'ending';
+      readonly end: OwnStep;
+      readonly error?: TranscriptStep;
+    })
+  | (TurnStart & { readonly state: 'ended'; readonly end: OwnStep });
 
 /** Applies the rules to the steps of one session. */
 class SessionRules {
   readonly #adapter: AdapterDefinition;
-  #turn: Turn | undefined;
-  /** An end that further work would take back, and the step with its error. */
-  #heldEnd: { readonly end: OwnStep; error?: TranscriptStep } | undefined;
-  /** A start that no person has caused, until work shows that it matters. */
-  #heldStart: OwnStep | undefined;
+  #turn: Turn = { state: 'none' };
+  #deferredStart: OwnStep | undefined;
   #lastCall: TranscriptStep | undefined;
   #lastTime = 0;
 
@@ -85,38 +98,38 @@ class SessionRules {
     this.#adapter = adapter;
   }
 
-  /** @param next the following step of the same line */
+  /** @param next the next step from the same line */
   add(step: TranscriptStep, next: TranscriptStep | undefined): readonly TranscriptStep[] {
     this.#lastTime = Math.max(this.#lastTime, step.time);
     if (Object.hasOwn(step.payload, 'tool_name')) {
       this.#lastCall = step;
       // Most steps are calls, and mapping them twice would slow an import down.
-      if (this.#heldEnd === undefined && this.#heldStart === undefined) return [step];
+      if (this.#turn.state !== 'ending' && this.#deferredStart === undefined) return [step];
     }
     const own = this.#describe(step);
     if (own === undefined) return [step];
     if (own.type === 'run.started') return this.#start(own);
     if (RUN_ENDS.has(own.type)) return this.#endTurn(own, next);
-    if (own.type === 'session.ended') return [...this.#release(), step];
-    if (own.type === 'run.error' && this.#heldEnd !== undefined) {
-      this.#heldEnd.error = step;
+    if (own.type === 'session.ended') return [...this.#confirmEnd(), step];
+    if (own.type === 'run.error' && this.#turn.state === 'ending') {
+      this.#turn = { ...this.#turn, error: step };
       return [];
     }
-    // Tokens alone don't take back a failure: agents also ask for titles and suggestions.
-    const isWork = own.type === 'run.usage' ? this.#heldStart !== undefined : showsWork(own);
+    // Usage alone doesn't undo a failure, since agents also request titles and suggestions.
+    const isWork = own.type === 'run.usage' ? this.#deferredStart !== undefined : showsWork(own);
     return isWork ? [...this.#resume(), step] : [step];
   }
 
   end(): readonly TranscriptStep[] {
-    const steps = this.#release();
+    const steps = this.#confirmEnd();
     const call = this.#lastCall;
     if (call === undefined) return steps;
-    // The turn stays open, and a call can still get its result: the agent may only be slow.
+    // The agent may just be slow, so the turn stays open and calls can still get results.
     const events = [{ type: vendorType(this.#adapter.agent, 'tool.unfinished'), endsCalls: true }];
     return [...steps, { ...call, id: `unfinished ${call.id}`, time: this.#lastTime, events }];
   }
 
-  /** Undefined for the steps of subagents, and for those that the adapter will reject. */
+  /** Returns undefined for subagent steps, and for steps that the adapter will reject. */
   #describe(step: TranscriptStep): OwnStep | undefined {
     const described = ignoreErrors(() => this.#adapter.describe(step.payload, step.events));
     const event = described?.events[0];
@@ -126,86 +139,81 @@ class SessionRules {
   }
 
   #start(start: OwnStep): readonly TranscriptStep[] {
-    if (joins(start, this.#heldEnd?.end)) {
-      this.#heldStart = start;
+    const pendingEnd = this.#turn.state === 'ending' ? this.#turn.end : undefined;
+    if (joins(start, pendingEnd)) {
+      this.#deferredStart = start;
       return [];
     }
-    return [...this.#release(), this.#open(start)];
+    return [...this.#confirmEnd(), this.#open(start)];
   }
 
   #open(start: OwnStep): TranscriptStep {
-    // A file can lack its beginning, and with it the first prompt.
-    const needsName = lacksPrompt(start) && this.#turn !== undefined;
-    this.#turn = { start, run: start.run };
+    // In the first turn, the prompt may be missing only because the file is truncated.
+    const needsName = lacksPrompt(start) && this.#turn.state !== 'none';
+    this.#turn = { state: 'open', start, run: start.run };
     return needsName ? { ...start.step, events: [unpromptedEvent()] } : start.step;
   }
 
   #endTurn(end: OwnStep, next: TranscriptStep | undefined): readonly TranscriptStep[] {
     if (this.#isRedundant(end)) {
-      this.#heldStart = undefined;
+      this.#deferredStart = undefined;
       return [];
     }
-    const isCurrent = end.run === (this.#heldStart ?? this.#turn)?.run;
-    const steps = isCurrent ? this.#resume() : [];
+    if (end.run !== (this.#deferredStart ?? this.#turn).run) return [end.step];
+    const steps = this.#resume();
     const turn = this.#turn;
-    if (!isCurrent || turn === undefined) return [end.step];
-    if (turn.end !== undefined) return this.#endAgain(turn, end);
+    if (turn.state === 'none') return [end.step];
+    if (turn.state === 'ended') return this.#correctEnd(turn.end.step, end);
 
     // A reader that only learns of an end from the next start reports the two together.
     const following = next && this.#describe(next);
     if (end.type === 'run.failed' || (following?.type === 'run.started' && joins(following, end))) {
-      this.#heldEnd = { end };
+      this.#turn = { ...turn, state: 'ending', end };
       return steps;
     }
-    turn.end = end;
+    this.#turn = { ...turn, state: 'ended', end };
     return [...steps, end.step];
   }
 
-  /** Returns whether an end says nothing, and its turn already has a better one or never began. */
+  /** Returns whether an end has no result, and its turn has a better end or never began. */
   #isRedundant(end: OwnStep): boolean {
     if (hasResult(end)) return false;
-    if (this.#heldEnd !== undefined) return hasResult(this.#heldEnd.end);
-    return this.#heldStart !== undefined && !this.#isOpen;
+    if (this.#turn.state === 'ending') return hasResult(this.#turn.end);
+    return this.#deferredStart !== undefined && this.#turn.state !== 'open';
   }
 
-  get #isOpen(): boolean {
-    return this.#turn !== undefined && this.#turn.end === undefined;
-  }
-
-  /** A run has one end (AEP-0002 §2.5), so the result of later work corrects it. */
-  #endAgain(turn: Turn, end: OwnStep): readonly TranscriptStep[] {
+  /** A run has only one end (AEP-0002 §2.5), so a later result becomes a correction. */
+  #correctEnd(first: TranscriptStep, end: OwnStep): readonly TranscriptStep[] {
     const { step, event } = end;
-    const first = turn.end?.step;
-    if (event.isRepeated === true || step.time <= (first?.time ?? 0)) return [step];
-    const id = step.id === first?.id ? `${step.id} ${step.time}` : step.id;
+    if (event.isRepeated === true || step.time <= first.time) return [step];
+    const id = step.id === first.id ? `${step.id} ${step.time}` : step.id;
     if (end.type !== 'run.failed') return this.#keepAnswer({ ...end, step: { ...step, id } });
     const message = ownString(event.data?.error, 'message') ?? '';
     return [{ ...step, id, events: [errorEvent(this.#adapter.agent, message)] }];
   }
 
-  /** The agent works: the held end was none, and the held start joins the turn or begins one. */
+  /** Work resumed, so discard any pending end and apply any deferred start. */
   #resume(): readonly TranscriptStep[] {
-    const start = this.#heldStart;
+    const start = this.#deferredStart;
     const turn = this.#turn;
-    const steps = this.#heldEnd === undefined ? [] : this.#keepAnswer(this.#heldEnd.end);
-    this.#heldEnd = undefined;
-    this.#heldStart = undefined;
+    this.#deferredStart = undefined;
+    if (turn.state === 'none' || turn.state === 'ended') {
+      return start === undefined ? [] : [this.#open(start)];
+    }
+    const steps = turn.state === 'ending' ? this.#keepAnswer(turn.end) : [];
+    this.#turn = { state: 'open', start: turn.start, run: (start ?? turn).run };
     if (start === undefined) return steps;
-    if (turn === undefined || !this.#isOpen) return [this.#open(start)];
-
-    turn.run = start.run;
     const event = { ...vendorEvent(this.#adapter.agent, 'run.continued', {}), subject: start.run };
     return [...steps, { ...start.step, payload: turn.start.step.payload, events: [event] }];
   }
 
-  /** Nothing has followed: the held end stands, and the held start is dropped. */
-  #release(): readonly TranscriptStep[] {
-    const held = this.#heldEnd;
-    this.#heldEnd = undefined;
-    this.#heldStart = undefined;
-    if (held === undefined) return [];
-    if (this.#turn !== undefined) this.#turn.end = held.end;
-    return held.error === undefined ? [held.end.step] : [held.end.step, held.error];
+  /** No work followed, so emit any pending end and drop any deferred start. */
+  #confirmEnd(): readonly TranscriptStep[] {
+    this.#deferredStart = undefined;
+    if (this.#turn.state !== 'ending') return [];
+    const { start, run, end, error } = this.#turn;
+    this.#turn = { state: 'ended', start, run, end };
+    return error === undefined ? [end.step] : [end.step, error];
   }
 
   #keepAnswer({ step, event }: OwnStep): readonly TranscriptStep[] {
@@ -216,7 +224,7 @@ class SessionRules {
   }
 }
 
-/** A person's prompt can be empty, as with an image. A missing one means that nobody wrote it. */
+/** A user's prompt can be empty, as with an image, but it's never missing. */
 function lacksPrompt({ step, event }: OwnStep): boolean {
   const isByPerson = event.data?.trigger === 'user' && Object.hasOwn(step.payload, 'prompt');
   return event.data?.prompt === undefined && !isByPerson;

@@ -8,166 +8,144 @@ import type { HookEvent } from './hook-event.js';
 import type { TranscriptTurn } from './observation.js';
 import type { ResponseTokens } from './tokens.js';
 
-/** SQL that reads the sessions in one schema of a database. */
+/** The queries that read sessions from one database schema. */
 export interface DatabaseQueries {
-  /** Returns `id`, `modifiedAt` (milliseconds since 1970) and `bytes` of each session. */
+  /** Selects each session's `id`, `modifiedAt` (milliseconds since 1970) and `bytes`. */
   readonly sessions: string;
-  /**
-   * Takes the id of a session. Returns a row for each line of its transcript, in the column `line`.
-   */
+  /** Given a session id, selects one row per transcript line, in a column named `line`. */
   readonly lines: string;
 }
 
 /**
- * How to find and read the transcripts of an agent: the files in which it keeps its sessions. The
- * package of the agent exports one as `transcript` from its entry `./transcript`. It has no I/O:
- * `@aepkit/agents/transcripts` finds the files and passes their lines.
+ * How to find and read the files where an agent records its sessions. Adapters export this as
+ * `transcript` from `./transcript`. It does no I/O: `@aepkit/agents/transcripts` finds the files
+ * and feeds in their lines.
  */
 export interface TranscriptFormat {
   /**
-   * Folders with transcripts, below the one that has the agent's settings: `['projects']`. A folder
-   * that starts with `~/` is in the home folder. A folder that starts with `$NAME` counts if that
-   * environment variable is set.
+   * The folders to search, relative to the agent's settings folder, such as `['projects']`. A path
+   * can also start with `~/`, or with `$NAME`, which only applies if that variable is set.
    */
   readonly folders: readonly string[];
-  /** Matches the path of a transcript below such a folder, written with `/`. */
+  /** Matches a transcript's `/`-separated path within one of the folders. */
   readonly files: RegExp;
-  /**
-   * Matches the paths of other files with parts of sessions, which aepkit can't read. An import
-   * says that it has left them out.
-   */
+  /** Matches session files that aepkit can't read, so that an import can report skipping them. */
   readonly unsupportedFiles?: RegExp;
   /**
-   * For files that are SQLite databases with many sessions: the queries for each schema that the
-   * agent has had. If a session is in several, the copy that changed last counts, or else the
-   * first.
+   * For SQLite databases, the queries for each schema that the agent has used. If a session is in
+   * several, the most recently modified copy wins, and ties go to the first.
    */
   readonly database?: readonly DatabaseQueries[];
-  /**
-   * For sessions that are a folder of JSON files: returns the lines, as values, from the contents
-   * of these files.
-   */
+  /** For sessions stored as a folder of JSON files, converts the parsed files to parsed lines. */
   readonly documentsToLines?: (documents: readonly unknown[]) => readonly unknown[];
   /**
-   * For agents whose hooks do not name the transcript of a session: returns its path below the
-   * first folder. The path can start with `*` in place of the name of a folder.
+   * Returns a session's path within the first folder, for agents whose hooks don't report it. The
+   * first segment can be `*`.
    */
   readonly followedFile?: (session: string) => string;
   /**
-   * Hooks that the agent does not always call, such as `Interrupt`. During a turn, the steps with
-   * these hooks count as hook calls. Default: none.
+   * Hooks that the agent doesn't always fire, such as `Interrupt`. During a turn, transcript steps
+   * for these hooks are treated as real hook calls.
    */
   readonly missedHooks?: readonly string[];
   /**
-   * Whether the hook for a prompt is called when the prompt is queued, so that only the transcript
-   * says which turn it becomes part of. Default false.
+   * Set if the prompt hook fires when a prompt is queued, so that only the transcript shows which
+   * turn it ends up in.
    */
   readonly showsQueue?: boolean;
   /**
-   * Whether the lines have no ids and no exact times, so that nothing matches them to hook calls.
-   * They are then read only for sessions that hooks have not reported. Default false.
+   * Set if lines have no ids or exact times, and so can't be matched to hook calls. They're then
+   * only read for sessions that hooks haven't reported.
    */
   readonly lacksIds?: boolean;
-  /**
-   * For agents that end a session when a person rewinds it, and continue it in a new file: returns
-   * where such files are.
-   */
+  /** Locates continuation files, for agents that start a new file when the user rewinds. */
   readonly rewoundFiles?: (session: string) => SubagentFiles;
   /**
-   * For transcripts that may not name their working folder: a file that contains its path, relative
-   * to the folder of the transcript.
+   * A file containing the working folder's path, for transcripts that may omit it. Relative to the
+   * transcript's folder.
    */
   readonly cwdFile?: string;
   /**
-   * Creates the reader of one file. It sees the lines from the first one on.
+   * Creates a reader for one file, starting at its first line.
    *
-   * @param path path of the file. Some agents say only there to which session a subagent belongs.
-   * @param cwd content of `cwdFile`
+   * @param path the file's path, which for some agents is all that ties a subagent to its session
+   * @param cwd the contents of `cwdFile`
    * @param modifiedAt when the file was last written, in milliseconds since 1970
    */
   createReader(path?: string, cwd?: string, modifiedAt?: number): TranscriptReader;
 }
 
 /**
- * Reader of one transcript, line by line. The same lines always give the same steps: so a file that
- * grows between two imports counts like one that is imported whole. Its memory has a limit.
+ * Reads one transcript line by line, in bounded memory. Readers are deterministic, so importing a
+ * growing file in stages is the same as importing it at once.
  */
 export interface TranscriptReader {
-  /**
-   * Returns what a line means, often nothing. Undefined: the reader does not understand the line.
-   * It never throws.
-   */
+  /** Returns a line's steps (often none), or undefined if it isn't recognized. Never throws. */
   read(line: string): readonly TranscriptStep[] | undefined;
   /**
-   * Returns what is still open after the last line of a file that the agent no longer writes, such
-   * as a turn without an end.
+   * Flushes pending steps, such as an open turn's end, once the agent has finished with the file.
    */
   end(): readonly TranscriptStep[];
   /**
-   * Returns steps that no hook reports, such as the start of a turn, while `read` still holds them
-   * back to see what follows. It changes nothing in the reader.
+   * Previews steps that no hook reports, such as the start of a turn, while `read` is still holding
+   * them back. Has no side effects.
    */
   peek?(): readonly TranscriptStep[];
-  /**
-   * Returns where the transcripts of the subagents are, as far as the lines have said. Undefined:
-   * there are none.
-   */
+  /** Locates the transcripts of any subagents seen so far. */
   subagents?(): SubagentFiles | undefined;
   /** The latest turn, if the agent marks the start and the end of each one. */
   readonly turn?: TranscriptTurn | undefined;
-  /** If the file is that of a subagent: its id, and its own latest turn. */
+  /** In a subagent's file, the subagent's id and latest turn. */
   readonly subagentTurn?: (TranscriptTurn & { readonly id: string }) | undefined;
-  /** Whether the file has a single turn, after which the session continues in the file before. */
+  /**
+   * Whether this file holds a single turn, after which the session returns to the previous file.
+   */
   readonly isDetour?: boolean;
-  /** The latest limits and context, if the agent writes them. New figures are a new object. */
+  /** The latest limits and context usage, if recorded. Each update is a new object. */
   readonly gauges?: Gauges | undefined;
-  /** Number of answers that were left out, because the agent copied them from another session. */
+  /** How many responses were skipped as copies from another session. */
   readonly copies?: number;
-  /** Version of the agent that wrote the latest line, if it says so. */
+  /** The agent version that wrote the latest line, if known. */
   readonly version: string | undefined;
 }
 
-/** Place of the transcripts of a session's subagents: the agents that its agent has started. */
+/** Where to find a session's subagent transcripts. */
 export interface SubagentFiles {
-  /** Folder that has them at any depth, relative to the folder of the session's transcript. */
+  /** The folder to search recursively, relative to the folder of the session's transcript. */
   readonly folder: string;
-  /** The name of each file contains one of these ids. Default: all transcripts in the folder. */
+  /** If set, only files whose name contains one of these ids match. */
   readonly ids?: readonly string[];
 }
 
 /**
- * Something that happened in a session, in the form of the hook call that reports it. So the table
- * of the adapter makes the Events, with the same capture levels, redaction and digests.
+ * Something that happened in a session, expressed as the hook call that would report it. That way
+ * it gets the same mappings, capture levels, redaction and digests as a live call.
  */
 export interface TranscriptStep {
   /**
-   * Name of what happened, made of the agent's own id: `prompt 1f0c…`, `call toolu_01…`,
-   * `answer msg_01…`. It is the same each time that a file is read, and in copies of the line in
-   * other files. Each name counts once.
+   * A deduplication id built from the agent's own, such as `prompt 1f0c…` or `call toolu_01…`. It
+   * must be stable across reads, and across copies of the line in other files.
    */
   readonly id: string;
   /** Milliseconds since 1970. */
   readonly time: number;
-  /** The call as the hook would have sent it, with session, name of the hook and run. */
+  /** The payload that the hook would have sent, including the session, hook name and run. */
   readonly payload: JsonObject;
-  /**
-   * Events to use instead of those from the table of the adapter. They carry information that no
-   * hook reports, as `usageEvent` does.
-   */
+  /** Overrides the hook's mapping, for information that no hook reports, such as `usageEvent`. */
   readonly events?: readonly HookEvent[];
   /**
-   * Id of a subagent whose own transcript may have the same step. That one is more exact, so
-   * `completeSteps` of `@aepkit/agents` then drops this one.
+   * A subagent whose own transcript may have a more accurate version of this step. If so,
+   * `completeSteps` in `@aepkit/agents` drops this one.
    */
   readonly copyOf?: string | undefined;
   /**
-   * For a rewind that begins a new file: the earlier file, whose name ends in `id`, and the byte
-   * offset from which its lines were taken back. `completeSteps` turns that into the Event.
+   * For a rewind that starts a new file, the previous file (whose name ends in `id`) and the byte
+   * offset of the first undone line. `completeSteps` turns this into the Event.
    */
   readonly rewoundFrom?: { readonly folder: string; readonly id: string; readonly offset: number };
   /**
-   * Tokens that the agent's own totals have beyond the answers in this file. They include those of
-   * subagents, so the step has no Events until `completeSteps` of `@aepkit/agents` takes these off.
+   * Tokens in the agent's totals that this file's responses don't account for. They include
+   * subagent usage, so the step has no Events until `completeSteps` subtracts that.
    */
   readonly surplus?: {
     readonly models: readonly ResponseTokens[];
@@ -176,18 +154,18 @@ export interface TranscriptStep {
   };
 }
 
-/** The parts of a {@link TranscriptStep} that a reader finds. */
+/** The step-specific input to {@link transcriptStep}. */
 export interface StepParts extends Pick<TranscriptStep, 'id' | 'time'> {
-  /** Members of the payload, besides those that every hook call of the session has. */
+  /** Payload fields, in addition to those common to the whole session. */
   readonly members?: object;
-  /** Replaces the mapping of the hook. So the hook can have a name of our own, such as `Answer`. */
+  /** Overrides the hook's mapping, which allows made-up hook names such as `Answer`. */
   readonly event?: HookEvent | undefined;
 }
 
 /**
- * Creates a {@link TranscriptStep}. Members of the payload that are undefined are left out.
+ * Creates a {@link TranscriptStep}, omitting undefined payload fields.
  *
- * @param common members that name the session, the hook and the run
+ * @param common the fields that identify the session, hook and run
  */
 export function transcriptStep(
   common: object,
@@ -202,13 +180,13 @@ const TURN_STARTS: readonly unknown[] = ['UserPromptSubmit', 'UnannouncedPrompt'
 const TURN_ENDS: readonly unknown[] = ['Stop', 'StopFailure', 'Interrupt'];
 
 /**
- * Returns the steps of a line, and the end of the session if they end a turn. It is for a program
- * that exits after its turn, such as `claude -p`. A later turn resumes the session.
+ * Appends a session end if these steps end a turn. Use it for one-shot programs such as
+ * `claude -p`. A later turn resumes the session.
  */
 export function withExit(steps: readonly TranscriptStep[]): readonly TranscriptStep[] {
   const end = steps.findLast(({ payload }) => TURN_ENDS.includes(payload.hook_event_name));
   if (end === undefined) return steps;
-  // If only the next prompt has shown that a turn was over, an exit would cancel the new turn.
+  // If it took the next prompt to reveal the end, an exit here would cancel the new turn.
   const later = steps.slice(steps.indexOf(end) + 1);
   if (later.some(({ payload }) => TURN_STARTS.includes(payload.hook_event_name))) return steps;
   const payload = { ...end.payload, hook_event_name: 'SessionEnd' };
@@ -218,8 +196,8 @@ export function withExit(steps: readonly TranscriptStep[]): readonly TranscriptS
 const MAX_ERROR_CHARS = 10_000;
 
 /**
- * Returns the Event for a failed turn that hooks do not report as such: `x.{agent}.run.error`. It
- * marks the turn as failed, even if the turn has already ended.
+ * Returns `x.{agent}.run.error`, for failures that hooks don't report. It marks the turn as failed
+ * even if it has already ended.
  */
 export function errorEvent(agent: string, message: string): HookEvent {
   return {
@@ -228,13 +206,13 @@ export function errorEvent(agent: string, message: string): HookEvent {
   };
 }
 
-/** Returns the Event for the model that a session uses from now on: `x.{agent}.session.model`. */
+/** Returns `x.{agent}.session.model`, which sets the session's current model. */
 export function modelEvent(agent: string, model: string): HookEvent {
   const data = { model: model.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed() };
   return { ...vendorEvent(agent, 'session.model', data), outsideRun: true };
 }
 
-/** Returns the Event for the name that a person or the agent has given to a session. */
+/** Returns the Event for a session name chosen by the user or the agent. */
 export function nameEvent(agent: string, name: string): HookEvent {
   return {
     ...vendorEvent(agent, 'session.named', {

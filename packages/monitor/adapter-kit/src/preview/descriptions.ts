@@ -1,5 +1,4 @@
-// The descriptions in a form. Its Event has only labels (AEP-0002 §5.2), so they go into the
-// preview.
+// A form's Event only has labels (AEP-0002 §5.2), so descriptions go in the preview.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import type { Block } from '@aepkit/preview';
 import { isNonEmptyString, isObject, own } from '@aepkit/utils';
@@ -8,7 +7,7 @@ import { MAX_FORM_ITEMS } from '../forms.js';
 import { objects } from '../read-json.js';
 import type { Proposal } from './proposal.js';
 
-/** Returns the descriptions of the choices of `questionFields`. */
+/** Returns descriptions for the choices from `questionFields`. */
 export function describeQuestions(input: JsonObject | undefined): Proposal {
   const blocks = objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, field) =>
     objects(question.options, MAX_FORM_ITEMS).flatMap((option, choice) =>
@@ -18,7 +17,7 @@ export function describeQuestions(input: JsonObject | undefined): Proposal {
   return { blocks };
 }
 
-/** Returns the descriptions of the fields of `schemaFields`. */
+/** Returns descriptions for the fields from `schemaFields`. */
 export function describeSchema(schema: JsonObject | undefined): Proposal {
   const properties = own(schema, 'properties');
   const fields = isObject(properties) ? Object.entries(properties).slice(0, MAX_FORM_ITEMS) : [];

@@ -1,5 +1,5 @@
-// Nobody allows for good what they cannot see. So a request offers a rule only if redaction leaves
-// the rule alone, and the call has a preview.
+// Nobody should permanently allow something they can't see, so a request only offers a rule if the
+// call has a preview and the rule survives redaction.
 import type { JsonValue } from '@aepkit/envelope';
 import { ALWAYS_ALLOW, formatRule, markText, type Preview, type Rule } from '@aepkit/preview';
 import type { Redactor } from '@aepkit/taxonomy';
@@ -7,10 +7,10 @@ import { elementsOf, own } from '@aepkit/utils';
 
 import type { RecordedEvent } from '../hook-event.js';
 
-/** A longer rule would not be read. */
+/** People wouldn't read a longer rule. */
 const MAX_LABEL_CHARS = 600;
 
-/** A rule, and the things that can hide a part of it or of its call. */
+/** A rule, plus everything that could hide part of it or of its call. */
 export interface Offer {
   readonly rule: Rule | undefined;
   /** Undefined if the capture level has no text. */
@@ -18,7 +18,7 @@ export interface Offer {
   readonly redactor: Redactor;
 }
 
-/** Returns the options of a request: with "Always allow" as the last one, or without it. */
+/** Returns a request's options, ending with "Always allow" if it's safe to offer. */
 export function offerRule({ data, capture }: RecordedEvent, offer: Offer): JsonValue | undefined {
   if (data?.options === undefined) return undefined;
   const others = elementsOf(data.options).filter((option) => own(option, 'id') !== ALWAYS_ALLOW);

@@ -1,21 +1,21 @@
-// Reads the patches that models of OpenAI write for the tool `apply_patch`.
+// Parses the `apply_patch` format used by OpenAI's models.
 import type { Block, BlockType } from '@aepkit/preview';
 
 const FILE = /^\*\*\* (?<action>Add|Update|Delete) File: (?<path>.+)$/;
 const MOVE = '*** Move to: ';
 const END_OF_FILE = '*** End of File';
 
-/** The type of block for each action, and the lines that may follow the action. */
+/** Each action's block type, and the lines that may follow it. */
 const ACTIONS: Readonly<Record<string, { readonly type: BlockType; readonly line: RegExp }>> = {
-  // An agent overwrites a file that exists.
+  // Adding overwrites any existing file.
   Add: { type: 'write', line: /^\+/ },
   Update: { type: 'patch', line: /^(?:[+\- ]|@@|$)/ },
   Delete: { type: 'delete', line: /(?!)/ },
 };
 
 /**
- * Returns a block for each file of a patch. Undefined if any line is irregular, because the agent
- * might read it in another way than we do.
+ * Returns a block for each file in a patch. Returns undefined if any line is irregular, because the
+ * agent might interpret it differently.
  */
 export function parsePatch(patch: string): Block[] | undefined {
   const body = /^\*\*\* Begin Patch\n([^]*)\n\*\*\* End Patch\n?$/.exec(patch)?.[1];
@@ -31,7 +31,7 @@ function parseFile(section: string): Block[] | undefined {
 
   const move = rest[0]?.startsWith(MOVE) === true ? rest.shift() : undefined;
   const lines = rest.map((line) => (line === END_OF_FILE ? '@@ end of file' : line));
-  // Agents trim a line before they look for a heading in it.
+  // Agents trim each line before checking for a header.
   const isRegular = (line: string): boolean => pattern.test(line) && !/^\s*\*\*\* /.test(line);
   if (!lines.every(isRegular)) return undefined;
 

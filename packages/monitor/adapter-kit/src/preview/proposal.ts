@@ -1,12 +1,12 @@
-// Turns the input of a tool call into blocks for people. A member that no view explains becomes an
-// argument, so a new member or tool of an agent is never left out.
+// Converts a tool's input to displayable blocks. Any field that a view doesn't cover is shown as an
+// argument, so new fields and tools are never hidden.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import type { Block, Obstacle, Rule } from '@aepkit/preview';
 import { defined, isObject, own, ownString } from '@aepkit/utils';
 
 import { parsePatch } from './patch.js';
 
-/** How to show the input of a tool. Each string except `type` names a member of the input. */
+/** How to display a tool's input. Every string except `type` is the name of an input field. */
 export interface ToolView {
   /** `patch` is text from `*** Begin Patch` to `*** End Patch`. */
   readonly type: 'command' | 'edit' | 'write' | 'patch' | 'plan';
@@ -18,19 +18,17 @@ export interface ToolView {
   readonly before?: string;
   /** The agent's reason, which the prompt shows and the tool ignores. */
   readonly reason?: string;
-  /**
-   * Members that do not change what the call does, such as a timeout. A prompt need not have them.
-   */
+  /** Fields that don't change what the call does, such as a timeout. A prompt may omit them. */
   readonly minor?: readonly string[];
-  /** Members that the agent adds for its own records. They are not shown. */
+  /** The agent's bookkeeping fields, which aren't shown. */
   readonly hidden?: readonly string[];
 }
 
-/** The input of a call as blocks. */
+/** A tool call's input, prepared for display. */
 export interface Proposal {
   /** Undefined if the agent did not report the input. */
   readonly blocks: readonly Block[] | undefined;
-  /** The text in the prompt, if the input has nothing else that can act. */
+  /** The prompt's text, if nothing else in the input affects what the call does. */
   readonly wholePrompt?: string | undefined;
   readonly leavesSandbox?: boolean | undefined;
   readonly mayHaveWarning?: boolean | undefined;
@@ -38,7 +36,7 @@ export interface Proposal {
   readonly rule?: Rule | undefined;
 }
 
-/** Returns the proposal for the input of a tool. `what` is the part of it that the prompt has. */
+/** @param what the part of the input that appears in the prompt */
 export function proposeInput(input: JsonValue, what?: string, view?: ToolView): Proposal {
   if (input === null) return { blocks: undefined };
   if (!isObject(input)) return { blocks: [toArgument(['input', input])] };
@@ -49,7 +47,7 @@ export function proposeInput(input: JsonValue, what?: string, view?: ToolView): 
     return { blocks: members.map(toArgument), wholePrompt: findWholePrompt(members, what) };
   }
 
-  // The flags of the agents' own tools are off by default, so `false` says nothing.
+  // Flags on built-in tools default to off, so `false` isn't worth showing.
   const members = Object.entries(input).filter(
     ([name, value]) => name !== view.reason && value !== false,
   );
@@ -64,7 +62,7 @@ export function proposeInput(input: JsonValue, what?: string, view?: ToolView): 
 
 type Member = readonly [name: string, value: JsonValue];
 
-/** Returns undefined if the input does not have the form of the view. */
+/** Returns undefined if the input doesn't match the view. */
 function viewInput(input: JsonObject, view: ToolView): readonly Block[] | undefined {
   const named = [view.text, view.path, view.before].filter((name) => name !== undefined);
   if (!named.every((name) => typeof own(input, name) === 'string')) return undefined;

@@ -1,5 +1,5 @@
-// Adds the preview to the record of a call that waits, and notes in its request where a person can
-// see all of the call. The collector accepts "allow" only from such a place.
+// Adds a preview to a waiting call's record, and notes in its request where the whole call can be
+// seen. The collector only accepts "allow" from there.
 import type { Capture, JsonObject } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
 import {
@@ -20,29 +20,25 @@ import { AdapterError } from '../errors.js';
 import type { HookEvent, LowerOptions, RecordedEvent } from '../hook-event.js';
 import { offerRule } from './offer-rule.js';
 
-/** Limits of a preview: its text in UTF-16 units, and its blocks. */
+/** In UTF-16 code units. */
 const MAX_CHARS = 524_288;
 const MAX_BLOCKS = 1000;
-/** A longer prompt with removed parts needs its preview. This limits the work of the check. */
+/** Bounds the cost of `showsText`. A longer redacted prompt always needs its preview. */
 const MAX_REDACTED_PROMPT_CHARS = 4096;
 
 const REQUEST = 'attention.requested';
 
-/** The Events of a record, and its preview. */
 export interface Previewed {
   readonly events: readonly RecordedEvent[];
   readonly preview?: Preview | undefined;
 }
 
-/** A call that waits for a decision. */
 interface WaitingCall {
-  /** Its Events before redaction. */
+  /** The call's Events before redaction. */
   readonly original: readonly HookEvent[];
-  /** Working directory of the agent. */
   readonly cwd: string | undefined;
 }
 
-/** Returns the Events of a call that waits, with its preview. */
 export function addPreview(
   events: readonly RecordedEvent[],
   { original, cwd }: WaitingCall,
@@ -74,22 +70,22 @@ export function addPreview(
 }
 
 /**
- * Checks the preview of a record from a network, and applies the limits of `options`. Throws
- * {@link AdapterError} `invalid-record`.
+ * Validates a preview received over the network, and applies the limits in `options`.
  *
- * @param sent the Events as they came, before `events` were lowered again
+ * @param sent the Events as received, before `events` were lowered again
+ * @throws {@link AdapterError} `invalid-record` if the preview is malformed
  */
 export function parsePreview(
   value: unknown,
   { events, sent }: Pick<Previewed, 'events'> & { readonly sent: readonly unknown[] },
   options: LowerOptions,
 ): Previewed {
-  // Hook commands of earlier versions replace secrets with marks, and list those in `secrets`.
+  // An outdated hook command masks `secrets`, so its preview doesn't show the real call.
   const isReal = value !== undefined && !ownString(value, 'secrets');
   const preview = isReal ? limitPreview(readPreview(value), options) : undefined;
   const checked = events.map((event, index) => {
     const data = own(sent[index], 'data');
-    // Only a call that waits has this member.
+    // Only waiting calls have this field.
     if (own(data, SHOWN_IN) === undefined) return event;
     const isInPrompt = shownIn(data) === 'prompt' && own(data, 'prompt') === event.data?.prompt;
     const offer = { rule: findRule(data), preview, redactor: options.redactor };
@@ -111,7 +107,7 @@ function withMembers(
   return { ...event, data: { ...event.data, ...describe(event) } };
 }
 
-/** The blocks of a permission prompt show its call, so only its heading is needed. */
+/** For a permission prompt, the blocks already show the call, so only the heading is needed. */
 function readRealText(data: HookEvent['data']): Preview['request'] {
   const prompt = ownString(data, 'prompt');
   return data?.kind === 'permission'
@@ -119,7 +115,7 @@ function readRealText(data: HookEvent['data']): Preview['request'] {
     : defined({ prompt, fields: data?.fields });
 }
 
-/** Whoever keeps requests below `redacted` wants no text to leave the agent, so none is shown. */
+/** Below `redacted`, the user wants no text to leave the agent, so there's no preview. */
 function limitPreview(preview: Preview, { ceilings }: LowerOptions): Preview | undefined {
   if (!hasText(ceilingOf(ceilings, REQUEST))) return undefined;
   const { blocks, request = {}, folder = '' } = preview;
@@ -145,8 +141,8 @@ function findPlace(
 }
 
 /**
- * Returns whether the stored prompt has all of a text. The one change that hides nothing is `~`
- * for the home folder in which the agent works.
+ * Returns whether the stored prompt shows `text` in full. The only harmless redaction is `~` for
+ * the home folder that the agent is working in.
  */
 function showsText(
   { data }: RecordedEvent,
@@ -158,7 +154,7 @@ function showsText(
   if (stored === text) return true;
   if (text.length > MAX_REDACTED_PROMPT_CHARS || stored !== redactor.text(text)) return false;
 
-  // Another pipeline does not say where it changes a string.
+  // A custom redactor may not report what it changed.
   const findings = (redactor as Partial<FindingRedactor>).find?.(text) ?? [];
   return (
     findings.length > 0 &&

@@ -112,8 +112,8 @@ export class TranscriptSession {
   #model: string | undefined;
   /** Id of the latest turn. */
   #run: string | undefined;
-  /** Whether the turn has no end yet. */
-  #isTurnOpen = false;
+  /** `failed` means that an API error ended the turn, but a retry can still reopen it. */
+  #state: 'idle' | 'open' | 'failed' = 'idle';
   /**
    * A prompt without an answer. It may be the copy of a prompt in another session, or a command
    * that needs no model.
@@ -138,8 +138,6 @@ export class TranscriptSession {
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** The answers of subagents that `progress` lines repeat. */
   readonly #progress = new TokenCounter((parts) => this.#step('Answer', parts));
-  /** Whether an error of the API has ended the latest turn. A retry can still continue it. */
-  #hasFailed = false;
   /** Time of the latest line. */
   #time = 0;
   /** `number` counts the changes of the name. */
@@ -293,14 +291,14 @@ export class TranscriptSession {
   #interrupt(time: number): readonly TranscriptStep[] {
     const prompt = this.#prompt;
     // Esc takes the next prompt from the queue before it writes the line of the interruption.
-    if (prompt?.isEarly === true && this.#isTurnOpen) return this.#cancelTurn(prompt.time);
+    if (prompt?.isEarly === true && this.#state === 'open') return this.#cancelTurn(prompt.time);
     return [...this.#startTurn(), ...this.#cancelTurn(time)];
   }
 
   #cancelTurn(time: number): readonly TranscriptStep[] {
     const steps = [...this.#tokens.flush(), ...this.#reportLastMessage()];
-    if (!this.#isTurnOpen) return steps;
-    this.#isTurnOpen = false;
+    if (this.#state !== 'open') return steps;
+    this.#state = 'idle';
     const event = { type: 'run.cancelled', data: { by: 'user' } } as const;
     return [...steps, this.#step('Interrupt', { id: `end ${String(this.#run)}`, time, event })];
   }
@@ -324,7 +322,7 @@ export class TranscriptSession {
 
     const steps = user.kind === 'queued' ? this.#startTurn() : this.end();
     this.#isCopy = false;
-    this.#prompt = { ...next, isEarly: user.kind === 'queued' && this.#isTurnOpen };
+    this.#prompt = { ...next, isEarly: user.kind === 'queued' && this.#state === 'open' };
     return [...steps, ...this.#reportRewind(line, next), ...this.#reportExit(next.prompt, time)];
   }
 
@@ -369,9 +367,8 @@ export class TranscriptSession {
     }
     this.#isStarted = true;
     this.#hasStopped = false;
-    this.#hasFailed = false;
     this.#run = run;
-    this.#isTurnOpen = true;
+    this.#state = 'open';
     return [...steps, this.#reportPrompt(prompt), ...this.#changeBranch(prompt)];
   }
 
@@ -414,8 +411,7 @@ export class TranscriptSession {
         ...this.#tokens.flush(),
         ...this.#reportLastMessage(),
       ];
-      this.#isTurnOpen = false;
-      this.#hasFailed = true;
+      this.#state = 'failed';
       return [
         ...steps,
         this.#step('StopFailure', {
@@ -431,8 +427,7 @@ export class TranscriptSession {
     // Claude Code wrote this message, not a model.
     if (message.model === '<synthetic>') return [];
     if (isObject(message.usage)) this.#assumePrompt(line, time);
-    this.#isTurnOpen ||= this.#hasFailed;
-    this.#hasFailed = false;
+    if (this.#state === 'failed') this.#state = 'open';
 
     const steps = [
       ...this.#progress.flush(),
@@ -571,8 +566,8 @@ export class TranscriptSession {
     const last = this.#lastMessage;
     const isRepeated = this.#hasStopped;
     if (last === undefined) return steps;
-    if (!this.#isTurnOpen && !isRepeated) return [...steps, ...this.#reportLastMessage()];
-    this.#isTurnOpen = false;
+    if (this.#state !== 'open' && !isRepeated) return [...steps, ...this.#reportLastMessage()];
+    this.#state = 'idle';
     this.#hasStopped = true;
     this.#lastMessage = undefined;
 

@@ -97,10 +97,8 @@ export class Thread implements Caller {
   #title: TranscriptStep | undefined;
   /** Whether the agent named the turn. Older versions do not. */
   #isNamed = false;
-  /** Whether the turn had a prompt, and has no end yet. */
-  #isTurnOpen = false;
-  /** Whether Codex has started a turn that has had no prompt so far. */
-  #lacksPrompt = false;
+  /** `starting` means that Codex has announced a turn, but no prompt has followed yet. */
+  #state: 'idle' | 'starting' | 'open' = 'idle';
   #prompts = 0;
   /** Objective of the latest `/goal`. */
   #goal: string | undefined;
@@ -168,11 +166,10 @@ export class Thread implements Caller {
     this.gauges = undefined;
     this.#turn = undefined;
     this.#heldEnd = [];
-    for (const id of [...this.#working.keys()]) this.#working.delete(id);
+    this.#working.clear();
     this.run = undefined;
-    this.#isTurnOpen = false;
+    this.#state = 'idle';
     this.#isNamed = false;
-    this.#lacksPrompt = false;
     this.#prompts = 0;
     this.#lastMessage = undefined;
   }
@@ -226,7 +223,7 @@ export class Thread implements Caller {
   }
 
   #rollBack(prompts: number, time: number): readonly TranscriptStep[] {
-    const rewind = this.#starts.takeBackLast(prompts, time);
+    const rewind = this.#starts.rewindLast(prompts, time);
     if (rewind === undefined) return [];
     const id = `rewind ${this.#session} ${time}`;
     return [this.step('Rewind', { id, time, event: rewindEvent(AGENT, rewind) })];
@@ -272,7 +269,7 @@ export class Thread implements Caller {
   /** Codex can start a turn without a prompt, for example to work on a goal. */
   #prepareCall(time: number): readonly TranscriptStep[] {
     const said = this.#reportLastMessage();
-    const needsTurn = this.#lacksPrompt || this.#prompts === 0;
+    const needsTurn = this.#state === 'starting' || this.#prompts === 0;
     return needsTurn ? [...this.#readPrompt(undefined, this.#turn?.since ?? time), ...said] : said;
   }
 
@@ -325,10 +322,10 @@ export class Thread implements Caller {
     const rootTurn = this.subagent === undefined ? undefined : ownString(event, 'root_turn_id');
     const run = rootTurn ?? ownString(event, 'turn_id');
     // After a crash, the turn before has no end. The next prompt cancels it.
-    if (this.#isNamed && run !== this.run) this.#isTurnOpen = false;
+    if (this.#isNamed && run !== this.run) this.#state = 'idle';
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.run = run;
-    this.#lacksPrompt = this.#isNamed && !this.#isTurnOpen;
+    if (this.#state !== 'open') this.#state = this.#isNamed ? 'starting' : 'idle';
     return steps;
   }
 
@@ -337,7 +334,7 @@ export class Thread implements Caller {
    * `SessionStart` and would count as the past, so the turn starts with this later item.
    */
   #pursueGoal(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    if (!this.#lacksPrompt || ownString(item, 'role') !== 'user') return [];
+    if (this.#state !== 'starting' || ownString(item, 'role') !== 'user') return [];
     const text = ownString(objects(own(item, 'content'))[0], 'text');
     if (text?.startsWith(GOAL_CONTEXT) !== true) return [];
     const prompt = this.#goal === undefined ? 'Goal' : `Goal: ${this.#goal}`;
@@ -354,14 +351,13 @@ export class Thread implements Caller {
     // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
     if (this.subagent !== undefined) return [];
     if (prompt !== undefined) this.#starts.add(time);
-    if (this.#isTurnOpen && this.#isNamed) {
+    if (this.#state === 'open' && this.#isNamed) {
       return [...this.#keepAnswer(), ...this.#addPrompt(prompt, time)];
     }
     const ended = this.end();
     this.#prompts += 1;
     if (!this.#isNamed) this.run = `${this.#session}.${this.#prompts}`;
-    this.#isTurnOpen = true;
-    this.#lacksPrompt = false;
+    this.#state = 'open';
     const id = `prompt ${String(this.run)}`;
     const hook = event === undefined ? 'UserPromptSubmit' : 'UnannouncedPrompt';
     const start = this.step(hook, { id, time, event, members: { prompt } });
@@ -402,7 +398,8 @@ export class Thread implements Caller {
 
   #rememberMessage(text: string | undefined, time: number): readonly TranscriptStep[] {
     if (text === undefined) return [];
-    const start = this.#lacksPrompt ? this.#readPrompt(undefined, this.#turn?.since ?? time) : [];
+    const start =
+      this.#state === 'starting' ? this.#readPrompt(undefined, this.#turn?.since ?? time) : [];
     // Some versions write a message in two forms.
     const steps = text === this.#lastMessage?.text ? [] : this.#reportLastMessage();
     this.#lastMessage = { time, text };
@@ -455,10 +452,10 @@ export class Thread implements Caller {
   }
 
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
-    this.#lacksPrompt = false;
-    if (!this.#isTurnOpen) return this.#prompts === 0 ? [] : this.#reportLastMessage();
+    const wasOpen = this.#state === 'open';
+    this.#state = 'idle';
+    if (!wasOpen) return this.#prompts === 0 ? [] : this.#reportLastMessage();
     this.#lastMessage = undefined;
-    this.#isTurnOpen = false;
     return [this.step(hook, { id: `end ${String(this.run)}`, time, event })];
   }
 }

@@ -119,16 +119,16 @@ class Reader implements TranscriptReader {
     if (typeof line.sessionId === 'string') return this.#readHeader(line, line.sessionId);
     if (this.#session === undefined) return undefined;
     if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
-    if (typeof line.$rewindTo === 'string') return this.#takeBack(line.$rewindTo);
+    if (typeof line.$rewindTo === 'string') return this.#rewindTo(line.$rewindTo);
     // A line with an operator such as `$set` changes the session. Resuming writes all messages
     // again in this way.
     return this.#readChanges(line.$set);
   }
 
   /** The line has no time of its own. */
-  #takeBack(record: string): readonly TranscriptStep[] {
+  #rewindTo(record: string): readonly TranscriptStep[] {
     const time = this.#time;
-    const rewind = this.#starts.takeBack(record, time + 1);
+    const rewind = this.#starts.rewindTo(record, time + 1);
     if (rewind === undefined) return [];
     return [
       this.#step('Rewind', { id: `rewind ${record}`, time, event: rewindEvent(AGENT, rewind) }),

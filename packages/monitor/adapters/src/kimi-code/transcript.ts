@@ -114,7 +114,7 @@ class WireReader implements TranscriptReader {
     'full_compaction.complete': () => this.#noteOtherWork(false),
     'context.apply_compaction': () => this.#add('PostCompact', { id: String(this.#time) }),
     'context.undone': (line) => {
-      const rewind = this.#starts.takeBack(JSON.stringify(own(line, 'fromTurnId')), this.#time);
+      const rewind = this.#starts.rewindTo(JSON.stringify(own(line, 'fromTurnId')), this.#time);
       if (rewind) {
         this.#add('Rewind', { id: String(this.#time), event: rewindEvent(AGENT, rewind) });
       }

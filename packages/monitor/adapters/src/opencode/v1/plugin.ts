@@ -116,7 +116,7 @@ class Project {
     'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
     'session.status': ({ calls }, data) => reportRetry(calls, own(data, 'status')),
     'todo.updated': ({ calls, id }, data) => this.#todos.update(calls, id, own(data, 'todos')),
-    'message.removed': ({ calls }, data) => calls.takeBack(ownString(data, 'messageID')),
+    'message.removed': ({ calls }, data) => calls.rewindTo(ownString(data, 'messageID')),
     'session.compacted': ({ calls }) => calls.report('PostCompact'),
     'session.deleted': (session) => this.#sessions.end(session),
     'session.idle': ({ calls, subagent }) => {

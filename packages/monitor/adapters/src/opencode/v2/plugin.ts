@@ -143,7 +143,7 @@ class Project {
       const message = ownString(own(data, 'error'), 'message');
       calls.report('Retry', { attempt: own(data, 'attempt'), message });
     },
-    'session.revert.committed': ({ calls }, data) => calls.takeBack(ownString(data, 'to')),
+    'session.revert.committed': ({ calls }, data) => calls.rewindTo(ownString(data, 'to')),
     'session.renamed': ({ calls }, data) => reportTitle(calls, ownString(data, 'title')),
     'session.deleted': (session) => this.#sessions.end(session),
   };
