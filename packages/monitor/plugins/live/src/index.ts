@@ -13,10 +13,7 @@ import { steeringPlugin } from './steering/index.js';
 import { terminalPlugin } from './terminal/index.js';
 import { transcriptsPlugin } from './transcripts/index.js';
 
-/**
- * The plugins of this package, each after those whose services it needs. The parts that they add to
- * a live session recover in the same order.
- */
+/** This package's plugins in dependency order. Their session parts recover in the same order. */
 export const LIVE_PLUGINS = [
   hooksPlugin,
   projectsPlugin,

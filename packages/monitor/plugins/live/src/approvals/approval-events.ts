@@ -1,11 +1,11 @@
-// The Events that end a pending approval without a decision.
+// The ways to close a pending request without a decision.
 import type { HookAdapter } from '@aepkit/adapter-kit';
 import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
 
 /** Creates the Events that close a request, at the next positions of its session. */
 export type CloseRequest = (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[];
 
-/** The time for an answer from elsewhere is up, and the agent asks in its terminal. */
+/** The request timed out in aepkit, so the agent now asks in its terminal. */
 export const expire: CloseRequest = (adapter, request) => {
   const { id, session = '', run } = request;
   return [
@@ -14,19 +14,19 @@ export const expire: CloseRequest = (adapter, request) => {
   ];
 };
 
-/** No hook waits for the answer any more, but the terminal still asks. */
+/** No hook is waiting for the decision anymore, but the terminal is still asking. */
 export const askInTerminal: CloseRequest = (adapter, request) => [
   withdraw(adapter, request),
   ...askAgain(adapter, request, { replaces: request.id }),
 ];
 
-/** The answer that was sent has not arrived. That is news, so the new request replaces none. */
+/** The decision never reached the agent. Without `replaces`, the user is notified again. */
 export const askAfterLostAnswer: CloseRequest = (adapter, request) => [
   withdraw(adapter, request),
   ...askAgain(adapter, request, {}),
 ];
 
-/** The person has decided in the terminal. We do not learn how. */
+/** The user decided in the terminal. The agent doesn't tell us which way. */
 export const closeAsAnsweredInTerminal: CloseRequest = (adapter, { id, session = '', run }) => {
   const answered = adapter.createEvent(session, {
     type: 'attention.answered',
@@ -57,8 +57,8 @@ function withdraw(adapter: HookAdapter, { id, session = '', run }: AepEvent): Wi
 }
 
 /**
- * Returns a copy of a request at its own capture level. Its `oob` (out of band) says that aepkit
- * cannot answer it. `replaces` tells consumers that the request is not a new one.
+ * Repeats a request at its original capture level, marked `oob` (out of band) because aepkit can no
+ * longer answer it. `replaces` tells consumers that it isn't a new request.
  */
 function askAgain(
   adapter: HookAdapter,

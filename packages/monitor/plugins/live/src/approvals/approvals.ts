@@ -19,20 +19,16 @@ import {
 import { Holds, type HoldsDeps, type PendingApproval } from './holds.js';
 import type { HeldPreview } from './previews.js';
 
-/**
- * Maximum number of permission prompts that wait at a time, as callers share it. Agents ask further
- * ones in their own terminal.
- */
+/** Shared fairly among callers. Beyond this, agents ask in their own terminal. */
 const MAX_PENDING_APPROVALS = 64;
 
 export interface ApprovalsDeps extends HoldsDeps {
   readonly sessions: Sessions;
   readonly hookIngest: Pick<HookIngest, 'take' | 'add'>;
-  /** Each agent's longest wait, in milliseconds. The prompts of other agents never wait. */
+  /** Each agent's maximum wait in milliseconds. Agents that aren't listed never wait. */
   readonly times: ReadonlyMap<string, number>;
 }
 
-/** Result of storing a hook call. */
 export interface StoredCall {
   readonly events: readonly WireEvent[];
   /** Undefined if there is nothing to wait for. */
@@ -40,13 +36,13 @@ export interface StoredCall {
 }
 
 /**
- * Admits permission prompts that want to wait for a decision from elsewhere, and hands them to
- * their session's {@link Holds}. The first one claims the session for its agent's control target.
+ * Admits permission prompts that offer to wait for a remote decision, and passes them to their
+ * session's {@link Holds}. The first prompt claims the session for its agent's control target.
  */
 export class Approvals {
   readonly #deps: ApprovalsDeps;
   readonly #holds: PartDefinition<Holds>;
-  /** A prompt takes its place before it is stored. */
+  /** A prompt reserves its slot before it's stored. */
   readonly #places = new FairBudget(MAX_PENDING_APPROVALS);
 
   constructor(deps: ApprovalsDeps) {
@@ -63,8 +59,8 @@ export class Approvals {
   }
 
   /**
-   * Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it
-   * may not, or its caller has no room.
+   * Returns the time until which a prompt may wait, in milliseconds since 1970. Returns undefined
+   * if it may not wait, or if the caller has no free slot.
    */
   deadline(agent: string, waitMs: number, caller: Principal): number | undefined {
     const { times, sessions } = this.#deps;
@@ -98,7 +94,7 @@ export class Approvals {
     return undefined;
   }
 
-  /** The paths of other senders aren't those of this machine, and must not probe its files. */
+  /** Other senders' paths aren't local, and must not be used to probe this machine's files. */
   async #locate(record: HookRecord, principal: Principal): Promise<HookRecord> {
     if (emitsAs(principal) !== OWNER) return record;
     return await locateRequest(record, this.#deps.sessions.get(record)?.tracker?.saved.startFolder);
@@ -128,7 +124,7 @@ export class Approvals {
     return { events, pending: sessions.open(record).part(this.#holds).wait(call, deadline) };
   }
 
-  /** Returns the request of a call that comes again, and claims its session with it. */
+  /** Finds the request of a retried call, and resends it to claim the session. */
   async #resume(record: HookRecord, from: Ingress): Promise<AepEvent | undefined> {
     const { hookIngest, history } = this.#deps;
     let request: WireEvent | undefined;

@@ -8,7 +8,7 @@ import { defined } from '@aepkit/utils';
 
 import { checkAllow, checkRule } from './allow-rights.js';
 
-/** At the level `none` a request has no data, so assume the options that every agent offers. */
+/** At capture level `none` a request has no data, so assume the options every agent offers. */
 const BARE_REQUEST = {
   data: { kind: 'permission', options: ['allow', 'deny'].map((id) => ({ id, label: id })) },
 };
@@ -16,17 +16,17 @@ const BARE_REQUEST = {
 interface Accepted {
   /** For the hook command. */
   readonly decision: Decision;
-  /** For the Event `attention.answered`. */
+  /** For the `attention.answered` Event. */
   readonly answer: JsonObject;
 }
 
-/** Checks an answer against its request. Returns the decision, or why there is none. */
+/** Validates an answer against its request. Returns the decision, or an error message. */
 export function checkDecision(
   request: AepEvent,
   given: unknown,
   sender: Principal,
 ): Accepted | string {
-  // `refusing`: text that matches no option counts as `deny`, with the text as its reason.
+  // Free text that matches no option counts as a denial, with the text as its reason.
   const checked = checkAnswer(request.data === undefined ? BARE_REQUEST : request, given, {
     refusing: 'deny',
   });
@@ -41,7 +41,7 @@ export function checkDecision(
 
   const answer = defined({ option, text });
   if (option === 'deny') return { decision: defined({ behavior: option, message: text }), answer };
-  // Besides, only this very word allows anything.
+  // Fail closed on any option that we don't know.
   if (option !== 'allow') return 'this option cannot be carried out here';
   return checkAllow(request, sender) ?? { decision: { behavior: option }, answer };
 }

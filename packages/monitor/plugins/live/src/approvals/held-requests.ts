@@ -1,6 +1,5 @@
-// A wait for a decision lives in memory, but its request is in the history. These functions find
-// the request again: for a hook command that reconnects, after a restart, and if its answer is
-// lost.
+// A hold only lives in memory, but its request is in the history. These functions look the request
+// up again when a hook command reconnects, the collector restarts, or a decision gets lost.
 import { hash } from 'node:crypto';
 
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
@@ -19,23 +18,21 @@ import { ownString } from '@aepkit/utils';
 import type { SessionName } from '../shared/session-name.js';
 import { askAfterLostAnswer } from './approval-events.js';
 
-/** After a start, only this many of the latest open requests are checked. */
+/** At startup, only this many of the most recent open requests are checked. */
 const MAX_OPEN_REQUESTS = 1000;
 
-/** The queries that find requests. */
 export type RequestHistory = Pick<History, 'caughtUp' | 'event' | 'rows' | 'sessions'>;
 
-/** Returns the digest of a call's input. */
 export function digestInput(record: HookRecord): string {
   return hash('sha256', JSON.stringify(record.preview ?? readPrompt(record) ?? null));
 }
 
 /**
- * Returns whether a call asks what a stored request does. After a restart, it can still contain a
- * secret that the request has lost, since the collector no longer remembers it.
+ * Returns whether a call asks for the same thing as a stored request. Redacted parts match
+ * anything, because a restarted collector may no longer recognize the secret in the call.
  */
 export function fitsRequest(record: HookRecord, request: AepEvent): boolean {
-  // A link has appeared since, and notifications that offer Allow don't show it.
+  // A symlink has appeared since, which the notifications that offer Allow don't mention.
   if (record.preview?.detours !== undefined && request.data?.[HAS_DETOURS] !== true) return false;
   const text = readPrompt(record);
   const stored = ownString(request.data, 'prompt') ?? '';
@@ -59,8 +56,8 @@ function readPrompt({ events }: HookRecord): string | undefined {
 }
 
 /**
- * Returns a record whose request names the collector at which it waits. A central collector also
- * stores the requests of others, and must leave those alone.
+ * Tags a record's request with the collector that holds it. A central collector also stores other
+ * collectors' requests, and must leave those alone.
  */
 export function markAsHeld(record: HookRecord, instance: string): HookRecord {
   const events = record.events.map((event) =>
@@ -71,7 +68,7 @@ export function markAsHeld(record: HookRecord, instance: string): HookRecord {
   return { ...record, events };
 }
 
-/** Returns the request of a call that was stored before, if a command can still answer it. */
+/** Returns the request of an already stored call, if a command can still answer it. */
 export async function findRequestOfCall(
   history: RequestHistory,
   adapter: HookAdapter,
@@ -87,8 +84,8 @@ export async function findRequestOfCall(
 }
 
 /**
- * Returns the Events that open a request again, if its agent still shows the dialog long after the
- * answer was sent. With several requests, nothing says which one the dialog is for.
+ * Reopens a request if the agent is still showing its dialog long after the decision was sent. Does
+ * nothing if several requests are open, since the dialog could belong to any of them.
  */
 export async function reopenIfAnswerIsLost(
   history: Pick<History, 'event' | 'sessions'>,
@@ -116,7 +113,7 @@ export async function* readOpenRequests(
   }
 }
 
-/** Yields the session of each open request that has waited at this collector. */
+/** Yields the session of each open request that this collector was holding. */
 export async function* findHoldingSessions(
   history: RequestHistory,
   instance: string,

@@ -27,9 +27,9 @@ import { checkDecision } from './decisions.js';
 import { readOpenRequests, type RequestHistory } from './held-requests.js';
 import type { HeldPreview } from './previews.js';
 
-/** Time in which a hook command can reconnect after its connection broke, in milliseconds. */
+/** How long a hook command has to reconnect after losing its connection. */
 const RECONNECT_MS = 1000;
-/** The same after a start of the collector, when the machine is often busy. */
+/** Longer after a restart, when the machine is often busy. */
 const RECONNECT_AFTER_START_MS = 5000;
 
 export interface ApprovalResult {
@@ -41,14 +41,13 @@ export interface ApprovalResult {
   readonly decision?: Decision;
 }
 
-/** A permission prompt that waits for a decision. */
 export interface PendingApproval {
   readonly request: AepEvent;
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
   /**
-   * Call this when the connection of the hook command has ended. Unless it reconnects, the person
-   * has answered in the terminal, or the agent asks there now.
+   * Call this when the hook command disconnects. Unless it reconnects, the user has either answered
+   * in the terminal or is now being asked there.
    */
   readonly abandon: () => void;
 }
@@ -56,9 +55,9 @@ export interface PendingApproval {
 /** A hook call that is willing to wait for the answer to its request. */
 export interface HeldCall {
   readonly request: AepEvent;
-  /** Digest of its input. Undefined after a restart, until the call is back. */
+  /** A digest of the call's input. After a restart, it's undefined until the hook reconnects. */
   readonly input?: string | undefined;
-  /** Whether it asks what the stored request does. Only the first call has to. */
+  /** Whether the call matches the stored request. Later calls are compared by `input`. */
   readonly fits?: boolean;
   readonly preview?: HeldPreview | undefined;
 }
@@ -73,16 +72,16 @@ interface Hold extends HeldCall {
 
 export interface HoldsDeps {
   readonly history: RequestHistory;
-  /** Identity of this collector. */
+  /** This collector's id. */
   readonly instance: string;
   readonly log: Log;
 }
 
-/** The permission prompts of one session that can be answered from elsewhere. */
+/** A session's permission prompts that are waiting for a remote decision. */
 export class Holds implements SessionPart {
   readonly #session: LiveSession;
   readonly #deps: HoldsDeps;
-  /** By the id of the request. */
+  /** By request id. */
   readonly #holds = new Map<string, Hold>();
 
   constructor(session: LiveSession, deps: HoldsDeps) {
@@ -94,11 +93,11 @@ export class Holds implements SessionPart {
     return this.#holds.size > 0;
   }
 
-  /** Lets a call wait until `deadline`. Returns undefined if the request isn't its own. */
+  /** Holds a call until `deadline`. Returns undefined if the request belongs to another call. */
   wait(call: HeldCall, deadline: number): PendingApproval | undefined {
     const { request, input } = call;
-    // Every reader knows the idempotency key of a call. So while a hook command reconnects, an
-    // agent could send a harmless input with that key, and the answer would reach the real call.
+    // Anyone who can read Events knows a call's idempotency key. While a hook is reconnecting, an
+    // agent could reuse that key for a harmless input, and get the real call approved.
     const firstInput = this.#holds.get(request.id)?.input;
     if (firstInput === undefined ? !call.fits : input !== firstInput) return undefined;
 
@@ -115,13 +114,13 @@ export class Holds implements SessionPart {
     return hold?.state === 'detached' ? undefined : hold?.preview;
   }
 
-  /** An answer that arrives while its hook command is reconnecting waits for that. */
+  /** Delays a decision that arrives while its hook command is reconnecting. */
   awaitReconnect({ subject = '' }: AepEvent): Promise<unknown> | undefined {
     const hold = this.#holds.get(subject);
     return hold?.state === 'detached' ? hold.result.promise : undefined;
   }
 
-  /** Tells the hook command once the ack is stored. The agent confirms later. */
+  /** Passes the decision to the hook command once the ack is stored. The agent confirms later. */
   decide(received: ReceivedCommand): CommandVerdict | undefined {
     const { command, sender, adapter } = received;
     const hold = this.#holds.get(command.subject ?? '');
@@ -146,19 +145,19 @@ export class Holds implements SessionPart {
     };
   }
 
-  /** If a later call has closed a request, the agent has continued. */
+  /** If a later call closes a request, the agent has moved on without us. */
   onEvent({ type, subject = '' }: AepEvent): void {
     if (type !== 'attention.resolved' && type !== 'attention.timeout') return;
     const hold = this.#holds.get(subject);
     if (hold !== undefined && hold.state !== 'decided') this.#remove(hold, { outcome: 'released' });
   }
 
-  /** Gives the hook commands of the previous collector some time to reconnect. */
+  /** Gives the hook commands that were waiting before a restart some time to reconnect. */
   async recover(): Promise<void> {
     const { history, instance } = this.#deps;
     await this.#session.store(async (adapter) => {
       for await (const request of readOpenRequests(history, adapter, this.#session.name.session)) {
-        // Without data, nothing says where a request has waited.
+        // Without data, there's no telling which collector held the request.
         const mayBeOurs = request.data === undefined || request.data.held_by === instance;
         if (!mayBeOurs || this.#holds.has(request.id)) continue;
         this.#hold({ request }, 'detached', Date.now() + RECONNECT_AFTER_START_MS, closeLeftOver);
@@ -167,14 +166,14 @@ export class Holds implements SessionPart {
     });
   }
 
-  /** Requests stay open for the next collector. Those of a dropped session go to the terminal. */
+  /** Leaves requests open for the next collector, or to the terminal if the session is dropped. */
   async close(reason: CloseReason): Promise<void> {
     const holds = [...this.#holds.values()];
     if (reason === 'stopping') for (const hold of holds) this.#remove(hold, { outcome: STOPPING });
     else await Promise.all(holds.map((hold) => this.#giveUp(hold, askInTerminal)));
   }
 
-  /** Replaces any earlier hold: a command can reconnect before we notice that it was gone. */
+  /** Replaces any earlier hold, since a hook can reconnect before we notice that it was gone. */
   #hold(call: HeldCall, state: Hold['state'], deadline: number, close: CloseRequest): Hold {
     const previous = this.#holds.get(call.request.id);
     if (previous !== undefined) this.#remove(previous, { outcome: 'released' });
@@ -205,7 +204,7 @@ export class Holds implements SessionPart {
     if (hold.state === 'decided') return;
     const { agent, session } = this.#session.name;
     hold.state = 'detached';
-    // The agent continues first: it must not wait for the disk.
+    // Release the agent first, so that it doesn't wait for the disk.
     hold.result.resolve({ outcome: 'expired' });
     try {
       await this.#session.store((adapter) => {
@@ -221,9 +220,9 @@ export class Holds implements SessionPart {
   }
 
   /**
-   * A request without `expires_at` is shown in the terminal as well. The agent ends the hook
-   * command when the person answers there. So if the only dialog is still there, something else has
-   * ended it. An agent also ends the command when it exits, before it reports that.
+   * A request without `expires_at` is also shown in the terminal, and the agent kills the hook when
+   * the user answers there. A lost hook therefore implies an answer, unless the only dialog is
+   * still open or the agent is exiting, which kills hooks before the exit is reported.
    */
   readonly #closeAbandoned: CloseRequest = (adapter, request) => {
     const { name, tracker } = this.#session;
@@ -237,13 +236,13 @@ export class Holds implements SessionPart {
   };
 }
 
-/** Returns false only if the agent certainly takes no answer to a request. */
+/** Returns false only if the agent has definitely stopped waiting for a decision. */
 export function mayStillWait(request: AepEvent, observation: Observation): boolean {
   const asked = { askedAt: timeMs(request.time), isHeldBack: isHeldBack(request) };
   return findRequestEnd(observation, asked) === undefined;
 }
 
-/** Returns whether the agent may show its own dialog only after the hook has ended. */
+/** Returns whether the agent may be holding back its own dialog until the hook exits. */
 function isHeldBack({ data }: AepEvent): boolean {
   return data === undefined || data.expires_at !== undefined;
 }
@@ -253,7 +252,7 @@ const closeLeftOver: CloseRequest = (adapter, request) => {
   return (readExpiry(request) <= Date.now() ? expire : askInTerminal)(adapter, request);
 };
 
-/** Returns when a request expires, in milliseconds since 1970; `Infinity` if it does not. */
+/** Returns when a request expires in milliseconds since 1970, or `Infinity` for never. */
 function readExpiry({ data }: AepEvent): number {
   return Date.parse(ownString(data, 'expires_at') ?? '') || Infinity;
 }

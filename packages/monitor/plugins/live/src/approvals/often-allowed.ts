@@ -1,16 +1,15 @@
-// Counts the permission prompts that a person has answered in the same way again and again.
+// Finds the permission prompts that the user keeps allowing.
 import { OWNER } from '@aepkit/access';
 import { isInFolder, withTilde } from '@aepkit/config/folders';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 import { ALWAYS_ALLOW, isAllowing } from '@aepkit/preview';
 
-/** Only this many of the latest answers are counted. */
+/** Only the most recent requests are counted. */
 const MAX_REQUESTS = 2000;
 const MIN_TIMES = 3;
 
 type Request = StoredRow<'requests'>;
 
-/** Which permission prompts count. */
 export interface Selection {
   /** In milliseconds since 1970. */
   readonly since?: number | undefined;
@@ -18,18 +17,18 @@ export interface Selection {
   readonly folder?: readonly string[] | undefined;
 }
 
-/** The permission prompts of one agent with the same tool and text. */
+/** A group of permission prompts with the same agent, tool and text. */
 export interface RepeatedApproval {
   readonly agent: string;
   readonly tool: string;
   readonly text: string;
   readonly times: number;
   readonly waitedMs: number;
-  /** Whether the latest answer gave the agent a rule. */
+  /** Whether the latest decision was "Always allow". */
   readonly hasRule: boolean;
 }
 
-/** Returns what was allowed at least three times and never denied, the longest wait first. */
+/** Returns what was allowed at least three times and never denied, longest total wait first. */
 export async function findRepeatedApprovals(
   history: HistoryReader,
   selection: Selection,
@@ -89,7 +88,7 @@ async function findAgents(
   return agents;
 }
 
-/** An agent does not say how a person has answered in its terminal. The call shows it. */
+/** Agents don't report decisions made in the terminal, so infer them from the call's outcome. */
 async function findDecision(
   history: HistoryReader,
   { sessionId, answer, outcome, call }: Request,

@@ -1,5 +1,5 @@
-// Adds what only the files can say: the line at which an edit starts, what a write replaces, and
-// whether a file is in the session's project.
+// Enriches a preview from the disk: the line where an edit starts, the content that a write
+// replaces, and whether a file is inside the session's project.
 import { constants, lstat, open, realpath } from 'node:fs/promises';
 import { isAbsolute, normalize, sep } from 'node:path';
 
@@ -10,17 +10,16 @@ import { systemTimers, within } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 const MAX_FILE_BYTES = 2_097_152;
-/** A longer file is replaced without a diff. */
+/** Overwriting a larger file is shown without a diff. */
 const MAX_REPLACED_BYTES = 262_144;
 /** Only the first blocks of a preview are looked up. */
 const MAX_LOOKUPS = 20;
-/** A disk that hangs must not keep a card empty. */
+/** A hung disk must not leave the request card empty. */
 const MAX_WAIT_MS = 1000;
 
 /**
- * Returns a preview with line numbers, with `create` or `replace` for `write`, and with relative
- * paths inside the worktree. Never rejects.
- *
+ * Adds line numbers, turns each `write` into `create` or `replace`, and makes paths inside the
+ * worktree relative. Never rejects.
  * @param folder where the session was started
  */
 export async function withFileInfo(preview: Preview, folder = ''): Promise<Preview> {
@@ -40,7 +39,7 @@ async function describeFiles(blocks: readonly Block[], folder: string): Promise<
   return await Promise.all(lookups);
 }
 
-/** A path that takes a detour stays as it is, and so does one that would look like `~/.ssh`. */
+/** Leaves a path absolute if it isn't normalized, or would end up looking like `~/.ssh`. */
 function toRelative(path: string, worktree: string): string {
   const rest = path.slice(worktree.length + sep.length);
   const isInside = path.startsWith(worktree + sep) && normalize(path) === path;
@@ -69,7 +68,7 @@ async function readReplaced(path: string, worktree: string | undefined) {
 }
 
 async function readContent(path: string, maxBytes: number): Promise<string | undefined> {
-  // The agent chooses the path. Opening a device can have an effect, and opening a pipe would wait.
+  // The agent chooses the path. Opening a device can have side effects, and a pipe would block.
   const stats = await lstat(path);
   if (!stats.isFile() || stats.size > maxBytes) return undefined;
   await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -77,7 +76,7 @@ async function readContent(path: string, maxBytes: number): Promise<string | und
   return buffer.toString('utf8', 0, bytesRead);
 }
 
-/** Returns the line at which a text starts, if the file has it exactly once. */
+/** Returns the line where `text` starts, provided that it occurs exactly once. */
 async function findLine(path: string, text: string): Promise<number | undefined> {
   const content = (await readContent(path, MAX_FILE_BYTES)) ?? '';
   const start = content.indexOf(text);

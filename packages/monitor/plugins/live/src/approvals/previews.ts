@@ -1,4 +1,4 @@
-// A waiting request stays in memory unredacted, so that people see what they allow.
+// A pending request stays in memory unredacted, so that users can see what they're allowing.
 import { mayAccessSender, OWNER } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
@@ -9,13 +9,11 @@ import { withFileInfo } from './preview-files.js';
 
 export interface HeldPreview {
   readonly preview: Preview;
-  /** Sender of the request. */
   readonly sender: string;
   /** Where the session was started, if it runs on this machine. */
   readonly folder?: string | undefined;
 }
 
-/** Somewhere that requests wait. */
 export interface PreviewSource {
   findPreview(session: string, request: string): HeldPreview | undefined;
 }
@@ -29,7 +27,7 @@ export function previewRoute(api: AddRoute, sources: readonly PreviewSource[]): 
       if (held === undefined || !mayPreview(caller) || !mayAccessSender(caller, held.sender)) {
         return { preview: null };
       }
-      // The paths of other senders are not those of this machine, and must not probe its files.
+      // Other senders' paths aren't local, and must not be used to probe this machine's files.
       const { preview, sender, folder } = held;
       return { preview: sender === OWNER ? await withFileInfo(preview, folder) : preview };
     },

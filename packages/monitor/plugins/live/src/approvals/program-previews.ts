@@ -1,5 +1,5 @@
-// A local program sends the real text of a redacted request beside its Event. The preview lasts as
-// long as that request stays open, and only that long does the program accept Allow.
+// A local program posts the real text of a redacted request separately from its Event. The preview
+// is kept while that HTTP request stays open, and the program only accepts Allow during that time.
 import { addAbortListener } from 'node:events';
 
 import { emitsAs, LOCAL_PROGRAMS } from '@aepkit/access';
@@ -31,7 +31,7 @@ interface Held {
   readonly release: () => void;
 }
 
-/** Takes the previews of local programs. `close` drops them all. */
+/** Adds the route that receives previews from local programs. `close` drops them all. */
 export function takeProgramPreviews(
   host: Pick<Host, 'route' | 'hub'>,
   history: Pick<History, 'event' | 'findSender'>,
@@ -71,7 +71,7 @@ export function takeProgramPreviews(
       throw new RouteError(404, 'unknown-request', 'no local program has made this request');
     }
     const real = await bodies.take(c, caller, (bytes) => {
-      // Any agent can read the agent key, and would send a harmless text for another's request.
+      // Any agent can read the agent key, and could post harmless text for someone else's request.
       const isGenuine = digestPreview(bytes) === own(request.data, PREVIEW_DIGEST);
       return isGenuine
         ? own(
@@ -113,7 +113,7 @@ export function takeProgramPreviews(
   };
 }
 
-/** The id is not enough: any sender can use it in a session of its own. */
+/** The id alone isn't unique, because any sender can reuse it in a session of its own. */
 function requestKey({ session = '', id }: Pick<AepEvent, 'session' | 'id'>): string {
   return JSON.stringify([session, id]);
 }

@@ -21,7 +21,7 @@ export const rulesPlugin = definePlugin({
     api(
       ROUTES['GET /api/allowed'],
       async (selection, caller) => {
-        // Even the counts would say something about commands and folders.
+        // Even the counts would reveal something about commands and folders.
         const maySee = mayReadContent(caller) && mayAccessSender(caller, OWNER);
         const approvals = maySee ? await findRepeatedApprovals(history, selection) : [];
         const rows: OftenAllowed[] = [];
@@ -46,7 +46,7 @@ export const rulesPlugin = definePlugin({
   },
 });
 
-/** Returns whether the agent has a rule for it by now. */
+/** Returns whether the agent already has a rule for this command. */
 async function isSettled({ agent, text, hasRule }: RepeatedApproval): Promise<boolean> {
   const rules = AGENTS.has(agent) ? await findAllowRules(agent) : [];
   return hasRule || rules.some(({ command }) => command === text);

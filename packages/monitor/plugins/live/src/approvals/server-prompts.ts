@@ -28,9 +28,9 @@ import type { Reconciler } from '../session/reconciler.js';
 import { askInTerminal, closeAsAnsweredInTerminal, type CloseRequest } from './approval-events.js';
 import type { Approvals } from './approvals.js';
 
-/** The server sends a prompt and the status that goes with it within this many milliseconds. */
+/** The server sends a prompt and the matching status within this time of each other. */
 const SETTLE_MS = 1000;
-/** A hook call that is older than this, in milliseconds, has been decided without a person. */
+/** A hint that gets this old was decided without asking the user. */
 const MAX_HINT_MS = 15_000;
 const MAX_HINTS = 20;
 const ULID_TIME_DIGITS = 10;
@@ -53,8 +53,8 @@ export interface Hint {
 }
 
 /**
- * Returns the record of a hook call that was taken over. It asks nothing, but must be stored: a
- * hook command that timed out sends the call again, and only its idempotency key tells.
+ * Strips the request from a hook call that was taken over. The call must still be stored, so that
+ * its idempotency key is recognized if the hook command times out and retries.
  */
 export function withoutRequest({ preview: _preview, ...record }: HookRecord): HookRecord {
   const type = `x.${record.agent}.session.permission_request`;
@@ -68,7 +68,7 @@ interface Shown {
   readonly abandon?: (() => void) | undefined;
 }
 
-/** The permission prompts of one session, as the agent's server shows them. */
+/** A session's permission prompts, as reported by the agent's server. */
 export class ServerPrompts implements SessionPart {
   readonly #session: LiveSession;
   readonly #deps: ServerPromptsDeps;
@@ -96,15 +96,15 @@ export class ServerPrompts implements SessionPart {
   }
 
   /**
-   * Returns true if a hook call must neither open a request nor wait: the server will tell whether
-   * a person is asked, or the agent's own review decides. Never rejects.
+   * Returns true if a hook call should neither open a request nor wait, either because the server
+   * will say whether the user is asked, or because the agent's own reviewer decides. Never rejects.
    */
   async takeOver(hint: Hint): Promise<boolean> {
     const { steering, adapter } = this.#agent ?? {};
     if (steering?.server?.prompts === undefined) return false;
     if (!Object.hasOwn(adapter?.requestHooks ?? {}, hint.hook)) return false;
 
-    // A person who has chosen to hold prompts can still answer those that the server doesn't take.
+    // With `--hold`, the hook can still answer the kinds of prompt that the server can't.
     const staysWithHook = hint.payload === undefined || (hint.isHeld && !this.#canAnswer(hint));
     if (!staysWithHook && (await this.#watch())) {
       this.#hints = [...this.#hints, { ...hint, time: Date.now() }].slice(-MAX_HINTS);
@@ -115,7 +115,7 @@ export class ServerPrompts implements SessionPart {
     return this.#session.observe().isReviewed === true;
   }
 
-  /** The server sends its open prompts again, as a hook command that reconnects does. */
+  /** Reconnects to the server, which then resends its open prompts. */
   async recover(): Promise<void> {
     if (this.#agent?.steering?.server?.prompts === undefined) return;
     await this.#session.store((adapter) => {
@@ -174,7 +174,7 @@ export class ServerPrompts implements SessionPart {
       else if (request !== undefined) this.#inTerminal.push(request);
       this.#settleLater();
     }
-    // Those hook calls were about these prompts, or have been decided without a person.
+    // These hints either announced the listed prompts, or were decided without the user.
     if (prompts.length > 0) this.#hints = this.#hints.filter((hint) => !this.#canAnswer(hint));
     for (const prompt of prompts) {
       if (!this.#shown.has(prompt.id)) this.#shown.set(prompt.id, await this.#show(prompt));
@@ -183,7 +183,7 @@ export class ServerPrompts implements SessionPart {
 
   async #show({ id, time, payload, answer }: ServerPrompt): Promise<Shown> {
     const { approvals } = this.#deps;
-    // The next collector derives the same key, and so finds the request again.
+    // The key is deterministic, so that a restarted collector finds the same request.
     const idempotencyKey =
       createIdFactory()(time).slice(0, ULID_TIME_DIGITS) +
       deriveIdempotencyKey(id).slice(ULID_TIME_DIGITS);
@@ -205,7 +205,7 @@ export class ServerPrompts implements SessionPart {
     });
   }
 
-  /** Follows the prompts that the server waits on, but doesn't show. Their hook calls do. */
+  /** Handles the prompts that the server waits on but doesn't list. */
   async #settle(): Promise<void> {
     if (!this.#isWaiting) {
       await this.#closeAll(this.#inTerminal.splice(0), closeAsAnsweredInTerminal);
@@ -223,7 +223,7 @@ export class ServerPrompts implements SessionPart {
     }
   }
 
-  /** Without the server, the hooks count again, and only the terminal can answer. */
+  /** Without the server, hints become requests, and only the terminal can answer. */
   async #giveUp(error: unknown): Promise<void> {
     if (this.#session.isClosed) return;
     this.#deps.ignored.add({

@@ -7,7 +7,7 @@ const MAX_NAME_CHARS = 80;
 /** Tells the owner, on the page and in `aep doctor`, what the cost limits can't count. */
 export class BlindSpots {
   readonly #notices: Notices;
-  /** Remedies by what is missed. Each is announced once, so a dismissed notice stays away. */
+  /** Maps each gap to its remedy. It's announced once, so a dismissed notice stays dismissed. */
   readonly #spots = new Map<string, string>();
 
   constructor(notices: Notices) {

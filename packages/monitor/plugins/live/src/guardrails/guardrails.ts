@@ -18,13 +18,13 @@ import type { BlindSpots } from './blind-spots.js';
 import { checkCost, findLoop, type OpenTurn, type Spending, sumSince, sumTurn } from './rules.js';
 import { type GuardrailValues, isOn } from './settings.js';
 
-/** Time for an answer, in milliseconds: 10 minutes. After it, the turn is stopped. */
+/** If no one answers within this time, the turn is stopped. */
 const ANSWER_MS = 600_000;
 /** A turn with this many calls and no tokens isn't just late in reporting them. */
 const CALLS_WITHOUT_TOKENS = 10;
 /**
- * Types of the Events after which a rule can apply. Vendor types come from transcripts. A status
- * can end a pause, during which nothing was checked.
+ * The Event types that can trip a rule. The vendor types come from transcripts, and a status can
+ * mark the end of a pause, during which nothing was checked.
  */
 const TRIGGERS = new Set([
   'run.started',
@@ -35,10 +35,10 @@ const TRIGGERS = new Set([
   'tool.status',
 ]);
 
-/** Failures and cost that a person has accepted for a turn. */
+/** The failures and cost that the user has already accepted for a turn. */
 interface Allowance {
   readonly run: string;
-  /** Failures up to the call with this number are known to them. */
+  /** Only failures after this call number count. */
   afterCall: number;
   usd: number;
 }
@@ -49,11 +49,11 @@ interface Violation {
   readonly onContinue: () => void;
 }
 
-/** What the guardrails of all sessions share. */
+/** Shared by the guardrails of all sessions. */
 export interface GuardrailsContext {
-  /** The settings in force. */
+  /** Replaced on reload. */
   values: GuardrailValues;
-  /** Cost that a person has accepted for the day that began at `since`. */
+  /** The cost that the user has accepted for the day that began at `since`. */
   day: { readonly since: number; usd: number };
   readonly history: Pick<HistoryReader, 'sessions' | 'rows' | 'usage'>;
   readonly pauses: Pauses;
@@ -62,7 +62,7 @@ export interface GuardrailsContext {
   readonly log: Log;
 }
 
-/** Checks the rules for one session, and asks if one applies. A restart forgets the answers. */
+/** Pauses a session when it trips a rule. Decisions don't survive a restart. */
 export class Guardrails implements SessionPart {
   readonly #session: LiveSession;
   readonly #context: GuardrailsContext;
@@ -97,7 +97,7 @@ export class Guardrails implements SessionPart {
     if (hasCostLimit(values) && !running.allowsNumbers) {
       blindSpots.addAgentWithoutNumbers(name.agent);
     }
-    // Without numbers, a request would have no payload, and nobody could answer it.
+    // At capture level `none`, the request would have no payload and couldn't be answered.
     if (!running.allowsNumbers || !pauses.canAsk(name)) return;
     const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
     const summary = summaries.find(({ agent }) => agent === name.agent);
@@ -111,7 +111,7 @@ export class Guardrails implements SessionPart {
       findCommandDigest: (id: string) => running.findCommandDigest(id),
     };
     const violation = await this.#findViolation(open, turn.run);
-    // Another pause may have begun meanwhile. The rules are checked again when that ends.
+    // Another pause may have begun in the meantime. The rules are rechecked when it ends.
     if (violation === undefined || !pauses.canAsk(name)) return;
     pauses.ask(name, turn.run, toPauseRequest(violation.reason, violation.onContinue));
   }

@@ -14,9 +14,9 @@ import { guardrailSettings } from './settings.js';
 import { SharedFolderGuard } from './shared-folder.js';
 
 /**
- * Pauses an agent and asks whether to continue if the same call keeps failing, if a turn or the day
- * passes a cost, or if a Git command would take another session's work. It does nothing until one
- * of its settings is set.
+ * Pauses an agent and asks whether to continue if the same call keeps failing, if a turn or a day
+ * exceeds its cost limit, or if a Git command endangers another session's work. All of these are
+ * opt-in.
  */
 export const guardrailsPlugin = definePlugin({
   name: 'guardrails',

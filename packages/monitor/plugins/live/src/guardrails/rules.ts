@@ -1,34 +1,33 @@
-// The reasons to pause an agent. They need names, numbers and digests, but no stored text.
+// The rules that pause an agent. They only need names, numbers and digests, not stored text.
 import { OWNER } from '@aepkit/access';
 import type { GuardrailReason, Turn } from '@aepkit/activity';
 import type { HistoryReader, StoredRow, TurnUsage } from '@aepkit/history';
 import { type EstimateCost, findCost } from '@aepkit/plugin-core';
 
-/** Number of the latest calls of a turn in which failures are counted. */
+/** Failures are only counted among a turn's most recent calls. */
 const RECENT_CALLS = 500;
 
 type Call = StoredRow<'calls'>;
 
-/** An open turn. */
 export interface OpenTurn {
   readonly sessionId: number;
   readonly turn: Turn;
-  /** Returns the digest of the command of a call, without its description. */
+  /** Returns a digest of a call's command line, ignoring its description. */
   readonly findCommandDigest: (callId: string) => string | undefined;
 }
 
 /** A call that keeps failing. */
 export interface Loop {
   readonly tool: string;
-  /** Failures since it last passed. */
+  /** Failures since its last success. */
   readonly times: number;
-  /** Those of them that came after the call `afterCall`. */
+  /** How many of them came after `afterCall`. */
   readonly newTimes: number;
-  /** Number of the latest of these calls. */
+  /** The call number of the latest failure. */
   readonly lastCall: number;
 }
 
-/** Returns the call of a turn with the most new failures in a row. Others may come between them. */
+/** Returns the call with the most new failures since it last succeeded in this turn. */
 export async function findLoop(
   history: Pick<HistoryReader, 'rows'>,
   { sessionId, turn, findCommandDigest }: OpenTurn,
@@ -53,16 +52,16 @@ export async function findLoop(
   return [...loops.values()].sort((a, b) => b.newTimes - a.newTimes)[0];
 }
 
-/** An input with a secret has no digest. Its stored text has to do, if there is one. */
+/** An input that contains a secret has no digest, so fall back to its stored text. */
 function identify(call: Call, findCommandDigest: OpenTurn['findCommandDigest']) {
   const input = findCommandDigest(call.callId ?? '') ?? call.inputDigest ?? call.text;
   return input === null ? undefined : `${call.tool} ${input}`;
 }
 
-/** What some usage has cost, and what is missing from that. */
+/** A running total of cost, along with the models that couldn't be priced. */
 export class Spending {
   usd = 0;
-  /** The part of `usd` for new models, which are priced like a relative. */
+  /** The share of `usd` that comes from new models, which are priced like a related one. */
   guessedUsd = 0;
   isReported = false;
   readonly unpricedModels = new Set<string | null>();
@@ -77,7 +76,6 @@ export class Spending {
   }
 }
 
-/** Adds up the cost of a turn. */
 export async function sumTurn(
   history: Pick<HistoryReader, 'usage'>,
   { sessionId, turn }: OpenTurn,
@@ -90,7 +88,7 @@ export async function sumTurn(
   return spending;
 }
 
-/** Adds up the cost of all agents of the owner since a time. */
+/** Adds up the cost of all the owner's agents. */
 export async function sumSince(
   history: Pick<HistoryReader, 'usage'>,
   since: number,
@@ -109,8 +107,8 @@ function soon(): number {
 }
 
 /**
- * Returns the reason if a cost has reached its limit, or what a person has allowed since.
- * "Continue" allows up to the next multiple of the limit.
+ * Returns a reason to pause if the cost has reached the limit, or the higher amount that the user
+ * has since allowed. "Continue" raises that amount to the next multiple of the limit.
  */
 export function checkCost(
   rule: 'turn-cost' | 'day-cost',

@@ -3,7 +3,6 @@ import type { PluginValues } from '@aepkit/plugin';
 
 const RULE = { default: 0, max: 1_000_000, live: true, editable: true } as const;
 
-/** Settings of the plugin. */
 export const guardrailSettings = {
   'guardrail-failures': integer({
     ...RULE,
@@ -28,10 +27,8 @@ export const guardrailSettings = {
   }),
 };
 
-/** Values of {@link guardrailSettings}. */
 export type GuardrailValues = PluginValues<typeof guardrailSettings>;
 
-/** Returns whether a limit for failures or cost is set. */
 export function isOn(values: GuardrailValues): boolean {
   return (
     values['guardrail-failures'] + values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0

@@ -1,7 +1,7 @@
-// Holds a Git command that could take another live session's work.
+// Holds a Git command that could discard or commit another live session's work.
 //
-// It goes by the rules of "Possible conflict", but on hook calls, so it needs no stored text. Git's
-// index, objects and ignore patterns are never read: an agent could craft them to crash us.
+// It applies the rules behind "Possible conflict" to hook calls, so it needs no stored text. Git's
+// index, objects and ignore patterns are never read, since an agent could craft them to crash us.
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
@@ -29,7 +29,7 @@ import { type GuardrailsContext, toPauseRequest } from './guardrails.js';
 
 const MAX_FILES = 1000;
 const MAX_LISTED_FILES = 12;
-/** A disk that hangs must not hang the agent. Hooks wait a little longer than each of these. */
+/** A hung disk must not hang the agent. Hooks wait slightly longer than these timeouts. */
 const CHECK_MS = 15_000;
 const SETTLE_MS = 2000;
 const THREATS = ['discard', 'stash', 'stage', 'commit'] as const;
@@ -38,7 +38,7 @@ const THREATS = ['discard', 'stash', 'stage', 'commit'] as const;
 interface Edit {
   readonly path: string;
   state: FileState;
-  /** Its path without links, and the checkout around it. Looked up when first needed. */
+  /** The file's real path and enclosing worktree, resolved lazily. */
   place?: { readonly file: string; readonly worktree: string };
 }
 
@@ -49,7 +49,7 @@ interface OpenFile {
   readonly edit: Edit;
 }
 
-/** The files that a command could take. */
+/** The files that a command puts at risk. */
 interface Threat {
   readonly effect: (typeof THREATS)[number];
   readonly files: readonly OpenFile[];
@@ -62,7 +62,7 @@ export class SharedFolderGuard implements SessionPart {
   readonly #listGuards: () => readonly SharedFolderGuard[];
   /** By absolute path. */
   readonly #edits = new BoundedMap<Edit>(MAX_FILES);
-  /** Edits that a person has let a turn stage, so that its commit doesn't ask again. */
+  /** Maps edits to the run that was allowed to stage them, so its commit doesn't ask again. */
   readonly #staged = new WeakMap<Edit, string>();
 
   constructor(
@@ -77,7 +77,7 @@ export class SharedFolderGuard implements SessionPart {
 
   async onFileWork({ edits, command }: FileWork, folder: string | undefined): Promise<void> {
     if (folder === undefined || !isAbsolute(folder)) return;
-    // Edits are noted while it's off too, so that turning it on protects work in progress.
+    // Track edits even while the guardrail is off, so that enabling it protects work in progress.
     for (const edit of edits) {
       const path = resolve(folder, edit.path);
       this.#edits.set(path, {
@@ -97,7 +97,7 @@ export class SharedFolderGuard implements SessionPart {
     await within(backgroundTimers, end === undefined ? CHECK_MS : SETTLE_MS, done);
   }
 
-  /** A commit counts for every session, whichever has made it. */
+  /** A commit settles every session's files, no matter which session made it. */
   async #settle(actions: readonly GitAction[]): Promise<void> {
     for (const action of actions) {
       for (const { edit } of await this.#findCovered(action, [this, ...this.#findOthers()])) {
@@ -113,17 +113,17 @@ export class SharedFolderGuard implements SessionPart {
   async #check(actions: readonly GitAction[], input: JsonValue): Promise<void> {
     const { name, running } = this.#session;
     const deadline = Date.now() + CHECK_MS;
-    // Without numbers, a request would have no payload, and nobody could answer it.
+    // At capture level `none`, the request would have no payload and couldn't be answered.
     if (actions.length === 0 || running?.allowsNumbers !== true) return;
     const run = await this.#findOpenRun();
     if (run === undefined) return;
 
     const request = await this.#createRequest(await this.#findThreats(actions, run), input, run);
-    // After the deadline the command has run, and the request would hold an innocent one.
+    // Past the deadline the command has already run, and the pause would hold an unrelated call.
     if (request && Date.now() < deadline) this.#context.pauses.ask(name, run, request);
   }
 
-  /** The reason is about the worst effect and its first session. The preview has all files. */
+  /** The reason names the worst effect and its first victim. The preview lists all files. */
   async #createRequest(threats: readonly Threat[], input: JsonValue, run: string) {
     const { effect, files = [] } =
       threats.find((each) => each.effect === 'discard') ?? threats[0] ?? {};
@@ -145,7 +145,7 @@ export class SharedFolderGuard implements SessionPart {
 
   async #findThreats(actions: readonly GitAction[], run: string): Promise<Threat[]> {
     const threats: Threat[] = [];
-    // After a handoff, the earlier session's work is this one's.
+    // After a handoff, the previous session's work belongs to this one.
     const continues = (await this.#readSummary())?.activity?.continues;
     const others = this.#findOthers().filter((other) => other.#session.name.session !== continues);
     for (const action of actions) {
@@ -165,7 +165,7 @@ export class SharedFolderGuard implements SessionPart {
 
   async #findCovered(action: GitAction, owners: readonly SharedFolderGuard[]): Promise<OpenFile[]> {
     const { worktree, gitDir, exists } = await findProject(expandPath(action.folder ?? ''));
-    // The line itself may create that folder, as a clone or a worktree.
+    // The command line itself may be about to create that folder, as a clone or a worktree.
     if (gitDir === undefined || !exists) return [];
     const paths = await Promise.all(action.paths.map((path) => followExisting(expandPath(path))));
 
@@ -182,7 +182,7 @@ export class SharedFolderGuard implements SessionPart {
     return files;
   }
 
-  /** If the history has paths, it also knows the edits from before this collector started. */
+  /** Adds the edits from before this collector started, if the history stores paths. */
   async #addStoredEdits(): Promise<void> {
     const activity = (await this.#readSummary())?.activity;
     if (activity === undefined) return;
@@ -209,7 +209,7 @@ export class SharedFolderGuard implements SessionPart {
     return findTitle(summary.activity, summary.sessionId, summary.marks.name);
   }
 
-  /** Returns the command, and the files of each session whose capture level allows that. */
+  /** Builds the preview: the command, plus each session's files if its capture level allows. */
   async #describe(input: JsonValue, taken: readonly OpenFile[]) {
     const lists = Array.from(
       Map.groupBy(taken, ({ owner }) => owner),

@@ -9,7 +9,7 @@ import { HISTORY } from '@aepkit/storage';
 
 import { hasConversation, writeHandoff } from './text.js';
 
-/** Writes the prompt with which another agent takes over a session. */
+/** Writes the prompt that hands a session off to another agent. */
 export const handoffPlugin = definePlugin({
   name: 'handoff',
   needs: { api: API, history: HISTORY, redaction: REDACTION },
@@ -19,13 +19,13 @@ export const handoffPlugin = definePlugin({
         throw new RouteError(403, 'not-owner', "only this computer's owner can hand off a session");
       }
       const [summary] = await history.sessions({ sessionId });
-      // The prompts of another sender must never become those of the owner.
+      // Another sender's prompts must never be passed off as the owner's.
       if (summary?.sender !== OWNER) {
         throw new RouteError(404, 'unknown-session', 'you have no such session on this machine');
       }
       const recap = await readRecap(history, sessionId, caller);
       const text = writeHandoff(recap, {
-        // Senders choose the names of agents, so only ours may appear outside of a quote.
+        // Senders choose their agent names, so only names that we know may appear unquoted.
         from: (await AGENTS.get(summary.agent)?.())?.hookSettings.title ?? 'another agent',
         searchableId: (await hasHistorySearch(agent)) ? sessionId : undefined,
         hideSecrets: (each) => redaction.hideSecrets(each, summary),

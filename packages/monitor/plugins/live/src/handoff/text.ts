@@ -4,12 +4,12 @@ import { describeTests, type Outcome, visibleText } from '@aepkit/activity';
 import type { Recap } from '@aepkit/plugin-core';
 import { cutText, formatCount } from '@aepkit/utils';
 
-/** Characters for each section. With our own words, they add up to less than 8,000. */
+/** Characters per section. Together with our own text, they add up to less than 8,000. */
 const BUDGETS = { request: 2000, messages: 3200, tasks: 1000, files: 800 };
 const MAX_MESSAGE_CHARS = 1200;
 const MAX_ITEM_CHARS = 160;
 
-/** Whatever a terminal, an editor or a model may take for the end of a line. */
+/** Anything that a terminal, an editor or a model might treat as a line break. */
 const LINE_BREAK = /\r\n|[\v\f\r\u0085\u2028\u2029]/g;
 /** These could carry instructions that the person who approves the handoff can't see. */
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
@@ -17,7 +17,7 @@ const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 const MENTION = /(?<![\w\\])@/g;
 /** They also attach an image whose path ends a pasted line, and ignore backslashes in it. */
 const IMAGE = /\.(?=png|jpe?g|gif|webp|[a-z]{0,3}\\)/gi;
-/** An absolute path, or a line so long that it's wrapped. Any of its parts can be a path. */
+/** An absolute path, or a line long enough to wrap, where any piece could become a path. */
 const MAY_ATTACH = /(?:^|\s)['"]?\/|^.{300}/m;
 /** A longer line would be pasted in pieces, and only the first would start with `>`. */
 const WRAPPED_LINE = /.{1,300}(?: |$)|.{1,300}(?!@)/gu;
@@ -31,7 +31,7 @@ const ENDINGS: Partial<Record<Outcome, string>> = {
 };
 
 interface HandoffOptions {
-  /** The name of the previous agent, for people. */
+  /** The previous agent's display name. */
   readonly from: string;
   /** The session's number, if the next agent can look it up. */
   readonly searchableId: number | undefined;
@@ -45,7 +45,7 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
   const { activity, request, messages } = recap;
   const { from, searchableId, hideSecrets } = options;
   const opening = `You're taking over from ${from}${ENDINGS[activity.outcome ?? 'done'] ?? ''}.`;
-  // Secrets go before any cut, which could leave a part that no rule recognizes.
+  // Redact before truncating, which could leave a fragment of a secret that no rule recognizes.
   const clean: Clean = (text) =>
     escapeAttachments(
       visibleText(
@@ -124,7 +124,7 @@ function quote(text: string, maxChars: number): string {
   return shorten(lines.map((line) => `> ${line}`.trimEnd()).join('\n'), maxChars);
 }
 
-/** The next agent would take a placeholder for the real code, and might write it back. */
+/** The next agent would mistake a placeholder for the real code, and might write it back. */
 function omitRedactedLines(code: string): string {
   return code.replace(/^(> {5})?.*\[REDACTED:.*/gm, '$1… a redacted line: see the file');
 }

@@ -10,29 +10,24 @@ import {
 } from '@aepkit/hook-client/protocol';
 import { makeFolder } from '@aepkit/utils/files';
 
-/**
- * With its prefix, the key then has 43 characters. Hook commands that an earlier version has
- * installed accept no other length.
- */
+/** Makes the key 43 characters long with its prefix, which installed hook commands accept. */
 const HOOK_KEY_BYTES = 28;
 
-/** Proves to hook commands that their collector listens on a port, before they send calls there. */
+/** Proves to a hook command that the server on a port really is its collector. */
 export interface HookProofs {
   /**
-   * Returns the response to the challenge of a hook command. Undefined if the challenge proves no
-   * secret, or if the port in `host` is not one of this collector.
+   * Answers a hook command's challenge. Returns undefined if the challenge matches none of our
+   * secrets, or if the port in `host` isn't ours.
    */
   respond(challenge: string, host: string, connection?: object): string | undefined;
   /**
-   * Returns whether a challenge on this connection has proved the hook key. Only the owner can read
-   * that key, and hook commands send their call on the connection of their challenge.
+   * Returns whether this connection has proved that it knows the hook key, which only the owner can
+   * read. Hook commands send their call on the same connection as their challenge.
    */
   isHook(connection: object): boolean;
   /**
-   * Writes the hook key where the hook commands of this user look for it. Rejects if the file
-   * cannot be written.
-   *
-   * @param folders hook folders without a socket, which get the key in its place
+   * Writes the hook key where this user's hook commands look for it. Rejects if that fails.
+   * @param folders hook folders that have no socket, and get a copy of the key instead
    */
   writeHookKey(address: string, folders?: readonly string[]): Promise<void>;
   /** Removes the files. Never rejects. */
@@ -40,11 +35,9 @@ export interface HookProofs {
 }
 
 /**
- * Creates {@link HookProofs} with a new hook key: the secret by which hook commands recognise this
- * collector while it runs. See `createHookProof` in `@aepkit/hook-client`.
- *
- * @param tokenHashes returns the hashes of the access tokens, for hook commands that cannot read
- *   the hook key
+ * Generates the hook key, a secret that identifies this collector to hook commands for as long as
+ * it runs. The client side is `createHookProof` in `@aepkit/hook-client`.
+ * @param tokenHashes the access tokens' hashes, for hook commands that can't read the hook key
  */
 export function createHookProofs(
   tokenHashes: () => readonly string[],
@@ -73,8 +66,8 @@ export function createHookProofs(
     isHook: (connection) => ofHooks.has(connection),
 
     async writeHookKey(address, folders = []) {
-      // Hook commands connect to exactly this address: another user may listen on the same port of
-      // another address, such as [::1].
+      // Hook commands connect to this exact address, because another user could be listening on the
+      // same port at a different one, such as [::1].
       const url = new URL(localUrl(address));
       ownPort = url.port;
 

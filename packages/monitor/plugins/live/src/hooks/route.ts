@@ -39,18 +39,14 @@ import type { Reconciler } from '../session/reconciler.js';
 import type { Sessions } from '../session/sessions.js';
 import { respondAfterWait, WAIT_HEADER, writeProcessing } from './waits.js';
 
-/**
- * Media type of records, one per line: calls that a hook command has reduced to their capture
- * level.
- */
+/** One record per line: calls that a hook command has already reduced to their capture level. */
 const RECORDS_TYPE = 'application/x-ndjson';
-/** Header with the idempotency key of a new call. Deliveries from a spool do not have it. */
+/** Sent with new calls, but not with deliveries from a spool. */
 const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
-/** Header with the parent process of the hook, if that runs on this machine. */
+/** The hook's parent process, if it runs on this machine. */
 const PARENT_HEADER = 'aep-parent';
 const MAX_REPORTS = 256;
 
-/** Dependencies of {@link hookRoute}. */
 export interface HookRouteDeps {
   readonly limits: BatchLimits;
   readonly agents: readonly Agent[];
@@ -79,14 +75,14 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
   const { maxBodyBytes, maxLines: maxRecords } = limits;
   const bodies = bodyReader({ maxBodyBytes });
   const turns = new FairQueue();
-  /** By idempotency key. A hook that sends its call again waits for the first check. */
+  /** By idempotency key, so that a retried call waits for the original check. */
   const reports = new BoundedMap<Promise<void>>(MAX_REPORTS);
 
-  /** Any user of this machine can send without a key, and must not get what a person types. */
+  /** Any local user can send without a key, and must not receive what the owner types. */
   const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
     caller.authenticated ? approvals.deadline(agent, waitMs, caller) : undefined;
 
-  /** Adds the process of the agent. It is found from the hook, which ends with the response. */
+  /** Finds the agent's process through the hook's, which exits as soon as we respond. */
   const withProcess = async (record: HookRecord, request: HookRequest): Promise<HookRecord> => {
     const parent = request.c.req.header(PARENT_HEADER);
     const { isHook = false } = request.principal;
@@ -94,7 +90,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
     return defined({ ...record, process: await findAgentProcess(parent) });
   };
 
-  /** Returns the response to a new call that waits for no decision. */
+  /** Builds the response to a call that isn't waiting for a decision. */
   const accept = (body: object, place: PausePointId, principal: Principal): Response => {
     const response = json(body, 202);
     const { expectsJson = false } = agents.get(place.agent)?.hookSettings ?? {};
@@ -112,7 +108,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
   const takeOver = async (record: HookRecord, hint: Hint, { isHook }: Principal) =>
     isHook === true && (await sessions.get(record)?.part(serverPrompts).takeOver(hint)) === true;
 
-  /** Comes before the response, so that a guardrail can still hold this very call. */
+  /** Runs before we respond, so that a guardrail can still hold this call. */
   const reportWork = async (record: HookRecord, read: ReadCall, payload: unknown) => {
     const definition = payload === undefined ? undefined : agents.get(record.agent)?.adapter;
     const work = definition ? findFileWork(definition.describe(payload).events) : read.work;
@@ -130,10 +126,10 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
     const payload = isLarge ? undefined : decodeOrReject(() => parsePayload(bytes));
     const adapter = adapters.get((await findCaller(hooksOf, payload)) ?? '');
     if (adapter === undefined) return { events: [] };
-    // Calls that wait on disk are older, so they are stored first.
+    // Spooled calls are older, so store them first.
     await spools.flush();
 
-    // A large call is not parsed yet, so it may be a request.
+    // A large call hasn't been parsed yet, so it might be a request.
     const mayWait = isLarge || adapter.terminalPrompt(payload) !== undefined;
     const waitMs = Number(c.req.header(WAIT_HEADER));
     const deadline = mayWait ? findDeadline(adapter, principal, waitMs) : undefined;
@@ -161,7 +157,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
       deadline === undefined || isTakenOver
         ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
         : await approvals.take(record, deadline, principal);
-    // The paths are read with the rights of the owner, so no other sender may choose them.
+    // These paths are read with the owner's permissions, so no other sender may choose them.
     if (principal.isHook === true) {
       reconciler.setPaths(record, read);
       await reportWork(record, read, payload);
@@ -181,14 +177,14 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
       throw new RouteError(413, 'too-large', `a request has at most ${MAX_JSON_VALUES} values`);
     }
     const records = lines.map(parseLine);
-    // A new call is stored after the older calls that wait on disk.
+    // A new call must not overtake older ones in a spool.
     if (c.req.header(IDEMPOTENCY_KEY_HEADER) !== undefined) await spools.flush();
 
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
       const deadline = findDeadline(adapter, principal, waitMs);
-      // The record already says that its request can be answered in aepkit, so it must not be
-      // stored as an ordinary call.
+      // The record already advertises that aepkit can answer it, so it can't be stored as an
+      // ordinary call.
       if (deadline === undefined) {
         throw new RouteError(
           412,
@@ -213,7 +209,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
   };
 
   const readAndTake = (request: HookRequest, takeBody: TakeBody): ReturnType<TakeBody> => {
-    /** Tells errors of reading from errors of storing. */
+    /** Distinguishes read errors from storage errors. */
     let isBodyRead = false;
     const taken = bodies.take(request.c, request.principal, (bytes) => {
       isBodyRead = true;
@@ -240,7 +236,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
       const request = { c, principal, agent: adapter.agent, type };
       return respondAfterWait(request, sessions);
     }
-    // Browsers let any page send text and forms, but not these two types.
+    // Any web page can post text and forms cross-origin, but not these two types.
     if (type !== RECORDS_TYPE && type !== 'application/json') {
       throw new RouteError(
         415,
@@ -251,8 +247,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
     }
 
     const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
-    // The body counts towards the byte budget while it is stored. So the wait for a decision comes
-    // afterwards.
+    // Wait for the decision afterwards, once the body no longer counts toward the byte budget.
     const taken = await readAndTake({ c, adapter, principal }, takeBody);
     if (taken instanceof Response) return taken;
 
@@ -263,7 +258,7 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
   };
 }
 
-/** An unknown level counts as `none`, so that a mistake never shows more. */
+/** An unknown level counts as `none`, so that a typo never stores more than intended. */
 function readCeiling(c: Context): Capture | undefined {
   const level = c.req.header('aep-capture');
   return level === undefined || isCapture(level) ? level : 'none';
@@ -274,7 +269,7 @@ function readPlace(record: unknown): PausePointId {
   return { agent: read('agent'), session: read('session'), hook: read('hook') };
 }
 
-/** A call whose body broke off does not count: the hook command puts it into its spool. */
+/** An aborted upload doesn't count, because the hook command spools that call. */
 function isUnreadable(error: unknown): error is Error {
   if (error instanceof AdapterError) return true;
   return (
@@ -290,10 +285,7 @@ function decodeOrReject<T>(decode: () => T): T {
   return value;
 }
 
-/**
- * Returns the error for a body that was not read to its end. The connection does not wait for the
- * rest.
- */
+/** Adapts the error for a partly read body, closing the connection rather than draining it. */
 function toBodyError({ status, code, message, headers, members }: RouteError): RouteError {
   const closing = {
     connection: 'close',

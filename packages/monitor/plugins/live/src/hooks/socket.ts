@@ -13,20 +13,15 @@ import { getRequestListener } from '@hono/node-server';
 import { HOOKS } from '../ingest/hook-principal.js';
 import { mapHookError } from '../shared/errors.js';
 
-/**
- * Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher,
- * too, waits about a second for its response.
- */
+/** How long closing waits for requests in flight. The launcher gives up after about as long. */
 const MAX_CLOSE_MS = 1000;
 
 /**
- * Listens on the socket of a hook folder for POST at the paths of `routes`, and for nothing else.
- * An existing socket is replaced: this collector has the lock of the data folder, or the default
- * port for the default folder. So the collector that created that socket is gone.
+ * Serves the POST `routes` on a hook folder's socket. Any existing socket is stale and gets
+ * replaced, because this collector holds the data folder's lock, or the default port.
  *
- * Returns a function that stops taking new calls, and settles when those that have begun have
- * a response. Returns undefined on Windows, and if the socket cannot be opened. Then hook commands
- * use the port, or put their calls into the spool.
+ * Returns a function that closes the socket gracefully. Returns undefined on Windows or if the
+ * socket can't be opened, in which case hook commands fall back to the port or the spool.
  */
 export async function openHookSocket(
   folder: string,
@@ -38,7 +33,7 @@ export async function openHookSocket(
     (error) => mapHookError(error) ?? mapHistoryError(error),
     (error) => log.error({ err: error }, 'a hook call failed'),
   );
-  // Only the owner can enter the folder of the socket, so there is no token or Origin to check.
+  // Only the owner can enter the socket's folder, so there's no token or Origin to check.
   for (const [path, handle] of routes) app.post(path, (c) => handle(c, HOOKS));
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
   const server = createServer((request, response) => void listener(request, response));
@@ -57,8 +52,7 @@ export async function openHookSocket(
     return undefined;
   }
 
-  // A connection that cannot be accepted, for lack of a descriptor for example, must not end the
-  // process.
+  // A failed accept, such as when file descriptors run out, must not crash the process.
   server.on('error', (error) => {
     log.error({ err: error }, 'the socket for hooks failed');
   });

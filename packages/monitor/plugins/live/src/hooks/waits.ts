@@ -1,4 +1,4 @@
-// Requests of a hook command that store nothing, but wait: at a pause point, or for a message.
+// Long polls from hook commands, which wait at a pause point or for a message.
 import type { ServerResponse } from 'node:http';
 
 import type { Principal } from '@aepkit/access';
@@ -10,12 +10,12 @@ import type { Context } from 'hono';
 import { parseTicket } from '../session/pause-points.js';
 import type { Sessions } from '../session/sessions.js';
 
-/** Header of a request whose hook command can wait: for how long, in milliseconds. */
+/** How long the hook command is able to wait, in milliseconds. */
 export const WAIT_HEADER = 'aep-hold';
-/** Maximum size of a ticket or the id of a session, in bytes. */
+/** The body is only a ticket or a session id. */
 const MAX_BODY_BYTES = 4096;
 
-/** A request of the type `TICKET_TYPE` or `LISTEN_TYPE`. */
+/** A request whose media type is `TICKET_TYPE` or `LISTEN_TYPE`. */
 export interface WaitRequest {
   readonly c: Context;
   readonly principal: Principal;
@@ -23,19 +23,20 @@ export interface WaitRequest {
   readonly type: string;
 }
 
-/** Tells a hook command that waiting is worth it (RFC 9110 §15.2). Without that, it ends. */
+/** Sends an interim response (RFC 9110 §15.2), without which the hook command won't wait. */
 export function writeProcessing(c: Context): void {
   (c.env as { readonly outgoing?: ServerResponse }).outgoing?.writeProcessing();
 }
 
 /**
- * Responds with a verdict or a message. Rejects with RouteError `not-proven`, `invalid-payload`.
+ * Waits, and then responds with a verdict or a message.
+ * @throws {@link RouteError} `not-proven` or `invalid-payload`
  */
 export async function respondAfterWait(
   { c, principal, agent, type }: WaitRequest,
   sessions: Pick<Sessions, 'get' | 'open'>,
 ): Promise<Response> {
-  // A message can be a prompt, and a wait can end a pause.
+  // Anyone else could intercept a prompt, or end a pause.
   if (principal.isHook !== true) {
     throw new RouteError(403, 'not-proven', 'only the hook commands of the owner can wait here');
   }

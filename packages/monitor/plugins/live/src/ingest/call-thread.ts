@@ -1,6 +1,5 @@
-// Entry of the thread that reads large calls. An agent waits while the thread starts, so this file
-// imports little. The thread only turns calls into records. The main thread creates the Events and
-// gives them their positions.
+// The worker thread that turns large calls into records. Creating and numbering Events is left to
+// the main thread. An agent is waiting while the worker starts, so keep its imports light.
 import { type AdapterOptions, commonSpec, defineAdapter, parsePayload } from '@aepkit/adapter-kit';
 import { findCaller, loadAgent } from '@aepkit/agents';
 import { captureOptions, type CaptureSettings } from '@aepkit/hook-client/protocol';
@@ -12,7 +11,7 @@ import { findFileWork } from './file-work.js';
 import type { CallTasks, LargeCall, LargeRecord, Secrets } from './large-calls.js';
 import { type ReadCall, readPayload } from './read-payload.js';
 
-// The calls of a session must keep their order.
+// A session's calls must stay in order.
 const inOrder = serial();
 serveTasks<CallTasks>(() => ({ read: (...args) => inOrder(() => readCall(...args)) }));
 

@@ -4,27 +4,27 @@ import type { HookRecord } from '@aepkit/adapter-kit';
 import { runsForeignHooks } from '@aepkit/agents';
 import { BoundedMap } from '@aepkit/utils';
 
-/** Longest time between a call and its copy, in milliseconds. Agents may run hooks in turn. */
+/** The maximum gap between a call and its copy. Agents may run their hooks sequentially. */
 const MAX_APART_MS = 30_000;
-/** Maximum number of different calls that are remembered, and of equal ones. */
+/** Limits both the distinct calls that are remembered and the repeats of each. */
 const MAX_CALLS = 1000;
 
-/** One call of an agent, and the agents through whose settings it has come. */
+/** A call, and the agents whose settings files have delivered it so far. */
 interface SeenCall {
   readonly time: number;
   readonly hooksOf: Set<string>;
 }
 
 /**
- * Finds the copies of a hook call. An agent that reads several settings files runs our hook from
- * each of them, with the same payload. Equal calls from one file are not copies: an agent can run
- * the same command twice. So the second call from one file is matched to the second from another.
+ * Detects copies of a hook call. An agent that reads several settings files runs our hook once for
+ * each, with the same payload. Identical calls from a single file aren't copies, since an agent can
+ * run the same command twice, so the nth call from one file is paired with the nth from another.
  */
 export class DuplicateCalls {
-  /** By the digest of what the calls say. */
+  /** By content digest. */
   readonly #seen = new BoundedMap<readonly SeenCall[]>(MAX_CALLS);
 
-  /** Notes a new call, and returns whether it has come through another file before. */
+  /** Records a call, and returns whether it has already arrived through another settings file. */
   isCopy({ agent, hooksOf = agent, session, hook, run, time, events }: HookRecord): boolean {
     if (!runsForeignHooks(agent)) return false;
     const digest = hash('sha256', JSON.stringify([agent, session, hook, run, events]));

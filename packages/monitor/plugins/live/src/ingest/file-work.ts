@@ -1,4 +1,4 @@
-// What a hook call says about files, before its capture level removes that. None of it is stored.
+// A hook call's effect on files, read before the capture level is applied. It's never stored.
 import { type FileDiff, findCommandLine, findFileDiffs, findToolAction } from '@aepkit/activity';
 import type { HookEvent } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
@@ -7,11 +7,11 @@ import { own } from '@aepkit/utils';
 export interface FileWork {
   /** What a completed call has edited. Paths may be relative to the working folder. */
   readonly edits: readonly Pick<FileDiff, 'path' | 'change'>[];
-  /** A command line with Git or `rm`. Once it has run, `end` has the data of its Event. */
+  /** A command line that mentions `git` or `rm`. Once it has run, `end` is its Event's data. */
   readonly command: { readonly input: JsonValue; readonly end: JsonValue | undefined } | undefined;
 }
 
-/** Takes the Events of `AdapterDefinition.describe`. */
+/** @param events from `AdapterDefinition.describe` */
 export function findFileWork(events: readonly HookEvent[]): FileWork | undefined {
   const { type, tool, data } = events.find((event) => event.type?.startsWith('tool.')) ?? {};
   if (tool === undefined || (type !== 'tool.requested' && type !== 'tool.completed')) {

@@ -2,8 +2,8 @@ import { OWNER, type Principal } from '@aepkit/access';
 import type { Ingress } from '@aepkit/hub';
 
 /**
- * The owner's own agents. Their calls arrive on the hook socket, with the hook key, in a spool or
- * in a transcript. No token and no browser has this right.
+ * The owner's own agents, whose calls arrive on the hook socket, with the hook key, or from a spool
+ * or transcript. Tokens and browsers never get this principal.
  */
 export const HOOKS: Principal = Object.freeze({
   name: 'hooks',

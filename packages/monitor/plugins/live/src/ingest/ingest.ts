@@ -25,43 +25,34 @@ import { DuplicateCalls } from './duplicate-calls.js';
 import { HOOKS } from './hook-principal.js';
 import { type LargeCalls, strangerOf } from './large-calls.js';
 
-/**
- * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
- * of a call that gave no Event.
- */
+/** Recent idempotency keys stay in memory, as a call without Events leaves no trace in the log. */
 const MAX_KNOWN_CALLS = 10_000;
-/** Records above this size are checked in a thread, since that removes their secrets again. */
+/** Larger records are validated in a worker thread, because that redacts them again. */
 const LARGE_RECORD_CHARS = 32_768;
-/** Size of the records in one commit. All other senders wait for it, so it has to be short. */
+/** Keeps each commit short, since all other senders wait for it. */
 const MAX_COMMIT_CHARS = 262_144;
-/** Sessions that belong to a connection. The oldest are forgotten. */
 const MAX_CLAIMED_SESSIONS = 10_000;
 
-/**
- * A record that would be rejected each time. A record is a hook call that was reduced to its
- * capture level.
- */
+/** A record that would be rejected on every retry. */
 export interface RejectedRecord {
-  /** Its place in the batch, from 0. */
+  /** Its index in the batch. */
   readonly index: number;
   readonly error: AdapterError | EnvelopeError | HubError;
 }
 
-/** Result of a batch of records. */
 export interface RecordsTaken {
   /** The Events that were stored. */
   events: WireEvent[];
-  /** Number of records that had been stored before. */
+  /** How many records were already stored. */
   known: number;
   rejected: RejectedRecord[];
 }
 
-/** Makes Events at the next positions of a session. */
+/** Creates Events at a session's next positions. */
 export type CreateEvents = (
   adapter: HookAdapter,
 ) => readonly WireEvent[] | Promise<readonly WireEvent[]>;
 
-/** A record, and its place in the batch. */
 interface IndexedRecord {
   readonly index: number;
   readonly record: HookRecord;
@@ -90,12 +81,12 @@ interface HookIngestDeps {
 }
 
 /**
- * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands
- * are separate processes and overlap, and positions are given in the order of arrival. A call with
- * an idempotency key is stored once, also after a restart.
+ * Stores records (hook calls reduced to their capture level) as Events. Hook commands run
+ * concurrently, so each session's calls are queued and numbered in order of arrival. A call with an
+ * idempotency key is stored only once, even across restarts.
  *
- * `from` is the sender of the Events. A connection that is named there owns the session from then
- * on: later Events of the session come from it, too.
+ * `from` is the sender of the Events. If it names a connection, that connection owns the session
+ * from then on, and later Events are sent through it too.
  */
 export class HookIngest {
   readonly #deps: HookIngestDeps;
@@ -115,15 +106,15 @@ export class HookIngest {
   }
 
   /**
-   * Checks the record of a call that was read elsewhere. Rejects with AdapterError
-   * `invalid-record`.
+   * Validates a record from another process.
+   * @throws {@link AdapterError} `invalid-record` if it's malformed.
    */
   async parse(record: unknown, caller: Principal): Promise<HookRecord> {
     if (typeof record !== 'object' || record === null) {
       throw new AdapterError('invalid-record', '$', 'must be an object');
     }
     const adapter = this.#findAdapter('agent' in record ? record.agent : undefined);
-    // A record that is nested too deeply has no JSON text. The adapter rejects it at once.
+    // `stringify` throws on very deep nesting. The adapter rejects such a record right away.
     const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
     const { largeCalls } = this.#deps;
     if (largeCalls === undefined || json.length <= LARGE_RECORD_CHARS) {
@@ -133,8 +124,8 @@ export class HookIngest {
   }
 
   /**
-   * Stores the Events of one call and returns them; none for a call that was stored before.
-   * Rejects with errors of adapter and hub.
+   * Stores one call and returns its Events, or none if it's a duplicate. Rejects with the adapter's
+   * or the hub's error.
    */
   async take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]> {
     const { events, rejected } = await this.#takeCalls([{ index: 0, record }], from);
@@ -142,15 +133,15 @@ export class HookIngest {
     return events;
   }
 
-  /** Takes records that were read in this process, in their order. Rejects as `takeAll` does. */
+  /** Like {@link takeAll}, for records that this process has created and needn't validate. */
   takeRead(records: readonly HookRecord[], from: Ingress): Promise<RecordsTaken> {
     const calls = records.map((record, index) => ({ index, record }));
     return this.#takeCalls(calls, from);
   }
 
   /**
-   * Takes records from elsewhere, in their order. Rejects after a temporary error. Then all of
-   * them may be sent again: those that were stored are known.
+   * Validates and stores records in order. Rejects on a transient error, after which it's safe to
+   * retry the whole batch.
    */
   async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
     const invalid: RejectedRecord[] = [];
@@ -178,9 +169,8 @@ export class HookIngest {
   }
 
   /**
-   * Stores Events that do not come from a hook. `create` makes them at the next positions of the
-   * session. If it or the hub fails, none is stored. Without `from`, they get the sender to
-   * which the session belongs.
+   * Atomically stores Events that don't come from a hook.
+   * @param from defaults to the sender that owns the session
    */
   add(
     { agent, session }: SessionName,
@@ -219,8 +209,8 @@ export class HookIngest {
   }
 
   /**
-   * The hub rejects the Events of another sender. But by then the adapter would have changed the
-   * state of the session, and a call without Events would not reach the hub at all.
+   * The hub rejects other senders' Events too, but by then the adapter would have changed the
+   * session's state, and a call without Events would never reach the hub.
    */
   #findTakenError(session: string, { principal }: Ingress): HubError | undefined {
     const sender = this.#deps.history.findSender?.(session) ?? UNKNOWN;
@@ -245,10 +235,7 @@ export class HookIngest {
     );
   }
 
-  /**
-   * Makes Events at the next positions of a session and stores them, all or none. Returns those
-   * that the history did not have.
-   */
+  /** Creates Events and stores them atomically. Returns the ones that were new. */
   async #store(
     adapter: HookAdapter,
     create: CreateEvents,
@@ -269,13 +256,12 @@ export class HookIngest {
       const { admissions } = await this.#deps.hub.ingest(events, sender);
 
       const stored = events.filter((_, index) => admissions[index] !== 'duplicate');
-      // The history reports an Event as a duplicate if it has it already, or if its session was
-      // deleted later than the Event happened. The adapter has given that Event a position. Restore
-      // the session from the log, so that the position is used again and leaves no gap.
+      // A duplicate was either stored before or predates the deletion of its session, but the
+      // adapter has given it a position. Reload the session from the log to avoid a gap.
       if (stored.length < events.length) adapter.forget(session);
       return stored;
     } catch (error) {
-      // The adapter counts Events that were not stored: continue from those in the log.
+      // The adapter has counted Events that were never stored, so reload it from the log.
       adapter.forget(session);
       throw error;
     }
@@ -288,7 +274,6 @@ export class HookIngest {
     return first !== undefined && (await this.#deps.history.has(first.source, first.id));
   }
 
-  /** Returns the records of a session that were not stored before. */
   async #findNewCalls(
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
@@ -302,13 +287,12 @@ export class HookIngest {
         continue;
       }
 
-      // Some calls create no Event, such as a reminder of an open request, so `isKnown` cannot find
-      // them. If a later call was stored, such a call was handled too. Skip it: the request may be
-      // closed by now, and the reminder would open a new one.
+      // `isKnown` can't find calls that created no Event, such as a reminder of an open request. If
+      // a later call was stored, this one was handled too, and replaying it could reopen a closed
+      // request.
       if (hasLaterStored && mayBeSilent(record)) continue;
 
-      // Of two copies, the first one counts. `set` alone would leave the entry at the place of the
-      // later copy.
+      // The earlier of two copies wins. `set` alone would keep the later copy's position.
       fresh.delete(record.key ?? call);
       fresh.set(record.key ?? call, call);
     }
@@ -319,10 +303,7 @@ export class HookIngest {
     if (key !== undefined) this.#knownCalls.set(withSession(key, session), true);
   }
 
-  /**
-   * Returns the new calls of a session without their copies, and without unknown hooks at its
-   * start: these alone must not open a session.
-   */
+  /** Drops copies, and any leading unknown hooks, which must not open a session by themselves. */
   #selectCalls(adapter: HookAdapter, calls: readonly IndexedRecord[]): IndexedRecord[] {
     const selected: IndexedRecord[] = [];
     for (const call of calls) {
@@ -333,10 +314,7 @@ export class HookIngest {
     return selected;
   }
 
-  /**
-   * Stores calls of one session in one commit. If one of them is rejected, each in its own, so that
-   * the others do not suffer.
-   */
+  /** Stores a session's calls in one commit, or one by one if any of them is rejected. */
   async #storeCalls(
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
@@ -372,7 +350,7 @@ export class HookIngest {
 
   async #takeCalls(calls: readonly IndexedRecord[], from: Ingress): Promise<RecordsTaken> {
     const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
-    // Calls of one session that follow each other need only one commit.
+    // Consecutive calls from the same session share a commit.
     for (const group of groupAdjacent(calls, isSameSession)) {
       const { agent, session } = group[0].record;
       if (isProbe(session)) {
@@ -387,7 +365,7 @@ export class HookIngest {
           for (const { index } of group) taken.rejected.push({ index, error });
           return;
         }
-        // Which calls are known depends on the source of the session.
+        // Restore first, because duplicates are looked up by the session's source.
         await this.#restore(adapter, session);
         const fresh = await this.#findNewCalls(adapter, group);
         taken.known += group.length - fresh.length;
@@ -405,7 +383,7 @@ export class HookIngest {
   }
 }
 
-/** Returns a key for a map, from a name that is only unique within its session. */
+/** Builds a map key from a name that's only unique within its session. */
 function withSession(name: string, session: string): string {
   return `${name} ${session}`;
 }
@@ -413,7 +391,7 @@ function withSession(name: string, session: string): string {
 function* splitIntoCommits(calls: readonly IndexedRecord[]): Generator<readonly IndexedRecord[]> {
   let start = 0;
   let chars = 0;
-  // The last call ends a part anyway, so the usual single call is never measured.
+  // The last call always ends a commit, so the common case of a single call is never measured.
   for (const [index, { record }] of calls.slice(0, -1).entries()) {
     chars += JSON.stringify(record).length;
     if (chars < MAX_COMMIT_CHARS) continue;
@@ -437,16 +415,16 @@ export function isFinal(error: unknown): error is RejectedRecord['error'] {
 }
 
 /**
- * Yields the Events from which a session is restored. It does not collect them, because a session
- * can have hundreds of thousands. First come those that change the state of the adapter. Then comes
- * the last Event of any type, from which the adapter learns the next free position.
+ * Streams the Events that restore a session, of which there can be hundreds of thousands: those
+ * that affect the adapter's state, followed by the last Event of any type, which gives the next
+ * position.
  */
 async function* readStateEvents(
   history: HookIngestDeps['history'],
   { agent, stateTypes }: HookAdapter,
   session: string,
 ): AsyncGenerator<AepEvent> {
-  // The latest source counts. Other agents may use the same session id.
+  // Use this agent's latest source. Other agents may have the same session id.
   const sessions = await history.sessions({ session, limit: Infinity });
   const source = sessions
     .toSorted((a, b) => b.offset - a.offset)
@@ -454,7 +432,7 @@ async function* readStateEvents(
   if (source === undefined) return;
   for await (const { event } of history.events({ session, source, types: stateTypes })) yield event;
   for await (const { event } of history.events({ session, source, order: 'descending' })) {
-    // Events without a position, such as commands, can follow the last one that has one.
+    // Skip trailing Events that have no position, such as commands.
     if (event.seq === undefined) continue;
     yield event;
     return;

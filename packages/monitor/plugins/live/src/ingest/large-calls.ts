@@ -13,36 +13,32 @@ import { Thread, threadUrl } from '@aepkit/utils/threads';
 
 import type { ReadCall } from './read-payload.js';
 
-/**
- * Calls above this size, in bytes, are read in a thread. For a call of 10 MB, computing digests and
- * removing secrets takes half a second.
- */
+/** Larger calls are read in a worker thread. Hashing and redacting 10 MB takes half a second. */
 export const LARGE_CALL_BYTES = 131_072;
 
-/** A large call for the thread. */
 export interface LargeCall {
   readonly agent: string;
   readonly bytes: Uint8Array;
   readonly options: ReadOptions;
-  /** Whether to read it with `commonSpec`, and not with the adapter of the agent. */
+  /** Read it with `commonSpec` instead of the agent's own adapter. */
   readonly hasCommonHooks?: boolean;
 }
 
-/** A large record for the thread, which checks it and removes its secrets again. */
+/** A record for the worker to validate and redact again. */
 export interface LargeRecord {
   readonly agent: string;
   readonly json: string;
   readonly options: Pick<ReadOptions, 'stranger'>;
 }
 
-/** Secrets by session, as they travel between threads. */
+/** Secrets by session, in a form that can be passed between threads. */
 export type Secrets = ReturnType<SessionSecrets['entries']>;
 
-/** The work of the thread. */
 export interface CallTasks {
   /**
-   * `read` is undefined if a program without an adapter has called. Only reading a call shows its
-   * session, so the thread gets all secrets of its sender, and returns those of that session.
+   * The session isn't known until the call has been parsed, so the worker receives all of the
+   * sender's secrets, and returns only that session's. `read` is undefined if the calling program
+   * has no adapter.
    */
   read(
     call: LargeCall | LargeRecord,
@@ -56,18 +52,17 @@ export function strangerOf(caller: Principal): string | undefined {
   return toStranger(emitsAs(caller));
 }
 
-/** How {@link LargeCalls.readStep} reads a step. */
 export interface StepReading extends Pick<LargeCall, 'hasCommonHooks'> {
-  /** Reads the step if it is small. It has the same settings. */
+  /** Reads small steps on this thread. It must use the current settings. */
   readonly adapter: HookAdapter;
   readonly caller: Principal;
-  /** Time and Events come from the step. */
+  /** `time` and `events` are taken from the step. */
   readonly options: ReadOptions;
 }
 
 /**
- * Reads large calls in threads, so that small calls do not wait for them. The owner's hooks have a
- * thread of their own, which no other sender can keep busy.
+ * Reads large calls in worker threads, so that they don't block small ones. The owner's hooks have
+ * a dedicated thread, which other senders can't tie up.
  */
 export class LargeCalls {
   readonly #ofOwner = createThread();
@@ -106,7 +101,7 @@ export class LargeCalls {
     }
   }
 
-  /** Returns the record of a step of a transcript or a trace. Rejects as {@link read} does. */
+  /** Converts a step from a transcript or trace to a record. Rejects as {@link read} does. */
   async readStep(
     step: Omit<TranscriptStep, 'id'>,
     { adapter, caller, ...reading }: StepReading,
@@ -118,7 +113,7 @@ export class LargeCalls {
     return await this.#readRecord({ ...reading, agent: adapter.agent, bytes, options }, caller);
   }
 
-  /** Ends the threads. Calls that are being read reject. */
+  /** Terminates the threads, which rejects any calls in flight. */
   async close(): Promise<void> {
     await Promise.all([this.#ofOwner.close(), this.#ofOthers.close()]);
   }

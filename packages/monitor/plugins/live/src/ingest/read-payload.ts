@@ -2,18 +2,18 @@ import { type HookAdapter, type HookRecord, own, type ReadOptions } from '@aepki
 
 import type { FileWork } from './file-work.js';
 
-/** A hook call at its capture level, and the paths that it names. These are not checked yet. */
+/** A hook call at its capture level, along with the unvalidated paths that it names. */
 export interface ReadCall {
   readonly record: HookRecord;
-  /** The file in which the agent stores the session. */
+  /** The path of the agent's transcript. */
   readonly transcript?: unknown;
   /** The working folder. */
   readonly folder?: string | undefined;
-  /** Only set by the thread, since the payload of a large call stays there. */
+  /** Only set by the worker thread, since a large payload never leaves it. */
   readonly work?: FileWork | undefined;
 }
 
-/** Reads a hook call. Throws `AdapterError` `invalid-payload`, `invalid-key`. */
+/** @throws {@link AdapterError} `invalid-payload` or `invalid-key` if the call is malformed. */
 export function readPayload(
   adapter: HookAdapter,
   payload: unknown,

@@ -6,18 +6,15 @@ import { captureOptions, type CaptureSettings } from '@aepkit/hook-client/protoc
 
 import type { HookValues } from './settings.js';
 
-/**
- * Default and maximum of the setting `hold`: how long a permission prompt waits for an answer in
- * aepkit, in seconds.
- */
+/** Both the default and the maximum of the `hold` setting. */
 const MAX_WAIT_S = 3600;
 
-/** Returns the options of adapters. Throws EndpointError `config-unreadable`. */
+/** @throws {@link EndpointError} `config-unreadable` if a capture setting is invalid. */
 export function loadCapture(values: HookValues): ReturnType<typeof captureOptions> {
   return wrapErrors('config-unreadable', 'invalid setting', () => captureOptions(values));
 }
 
-/** Returns the settings of capture as environment variables, for hook commands. */
+/** Converts the capture settings to environment variables for hook commands. */
 export function captureVariables(values: HookValues): Readonly<Record<string, string>> {
   const file = values['redact-file'];
   const settings: CaptureSettings = {
@@ -35,9 +32,9 @@ export function captureVariables(values: HookValues): Readonly<Record<string, st
 }
 
 /**
- * Returns how long requests of each agent may wait, in milliseconds. Agents with 0 seconds are
- * left out. An item of `hold` is a number of seconds for every agent, or `agent=seconds`. A later
- * item beats an earlier one. Throws EndpointError `config-unreadable`.
+ * Parses the `hold` setting into each agent's maximum wait in milliseconds, omitting agents set to
+ * 0. An item is either `seconds` for all agents or `agent=seconds`, and later items win.
+ * @throws {@link EndpointError} `config-unreadable` if an item is invalid.
  */
 export function approvalTimes(
   items: readonly string[],

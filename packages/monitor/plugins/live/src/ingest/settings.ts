@@ -1,11 +1,10 @@
-// Entry `@aepkit/plugin-live/settings`. It loads little, because commands read these settings,
-// too.
+// The `@aepkit/plugin-live/settings` entry point. CLI commands load it, so keep its imports light.
 import { boolean, choice, folder, list } from '@aepkit/config';
 import { spoolFolder } from '@aepkit/config/folders';
 import type { RedactionValues } from '@aepkit/config/redaction';
 import type { PluginValues } from '@aepkit/plugin';
 
-/** Settings for capture levels. Hook commands obey them, too. */
+/** Hook commands follow these settings too. */
 const captureSettings = {
   capture: choice({
     values: ['default', 'none', 'metadata', 'redacted', 'full'],
@@ -20,7 +19,6 @@ const captureSettings = {
   }),
 };
 
-/** Settings of the plugin. */
 export const hookSettings = {
   spool: folder(() => spoolFolder() ?? 'off', {
     help: 'Folder where hooks with `AEP_URL` leave their calls while no collector runs. `off`: calls are not collected from there. Other hooks use the data folder.',
@@ -39,5 +37,5 @@ export const hookSettings = {
   }),
 };
 
-/** Values of {@link hookSettings}, together with those that the `redact` plugin provides. */
+/** The values of {@link hookSettings}, plus those of the `redact` plugin. */
 export type HookValues = PluginValues<typeof hookSettings> & RedactionValues;

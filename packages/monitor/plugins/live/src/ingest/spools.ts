@@ -10,18 +10,13 @@ import { FROM_HOOKS } from './hook-principal.js';
 import type { HookIngest } from './ingest.js';
 import type { HookValues } from './settings.js';
 
-/** How often the collector looks into a spool, in milliseconds. */
 const POLL_MS = 1000;
-/**
- * Attempts to empty a spool that another process is reading, and the milliseconds between them.
- * After the last attempt, `flush` gives up.
- */
+/** How often `flush` tries to drain a spool that another process has locked. */
 const MAX_TRIES = 50;
 const TRY_MS = 20;
-/** Room that a spool keeps for a full disk: 4 MiB, enough for about a thousand calls. */
+/** Space set aside in case the disk fills up, enough for about a thousand calls. */
 const RESERVE_BYTES = 4 * 1024 ** 2;
 
-/** Dependencies of {@link HookSpools}. */
 export interface HookSpoolsDeps {
   readonly hookIngest: Pick<HookIngest, 'takeAll'>;
   readonly log: Log;
@@ -30,25 +25,25 @@ export interface HookSpoolsDeps {
 }
 
 /**
- * The spools in which hook commands leave calls while no collector runs. Calls that cannot be
- * stored stay, and are tried again. A line that is not a call is logged and dropped, since it would
- * block the others for ever.
+ * Drains the spools where hook commands leave their calls while no collector is running. Transient
+ * failures are retried. An invalid line is logged and dropped, since it would block the rest
+ * forever.
  */
 export class HookSpools {
   readonly #deps: HookSpoolsDeps;
   readonly #inOrder = serial();
   readonly #closing = new AbortController();
-  /** Spools whose error is in the log. It is logged once, not every second. */
+  /** Spools whose error has been logged, so that it isn't repeated every second. */
   readonly #failing = new Set<string>();
   #folders: readonly string[] = [];
-  /** The spool that keeps room for a full disk. */
+  /** The spool that holds the reserve. */
   #reserved: string | undefined;
 
   constructor(deps: HookSpoolsDeps) {
     this.#deps = deps;
   }
 
-  /** Takes calls from these folders until `close`. It does not create them. Never rejects. */
+  /** Polls these folders until `close`, without creating them. Never rejects. */
   async watch(folders: readonly string[]): Promise<void> {
     this.#folders = folders;
     while (!this.#closing.signal.aborted) {
@@ -58,9 +53,8 @@ export class HookSpools {
   }
 
   /**
-   * Stores the calls in the spools, as far as that is possible now. Never rejects. The hook route
-   * awaits this before it takes a new call. Flushes run one after the other, so a new call
-   * overtakes neither the calls in the spools nor an earlier new call.
+   * Stores as many spooled calls as possible. Never rejects. The hook route awaits this for every
+   * new call, and flushes are serialized, so a new call can't overtake a spooled or an earlier one.
    */
   flush({ maxTries = MAX_TRIES } = {}): Promise<void> {
     return this.#inOrder(async () => {
@@ -69,8 +63,8 @@ export class HookSpools {
   }
 
   /**
-   * Creates a spool with room for a full disk, and fills that room up after each use. Never
-   * rejects: without room, hook commands count the calls that they lose.
+   * Reserves disk space in a spool, and tops it up after each drain. This is best effort: without a
+   * reserve, hook commands still count the calls that they lose.
    */
   async keepReserve(path: string): Promise<void> {
     this.#reserved = path;
@@ -79,7 +73,7 @@ export class HookSpools {
       .catch(() => undefined);
   }
 
-  /** Returns how many calls of each agent wait on disk. Rejects with `SpoolError`. */
+  /** Counts the spooled calls by agent. Rejects if a spool can't be read. */
   async waiting(): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>();
     for (const path of this.#folders.filter(hasLines)) {
@@ -91,9 +85,7 @@ export class HookSpools {
     return counts;
   }
 
-  /**
-   * Settles after the delivery that runs. Calls that still wait stay on disk for the next start.
-   */
+  /** Waits for the delivery in flight. The remaining calls stay on disk for the next start. */
   close(): Promise<void> {
     this.#closing.abort();
     return this.flush();
@@ -109,7 +101,7 @@ export class HookSpools {
         tries += 1
       ) {
         const spool = await openSpool({ path });
-        // Losses come first, because the drain fails as long as the disk is full.
+        // Report losses first, because draining fails for as long as the disk is full.
         this.#reportDropped(path, await spool.takeDropped());
         const { busy, delivered } = await spool.drain((lines) => this.#store(path, lines), {
           signal,
@@ -165,24 +157,21 @@ export class HookSpools {
   }
 }
 
-/** The content of a record is cut to 256 KiB, which leaves no room for more values than this. */
+/** A record's content is truncated to 256 KiB, which can't hold more values than this. */
 const MAX_RECORD_VALUES = 150_000;
 
-/** Parses a line of JSON. Other text becomes undefined, which is not a record either. */
+/** Returns undefined for invalid JSON, which is then rejected like any other invalid record. */
 export function parseLine(line: string): unknown {
   return tryParseJson(line, { maxValues: MAX_RECORD_VALUES });
 }
 
-/**
- * Returns the folders in which hook commands of this user leave calls for a collector: one for
- * localhost, one for each of its other URLs.
- */
+/** Returns this user's spool folders for a collector: one for localhost, and one per other URL. */
 export function spoolFolders(
   url: string,
   { spool, 'public-url': publicUrls }: Pick<HookValues, 'spool' | 'public-url'>,
 ): readonly string[] {
   const local = new URL(url);
-  // A collector that listens on every address is reached from here by the names of this machine.
+  // Local hooks use localhost to reach a collector that listens on all addresses.
   local.hostname = 'localhost';
   const names = new Set([local, url, ...publicUrls].map((address) => targetName(new URL(address))));
   return [...names].map((name) => join(spool, 'hooks', name));

@@ -1,18 +1,15 @@
 import { deriveIdempotencyKey } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 
-/**
- * The first ten characters of an id are its time. Events from transcripts have zeros there: see
- * `deriveIdempotencyKey` in `@aepkit/adapter-kit`.
- */
+/** An id starts with a ten-character timestamp, which `deriveIdempotencyKey` sets to zero. */
 const IMPORTED = /^0{10}/;
 
-/** Returns the idempotency key of a step. The ids of its Events follow from it. */
+/** Returns a step's idempotency key, from which its Event ids are derived. */
 export function toStepIdempotencyKey(agent: string, step: string): string {
   return deriveIdempotencyKey(`${agent} ${step}`);
 }
 
-/** Returns whether an Event was made from a line of a transcript. */
+/** Returns whether an Event came from a transcript. */
 export function isImported({ id }: AepEvent): boolean {
   return IMPORTED.test(id);
 }

@@ -4,18 +4,15 @@ import { lowerData } from '@aepkit/taxonomy';
 import { ceilingOf, lowerLevel, resolveCeilings } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
-/** Longer text is stored cut, which also limits the work of redaction. */
+/** Longer text is truncated, which also bounds the cost of redacting it. */
 const MAX_CONTENT_BYTES = 65_536;
 
-/**
- * Returns a command as it may be stored: with what a person typed at the capture level. A command
- * without such text stays as it is.
- */
+/** Lowers the text that a user typed into a command to the capture level, for storage. */
 export function lowerCommand(command: WireEvent, options: Omit<AdapterOptions, 'host'>): WireEvent {
   const { type, agent, session = '', data } = command.event;
   if (data === undefined) return command;
 
-  // An answer belongs to its request, so it never shows more than requests do.
+  // An answer is never stored at a higher level than its request.
   const ceilings = resolveCeilings(options);
   const level = lowerLevel(ceilingOf(ceilings, type), ceilingOf(ceilings, 'attention.answered'));
   const { redactor, secrets, findStranger } = options;
@@ -27,6 +24,6 @@ export function lowerCommand(command: WireEvent, options: Omit<AdapterOptions, '
   });
   if (JSON.stringify(lowered.data) === JSON.stringify(data)) return command;
   const event = defined({ ...command.event, capture: lowered.capture, data: lowered.data });
-  // The command has passed the limit of this endpoint, and its target may have it already.
+  // The command has already passed the size check, and may have reached its target.
   return wireEvent(event, { maxBytes: Number.MAX_SAFE_INTEGER });
 }

@@ -21,11 +21,11 @@ import type { Adapters } from './adapters.js';
 import { HookIngest } from './ingest.js';
 import type { LargeCalls } from './large-calls.js';
 
-/** Senders choose the names of agents. An adapter that was dropped restores its sessions. */
+/** Senders choose their agent names. An evicted adapter restores its sessions when needed. */
 const MAX_ADAPTERS = 50;
 const MAX_SESSIONS = 100;
 
-/** Steps of one session, as calls for `commonSpec` of `@aepkit/adapter-kit`. */
+/** A session's steps, in the format of `commonSpec` from `@aepkit/adapter-kit`. */
 export interface SessionSteps {
   /** A name that `defineAdapter` accepts. The agent needs no adapter of its own. */
   readonly agent: string;
@@ -33,22 +33,21 @@ export interface SessionSteps {
   readonly steps: readonly TranscriptStep[];
 }
 
-/** Stores what traces say, with the capture levels, redaction and senders of hook calls. */
+/** Stores steps from traces, with the same capture levels, redaction and senders as hook calls. */
 export interface TraceSteps {
   /** Returns whether a step with this id is stored. */
   has(agent: string, step: string, caller: Principal): Promise<boolean>;
   /**
-   * Stores the steps that are new. Resolves with why each step was rejected, or with `skipped`
-   * if the session is also reported in another way. Rejects with HubError if the history cannot be
-   * written. Then the same steps can be stored again.
+   * Stores the new steps. Resolves to the errors of any rejected steps, or to `skipped` if the
+   * session is also reported some other way.
+   * @throws {@link HubError} if the history can't be written. It's safe to retry.
    */
   store(steps: SessionSteps, caller: Principal): Promise<readonly Error[] | 'skipped'>;
 }
 
-/** See {@link TraceSteps}. Collectors that share a database have none. */
+/** Stores the turns of agents without an adapter. Undefined if collectors share a database. */
 export const TRACE_STEPS = defineService<TraceSteps | undefined>('@aepkit/plugin-live/trace-steps');
 
-/** Dependencies of a {@link TraceWriter}. */
 interface TraceWriterDeps {
   readonly history: History;
   readonly hub: Hub;
@@ -57,7 +56,6 @@ interface TraceWriterDeps {
   readonly flushSpools: () => Promise<void>;
 }
 
-/** Implements {@link TraceSteps}. */
 export class TraceWriter implements TraceSteps {
   readonly #deps: TraceWriterDeps;
   readonly #adapters = new BoundedMap<HookAdapter>(MAX_ADAPTERS);
@@ -73,7 +71,7 @@ export class TraceWriter implements TraceSteps {
     this.#ingest = new HookIngest({ adapters, history, hub });
   }
 
-  /** Call it when the settings have changed. */
+  /** Drops the cached adapters, so that new settings take effect. */
   reload(): void {
     this.#adapters.clear();
   }
@@ -112,7 +110,7 @@ export class TraceWriter implements TraceSteps {
     return [...errors, ...rejected.map(({ error }) => error)];
   }
 
-  /** Hooks report a turn when it starts, and so before its trace. They also tell more. */
+  /** Hooks take precedence: they report a turn before its trace arrives, and in more detail. */
   async #isReportedElsewhere(agent: string, session: string): Promise<boolean> {
     const { history, adapters, flushSpools } = this.#deps;
     const hookAdapter = adapters.byAgent.get(agent);
@@ -145,7 +143,7 @@ export class TraceWriter implements TraceSteps {
   }
 }
 
-/** The key contains the sender. Otherwise one could suppress the steps of another. */
+/** The key includes the sender, so that one sender can't suppress another's steps. */
 function toKey(agent: string, step: string, caller: Principal): string {
   return deriveIdempotencyKey(JSON.stringify([TRACE_HOST, emitsAs(caller), agent, step]));
 }

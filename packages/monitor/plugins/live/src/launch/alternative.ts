@@ -12,11 +12,11 @@ interface AlternativeDeps {
   readonly history: HistoryReader;
   readonly worktrees: Worktrees;
   readonly limits: readonly AgentEntry[];
-  /** The setting `start-sessions`. */
+  /** The `start-sessions` setting. */
   readonly isOn: boolean;
 }
 
-/** Returns the agent with the most quota left that could really take over a session. */
+/** Among the agents that could take over a session, returns the one with the most quota left. */
 export async function findAlternative(
   sessionId: number,
   { history, worktrees, limits, isOn }: AlternativeDeps,

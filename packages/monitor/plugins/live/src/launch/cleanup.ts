@@ -1,4 +1,4 @@
-// The sessions that aepkit ends as part of something else. If that fails, a notice says so.
+// Ends sessions after a handoff or the removal of a device, and posts a notice if that fails.
 import type { SessionSummary } from '@aepkit/history';
 import type { Host } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
@@ -8,7 +8,7 @@ import { closePrivateTerminal, listPrivateTerminals } from '../terminal/private-
 import type { Ender } from './ender.js';
 
 const POLL_INTERVAL_MS = 500;
-/** How long a successor has to take its prompt, in milliseconds. A dialog can come first. */
+/** How long a successor has to start its first turn. It may show a dialog first. */
 const TAKE_OVER_WITHIN_MS = 600_000;
 
 interface CleanupDeps {
@@ -20,8 +20,8 @@ interface CleanupDeps {
 }
 
 /**
- * An agent can wake up by itself when its limit resets, and overwrite its successor's work. But it
- * stays until that has begun a turn, so a failed handoff costs nothing.
+ * An agent can wake up when its limit resets, and overwrite its successor's work. It's only ended
+ * once the successor has started a turn, so that a failed handoff loses nothing.
  */
 export async function endPredecessor(
   deps: CleanupDeps,
@@ -37,7 +37,7 @@ export async function endPredecessor(
   if (summary !== undefined) await endOrWarn(deps, summary, risk);
 }
 
-/** @param device the name of its principal */
+/** @param device the device's principal name */
 export async function endStartedBy(deps: CleanupDeps, device: string): Promise<void> {
   const terminals = (await listPrivateTerminals(deps.data)).filter(
     (each) => each.startedBy === device,

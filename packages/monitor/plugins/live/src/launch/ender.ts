@@ -1,4 +1,4 @@
-// "End session", for the page, `aep end`, a handoff, uninstalling and the removal of a phone.
+// Implements "End session" for the page, `aep end`, handoffs, uninstalling and removing a phone.
 import { OWNER } from '@aepkit/access';
 import { AGENTS } from '@aepkit/agents';
 import { isRunning, parseProcess } from '@aepkit/agents/process';
@@ -15,7 +15,7 @@ import type { FindTerminal } from '../terminal/index.js';
 import { closePrivateTerminal, findPrivateTerminal } from '../terminal/private-terminal.js';
 
 const POLL_INTERVAL_MS = 100;
-/** How long an agent gets to react to a stop or a signal, in milliseconds. */
+/** How long an agent gets to react to a stop or a signal. */
 const REACT_WITHIN_MS = 8000;
 
 interface EnderDeps {
@@ -25,11 +25,11 @@ interface EnderDeps {
   readonly findTerminal: FindTerminal;
 }
 
-/** What belongs to one session alone. A background service has others too, so it's never here. */
+/** What a session has to itself. This never includes a background service, which is shared. */
 interface Target {
-  /** Of its private terminal. */
+  /** The socket of its private terminal. */
   readonly socket?: string | undefined;
-  /** Result of `findAgentProcess`. */
+  /** As returned by `findAgentProcess`. */
   readonly process?: string | undefined;
   /** Whether the process ends its own turn when it's told to quit. */
   readonly quitsCleanly: boolean;
@@ -46,7 +46,10 @@ export class Ender {
     return (await this.#findTarget(summary)) !== undefined;
   }
 
-  /** Resolves once the agent can do nothing more. Rejects with RouteError `cannot-end`. */
+  /**
+   * Resolves once the agent has stopped for good.
+   * @throws {@link RouteError} `cannot-end` if it may still be running.
+   */
   async end(summary: SessionSummary): Promise<void> {
     const target = await this.#findTarget(summary);
     if (target === undefined) {
@@ -56,7 +59,7 @@ export class Ender {
 
     const { socket, process, quitsCleanly } = target;
     const session = this.#deps.sessions.get(summary);
-    // Otherwise a service would work on without its terminal, and a process would seem to crash.
+    // Stop the turn first, or a service would keep working and a process would appear to crash.
     const isIdle = quitsCleanly || (await this.#stopTurn(summary, session));
     if (socket !== undefined) await closePrivateTerminal(socket);
     if (!(process === undefined ? isIdle : await endProcess(process))) {
@@ -66,7 +69,7 @@ export class Ender {
   }
 
   async #findTarget(summary: SessionSummary): Promise<Target | undefined> {
-    // Another sender could use the id of a session of the owner.
+    // Another sender could reuse one of the owner's session ids.
     if (summary.sender !== OWNER) return undefined;
     const running = this.#deps.sessions.get(summary)?.running;
     const process = running?.process;
@@ -80,7 +83,7 @@ export class Ender {
     return { socket, process: isInside ? process : undefined, quitsCleanly: false };
   }
 
-  /** Returns whether no turn is open any more. */
+  /** Returns whether the session ended up idle. */
   async #stopTurn({ sessionId, agent }: SessionSummary, session: LiveSession | undefined) {
     const { history, findTerminal } = this.#deps;
     const findOpenRun = async () => {

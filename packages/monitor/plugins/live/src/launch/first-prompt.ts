@@ -11,20 +11,20 @@ import { noteTyping, readPrivateTerminal } from '../terminal/private-terminal.js
 
 const POLL_INTERVAL_MS = 500;
 const STALLED_INTERVAL_MS = 2000;
-/** Polls in a row that have to find the input empty. A dialog can still come after the first. */
+/** Consecutive polls that must find the input empty, since a dialog can still pop up. */
 const READY_POLLS = 3;
-/** Polls in a row without a change, after which the agent seems to be waiting for a person. */
+/** After this many polls of an unchanged screen, the agent is probably waiting for the user. */
 const STALLED_POLLS = 10;
-/** The same for a screen that is blank, or keeps changing. */
+/** The corresponding limit for a screen that stays blank or keeps changing. */
 const MAX_STARTING_POLLS = 90;
 const MAX_ATTEMPTS = 3;
 /** Starts a command, a skill, a background task or a mention in one agent or another. */
 const SPECIAL_START = /^[!/$&@]/;
 
 /**
- * Returns the text to type. Throws RouteError `invalid-prompt`.
- *
- * @param isLocal a person at the machine may begin with a slash command
+ * Validates a first prompt, and returns the text to type. With `isLocal`, the user is at the
+ * machine and may begin with a slash command.
+ * @throws {@link RouteError} `invalid-prompt` if it isn't safe to type.
  */
 export function checkPrompt(prompt: string, { input }: Startup, { isLocal = false } = {}): string {
   const special = new RegExp(`${SPECIAL_START.source}|${input.commands.source}`);
@@ -33,20 +33,19 @@ export function checkPrompt(prompt: string, { input }: Startup, { isLocal = fals
 }
 
 interface TypeOptions {
-  /** Result of {@link checkPrompt}. Without one, this only waits until the agent is ready. */
+  /** From {@link checkPrompt}. If undefined, just wait until the agent is ready. */
   readonly prompt: string | undefined;
-  /** Ends the wait. */
   readonly signal: AbortSignal;
-  /** Told whether the agent seems to wait for a person. */
+  /** Reports whether the agent appears to be waiting for the user. */
   readonly onPoll?: (isStalled: boolean) => void;
-  /** Wraps the typing, and can refuse it by returning false. */
+  /** Wraps the typing, and can veto it by returning false. */
   readonly guard?: (type: () => Promise<boolean>) => Promise<boolean>;
 }
 
 /**
- * Waits until a private terminal shows the agent's empty input, and submits a prompt there. Any
- * other screen gets no key, so a login or a trust dialog is never answered. Rejects if nobody can
- * tell whether the agent has the prompt.
+ * Waits until a private terminal shows the agent's empty input, and submits a prompt there. No keys
+ * are sent to any other screen, so a login or trust dialog is never answered. Rejects if it's
+ * unclear whether the prompt arrived.
  */
 export async function typePrompt(
   socket: string,
@@ -69,7 +68,7 @@ export async function typePrompt(
   while (await delay(systemTimers, isStalled ? STALLED_INTERVAL_MS : POLL_INTERVAL_MS, signal)) {
     const screen = await readScreen(socket);
     if (screen === undefined) return 'exited';
-    // After a failed attempt, the input may still have our own text.
+    // After a failed attempt, our own text may still be in the input.
     const isReady =
       attempts === 0
         ? input.read(screen) === ''

@@ -1,5 +1,5 @@
-// Where an agent may be started. It obeys the settings and hooks that it finds there, so the folder
-// must be one that the owner has worked in, and not one that an agent has prepared.
+// Decides where an agent may be started. It will obey the settings and hooks that it finds there,
+// so the folder must be one that the owner has worked in, not one that an agent has prepared.
 import { stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, isAbsolute, relative } from 'node:path';
@@ -14,7 +14,6 @@ import {
 import { findProject, type FoundProject } from '@aepkit/installation/repository';
 import { realPath } from '@aepkit/utils/files';
 
-/** The folders that a session has reported, as the history has them. */
 interface ReportedFolders {
   readonly folder: string | null;
   readonly earlierFolders?: readonly (string | null)[] | undefined;
@@ -33,7 +32,7 @@ export async function findResumeFolder(
   return (await checkFolder(data, firstFolder(session)))?.folder;
 }
 
-/** Returns the checkout around a reported folder, if an agent may start there. Never rejects. */
+/** Returns a reported folder with its checkout, if an agent may start there. Never rejects. */
 export async function checkFolder(
   data: string,
   reported: string | null,
@@ -43,7 +42,7 @@ export async function checkFolder(
   const stats = await stat(path).catch(() => undefined);
   if (stats?.isDirectory() !== true) return undefined;
 
-  // Agents report real paths. So a link, other than to the home folder, was put there afterwards.
+  // Agents report real paths, so any symlink other than the home folder was planted afterwards.
   const folder = realPath(path);
   if (!isSamePath(folder, path) && !isSamePath(expandPath(toStoredPath(folder)), path)) {
     return undefined;
@@ -60,14 +59,14 @@ async function isNested({ project, worktree }: FoundProject): Promise<boolean> {
   return outer.gitDir !== undefined && outer.project !== project;
 }
 
-/** Outside of Git, a folder such as `~/.ssh` or `~/.claude` has keys, settings or caches. */
+/** Unless it's a repository, a folder like `~/.ssh` holds keys, settings or caches. */
 function holdsSettings({ worktree, gitDir }: FoundProject): boolean {
   const home = realPath(homedir());
   const isHidden = isInFolder(worktree, home) && relative(home, worktree).startsWith('.');
   return isHidden && gitDir === undefined;
 }
 
-/** An agent may write in its folder, and every sandbox may write temporary files. */
+/** An agent gets write access to its folder, and any sandbox can write to temporary folders. */
 function isOffLimits(data: string, folder: string): boolean {
   const home = realPath(homedir());
   if (isInFolder(home, folder)) return true;

@@ -1,4 +1,4 @@
-// Entry `@aepkit/plugin-live/launch`: what `aep new` shares with the collector. It loads no plugin.
+// The `@aepkit/plugin-live/launch` entry point, which `aep new` uses. It loads no plugins.
 export {
   checkTmux,
   closePrivateTerminal,

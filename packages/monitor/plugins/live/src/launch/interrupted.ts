@@ -10,15 +10,15 @@ import * as Type from 'typebox';
 import type { Sessions } from '../session/sessions.js';
 import { type SessionName, toSessionKey } from '../shared/session-name.js';
 
-/** A shutdown ends the agents at most this long before the collector, in milliseconds. */
+/** During a system shutdown, agents exit at most this long before the collector. */
 const SHUTDOWN_MS = 15_000;
 const KEEP_MS = 7 * 86_400_000;
 const MAX_SESSIONS = 50;
 
 const SAVED = Type.Object({
-  /** A time at which the last collector ran. */
+  /** The last time that a collector is known to have been running. */
   ranAt: Type.Number(),
-  /** Whether it stopped at that time. After a power cut, it may have run for days more. */
+  /** Whether it stopped then. If the power failed, it may have run for days longer. */
   hasStopped: Type.Optional(Type.Boolean()),
   sessions: Type.Array(
     Type.Object({
@@ -51,14 +51,14 @@ export class Interrupted {
     this.#deps = deps;
   }
 
-  /** Call it before the reconciler runs, which ends the sessions whose agents are gone. */
+  /** Call this before the reconciler starts, since that ends sessions whose agents are gone. */
   async load(): Promise<void> {
     const { state, history, sessions } = this.#deps;
     const now = Date.now();
     const { ranAt = now, hasStopped = false, sessions: earlier = [] } = state.value ?? {};
     const isRebooted = now - uptime() * 1000 > ranAt;
     const lost = sessions.all().filter(({ running }) => running?.observe().state === 'gone');
-    // An orderly shutdown lets the agents report their end, as if the person had quit them.
+    // In a graceful shutdown, agents report a normal end, as if the user had quit them.
     const latest = isRebooted && hasStopped ? await history.sessions({ senders: [OWNER] }) : [];
     const shutDown = latest.filter(
       ({ activity }) => (activity?.endedAt ?? 0) > ranAt - SHUTDOWN_MS,
@@ -75,7 +75,7 @@ export class Interrupted {
     await state.save({ ranAt: now, sessions: [...distinct.values()].slice(-MAX_SESSIONS) });
   }
 
-  /** Returns those that had a turn, and that nobody has worked in since. */
+  /** Returns the interrupted sessions that had a turn and haven't been used since. */
   async list(): Promise<SessionSummary[]> {
     const summaries: SessionSummary[] = [];
     for (const { foundAt, isRebooted, ...name } of this.#deps.state.value?.sessions ?? []) {
@@ -87,7 +87,7 @@ export class Interrupted {
     return summaries;
   }
 
-  /** Stops offering one session, or all. */
+  /** Stops offering one session, or all of them. */
   dismiss(name?: SessionName): Promise<void> {
     const isKept = (entry: SessionName) => name && toSessionKey(entry) !== toSessionKey(name);
     const sessions = this.#deps.state.value?.sessions.filter(isKept) ?? [];
@@ -99,7 +99,7 @@ export class Interrupted {
     return this.#deps.state.save({ ranAt: Date.now(), hasStopped: true, sessions });
   }
 
-  /** An agent that was quit while no collector ran has reported that since, with a reason. */
+  /** If the user quit the agent while no collector was running, its spooled end has a reason. */
   async #wasQuit({ source, session, agent }: SessionSummary): Promise<boolean> {
     const types = ['session.ended', `x.${agent}.session.ended`];
     const ends = await Array.fromAsync(this.#deps.history.events({ source, session, types }));

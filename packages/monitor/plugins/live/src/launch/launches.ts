@@ -1,4 +1,4 @@
-// Follows each start, from the caller's request to the session that it leads to.
+// Tracks each launch, from the caller's request to the resulting session.
 import type { Launch, LaunchObstacle } from '@aepkit/api';
 import { withTilde } from '@aepkit/config/folders';
 import type { Log } from '@aepkit/plugin';
@@ -19,24 +19,24 @@ const MAX_RUNNING = 10;
 const MAX_PER_HOUR = 30;
 const HOUR_MS = 3_600_000;
 const MAX_REMEMBERED = 200;
-/** How long a person has to answer a dialog, in milliseconds. */
+/** How long the user has to answer a startup dialog. */
 const MAX_WAIT_MS = 600_000;
-/** How long an agent has to report the session that its prompt has started, in milliseconds. */
+/** How long an agent has to report its session after receiving the prompt. */
 const REPORT_WITHIN_MS = 60_000;
 const POLL_INTERVAL_MS = 500;
 
-/** A start whose agent, folder and prompt have been checked. */
+/** A launch whose agent, folder and prompt have been validated. */
 export interface LaunchPlan {
   readonly agent: StartableAgent;
   readonly folder: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly prompt: string | undefined;
-  /** The agent's id of the session to reopen. */
+  /** The agent's id for the session to resume. */
   readonly session?: string;
   readonly continues?: number | undefined;
   readonly startedBy?: string | undefined;
-  /** Asked again just before the prompt is typed, which can be minutes later. */
+  /** Checked again just before the prompt is typed, which can be minutes later. */
   readonly isStillAllowed: () => boolean;
 }
 
@@ -50,11 +50,11 @@ interface LaunchesDeps {
 export class Launches {
   readonly #deps: LaunchesDeps;
   readonly #launches = new BoundedMap<Launch>(MAX_REMEMBERED);
-  /** By the socket of their terminal. */
+  /** By terminal socket. */
   readonly #followers = new Map<string, Promise<void>>();
-  /** Starts take turns, so that concurrent ones can neither pass a limit nor happen twice. */
+  /** Starts are serialized, so that concurrent ones can't exceed a limit or run twice. */
   readonly #inTurn = serial();
-  /** So do prompts, since the `Matcher` may only have their order to go by. */
+  /** Prompts are serialized too, since the `Matcher` may only have their order to go by. */
   readonly #oneAtATime = serial();
   readonly #closing = new AbortController();
   #startTimes: number[] = [];
@@ -79,12 +79,15 @@ export class Launches {
     return obstacle('too-many', message);
   }
 
-  /** Starts what `plan` returns, unless `id` was used before. Rejects with RouteError. */
+  /**
+   * Starts an agent, unless `id` has been used before.
+   * @throws {@link RouteError} if `plan` refuses or a limit is reached.
+   */
   start(id: string, plan: () => Promise<LaunchPlan>): Promise<Launch> {
     return this.#inTurn(async () => this.get(id) ?? (await this.#start(id, await plan())));
   }
 
-  /** Resolves when the starts in flight have their terminals, and typed prompts their sessions. */
+  /** Waits until every start in flight has a terminal, and every typed prompt has a session. */
   async settle(): Promise<void> {
     await this.#inTurn(() => Promise.resolve());
     await this.#oneAtATime(() => Promise.resolve());

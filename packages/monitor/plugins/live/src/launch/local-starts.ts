@@ -1,5 +1,5 @@
-// What the person has started at the machine, which is all that a remote start may repeat. Paths
-// and rules are only stored as digests.
+// Remembers what the user has started at the machine, since a remote start may only repeat that.
+// Paths and rules are stored as digests.
 import { join, relative } from 'node:path';
 
 import { type Data, standardSchema } from '@aepkit/api/server';
@@ -16,14 +16,14 @@ const MAX_ENTRIES = 500;
 const START = Type.Object({
   agent: Type.String(),
   session: Type.String(),
-  /** Digest of its checkout. Empty if it's no model for new sessions there. */
+  /** A digest of the checkout, or empty if new sessions there shouldn't copy this start. */
   place: Type.String(),
   /** One of the agent's `limitingFlags`, or empty. */
   flag: Type.String(),
 });
 type Start = Data<typeof START>;
 
-/** Each has its oldest entry first. */
+/** All three are ordered oldest first. */
 const SAVED = Type.Object({
   starts: Type.Array(START),
   /** By agent and folder, and then by path. */
@@ -40,7 +40,7 @@ export const LOCAL_STARTS: StateDefinition<Saved> = {
 };
 
 export class LocalStarts {
-  /** Runs the work that leads to a note. */
+  /** Serializes the tasks that update this state. */
   readonly inTurn: ReturnType<typeof serial> = serial();
   readonly #state: State<Saved>;
 
@@ -52,14 +52,14 @@ export class LocalStarts {
     return this.#state.value ?? { starts: [], settings: {}, rules: {} };
   }
 
-  /** Resolves when everything that has happened so far is noted. */
+  /** Waits for the updates that are queued so far. */
   settled(): Promise<void> {
     return this.inTurn(() => Promise.resolve());
   }
 
   /**
-   * Returns the start of one session. Without one, returns those in a worktree and then those in
-   * its main checkout, each with the latest first.
+   * Returns the start of `session`, if given. Otherwise returns the starts in the worktree,
+   * followed by those in its main checkout, newest first.
    */
   find(agent: string, { worktree, project }: FoundProject, session: string | undefined): Start[] {
     const starts = this.#saved.starts.filter((each) => each.agent === agent).reverse();
@@ -90,7 +90,7 @@ export class LocalStarts {
     return this.#state.save({ ...this.#saved, settings, rules });
   }
 
-  /** Accepts further rules in a file. */
+  /** Marks the `added` rules in a file as approved. */
   noteRules({ path, rules: present = [] }: Setting, added: readonly string[]): Promise<void> {
     const accepted = present.filter((rule) => added.includes(rule) || this.#hasRule(path, rule));
     const rules = put(

@@ -14,9 +14,9 @@ import {
   type PrivateTerminal,
 } from '../terminal/private-terminal.js';
 
-/** How long after its first prompt a terminal's session can appear, in milliseconds. */
+/** How long after its first prompt a terminal's session can appear. */
 const FIRST_SESSION_MS = 90_000;
-/** The same for a later session. The person may have moved on to another window by then. */
+/** Shorter for later sessions, since the user may have moved on to another window. */
 const NEXT_SESSION_MS = 5000;
 
 interface MatcherDeps {
@@ -28,7 +28,7 @@ interface MatcherDeps {
 
 export class Matcher {
   readonly #deps: MatcherDeps;
-  /** The live sessions that were examined, each with its process. */
+  /** Keys of the session and process pairs that have been examined. */
   #examined: ReadonlySet<string>;
 
   constructor(deps: MatcherDeps) {
@@ -83,8 +83,8 @@ async function findTerminal(
     return terminals.find(({ socket }) => socket === pane?.terminal.socket);
   }
 
-  // A background service runs the session, and doesn't say for which terminal. But the prompt that
-  // started it was submitted a moment ago, in the same folder.
+  // A background service runs the session, and doesn't say which terminal it's for. Pick the one in
+  // the same folder where a prompt was just submitted.
   const candidates = terminals.filter((each) => folder && each.folder === realPath(folder));
   const isRecent = (time: number | undefined, { session }: PrivateTerminal): boolean =>
     Date.now() - (time ?? 0) < (session === undefined ? FIRST_SESSION_MS : NEXT_SESSION_MS);

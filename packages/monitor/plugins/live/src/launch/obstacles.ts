@@ -3,7 +3,7 @@ import { RouteError } from '@aepkit/plugin';
 
 type Code = LaunchObstacle['code'];
 
-/** `detail` is the agent's name, or else the whole message. */
+/** `detail` is either the agent's title or the whole message. */
 const MESSAGES: Readonly<Record<Code, (detail: string) => string>> = {
   'starting-off': () =>
     'Starting sessions is off. Turn it on in Settings, on the computer that runs your agents.',

@@ -1,4 +1,4 @@
-// Decides whether a caller may start an agent, and with what. A caller names only ids.
+// Decides whether a caller may start an agent, and how. Callers pass ids, never paths or flags.
 import { isAbsolute } from 'node:path';
 
 import { type Access, OWNER, type Principal, senderOf } from '@aepkit/access';
@@ -42,7 +42,7 @@ interface NewSession {
 
 export class Planner {
   readonly #deps: PlannerDeps;
-  /** An agent that ran `aep collector` chose our variables, and new agents would inherit them. */
+  /** If an agent ran `aep collector`, it chose the environment that new agents would inherit. */
   readonly #parentAgent = process.argv0 === STARTED_BY_AEPKIT ? undefined : findRunningAgent();
 
   constructor(deps: PlannerDeps) {
@@ -69,7 +69,7 @@ export class Planner {
     return advice === undefined ? undefined : obstacle('no-tmux', advice);
   }
 
-  /** Rejects with RouteError. */
+  /** @throws {@link RouteError} with the obstacle's code, or `invalid-prompt`. */
   async planNew(request: NewSession, caller: Principal): Promise<LaunchPlan> {
     const agent = await findAgent(request.agent);
     if ('code' in agent) refuse(agent);
@@ -80,7 +80,7 @@ export class Planner {
     return this.#complete(plan, request.prompt, caller);
   }
 
-  /** Rejects with RouteError. */
+  /** @throws {@link RouteError} with the obstacle's code, or `invalid-prompt`. */
   async planResume(summary: SessionSummary, prompt: string | undefined, caller: Principal) {
     const plan = await this.checkResume(summary);
     if ('code' in plan) refuse(plan);
@@ -138,7 +138,7 @@ export async function checkAgent(agent: StartableAgent): Promise<LaunchObstacle 
   if (agent.file === undefined) return obstacle('not-installed', agent.title);
   const untrusted = checkSettingsFolder(agent);
   if (untrusted !== undefined) return untrusted;
-  // Without hooks, nobody would see the session, or could answer or stop it.
+  // Without hooks, no one could see, answer or stop the session.
   for (const { folder } of await findAccounts(agent.name)) {
     if (await isConnected(agent.name, folder)) return undefined;
   }

@@ -37,8 +37,8 @@ const settings = {
 };
 
 /**
- * Starts, resumes and ends the owner's agents on this machine. Like a reply, that's no command of
- * the protocol, so neither an uplink nor the button of a notification can ask for it.
+ * Starts, resumes and ends the owner's agents on this machine. Like replies, these aren't protocol
+ * commands, so neither an uplink nor a notification button can trigger them.
  */
 export const launchPlugin = definePlugin({
   name: 'launch',
@@ -112,7 +112,7 @@ export const launchPlugin = definePlugin({
       findAlternative(sessionId, { history, worktrees, limits: readLimits?.() ?? [], isOn }),
     );
 
-    // Not whenever a key is gone: any program on this machine can get browsers signed out.
+    // Only on explicit removal, since any local program can get browsers signed out.
     services.browsers?.onRemoved(async (device) => {
       await launches.settle();
       await endStartedBy(cleanup, device).catch(warn('cannot end the sessions of a device'));

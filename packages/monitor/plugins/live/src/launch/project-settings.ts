@@ -1,4 +1,4 @@
-// Digests of the files with which a project configures an agent. Any agent may have written them.
+// Computes digests of a project's agent settings, which any agent may have tampered with.
 import { hash } from 'node:crypto';
 import { lstat, opendir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -13,12 +13,12 @@ import { realPath } from '@aepkit/utils/files';
 
 const MAX_FILES = 20_000;
 const MAX_RULES = 5000;
-/** Beyond this much text in a folder, a file counts by its change time. */
+/** Once this much of a folder has been read, files are compared by inode and ctime instead. */
 const MAX_CHARS = 16_777_216;
-/** These change by merely being used. */
+/** Files that change during normal use. */
 const GENERATED = /^(?:\.DS_Store|.*\.(?:log|pyc))$/;
 
-/** A working folder, and the checkout around it. */
+/** A working folder and its enclosing checkout. */
 export interface Place extends FoundProject {
   readonly folder: string;
 }
@@ -28,9 +28,9 @@ export interface Setting {
   readonly path: string;
   /** Empty if it's missing or blank. Undefined if it can't be read in full. */
   readonly digest: string | undefined;
-  /** What has changed last in it, and when, in milliseconds since 1970. */
+  /** Its most recently changed path, with the time in milliseconds since 1970. */
   readonly latest: { readonly path: string; readonly time: number };
-  /** Set for the file with the saved rules, which its digest leaves out. */
+  /** Only set for the file that holds saved rules. They're excluded from its digest. */
   readonly rules?: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export function digest(...parts: readonly unknown[]): string {
   return hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 22);
 }
 
-/** Returns a folder and those above it, outermost first, as far as they can belong to a project. */
+/** Returns a folder and its ancestors below the home folder or the root, outermost first. */
 export function listFolders(folder: string): string[] {
   const isTop = folder === dirname(folder) || isInFolder(realPath(homedir()), folder);
   return isTop ? [] : [...listFolders(dirname(folder)), folder];
@@ -49,7 +49,7 @@ export function readProjectSettings(
   { projectSettings, savedRules }: Pick<RemoteStart, 'projectSettings' | 'savedRules'>,
   { project, folder }: Place,
 ): Promise<Setting[]> {
-  // In a worktree, agents also read settings of the main checkout.
+  // In a worktree, agents also read the main checkout's settings.
   const settings = [...new Set([project, ...listFolders(folder)])].flatMap((each) =>
     projectSettings.map(async (name) => {
       const path = join(each, name);
@@ -94,7 +94,7 @@ async function addChildren(folder: string, paths: string[]): Promise<void> {
 
 async function readRuleFile(path: string, { list: [section, name] }: SavedRules): Promise<Setting> {
   const settings = tryParseJson((await readSettings(path).catch(() => undefined)) ?? '');
-  // This comes second, so that its time covers the text above.
+  // Read the change time after the content, so that a write in between is noticed.
   const whole = { ...(await readTree(path)), rules: [] };
   const table = own(settings, section) ?? {};
   const rules = own(table, name) ?? [];

@@ -1,4 +1,4 @@
-// A remote start repeats what the person has started at the machine, or refuses.
+// A remote start either repeats what the user has started at the machine, or is refused.
 import { homedir } from 'node:os';
 
 import type { StartSituation } from '@aepkit/adapter-kit';
@@ -21,25 +21,28 @@ import { obstacle, refuse } from './obstacles.js';
 import { listFolders, readProjectSettings } from './project-settings.js';
 import type { StartableAgent } from './start-agent.js';
 
-/** What every agent needs. A final `*` matches any ending. */
+/** The environment that every agent needs. A trailing `*` is a wildcard. */
 const COMMON_VARIABLES = [
   ...['HOME', 'USER', 'LOGNAME', 'SHELL', 'PATH', 'TMPDIR', 'XDG_*', 'EDITOR', 'VISUAL'],
   ...['LANG', 'LANGUAGE', 'LC_*', 'TZ', 'TERM', 'TERMINFO*', 'NO_COLOR', 'DO_NOT_TRACK'],
-  // A login can be in the desktop's keyring.
+  // Credentials may be in the desktop's keyring.
   'DBUS_SESSION_BUS_ADDRESS',
   ...['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY', 'NO_PROXY'].flatMap((name) => [
     name,
     name.toLowerCase(),
   ]),
   ...['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA', 'SSL_CERT_FILE', 'SSL_CERT_DIR'],
-  // Its hooks have to find this collector.
+  // The agent's hooks have to find this collector.
   ...['AEP_DATA', 'AEP_CONFIG', 'AEP_STATE', 'AEP_SPOOL'],
 ];
 const LINE_HEAD_CHARS = 160;
 
 type Target = Pick<LaunchPlan, 'agent' | 'folder' | 'session'>;
 
-/** Returns the arguments and variables of a remote start. Rejects with RouteError. */
+/**
+ * Returns the arguments and environment for a remote start.
+ * @throws {@link RouteError} `unsafe-settings` if it would be less safe than a local one.
+ */
 export async function prepareStart(
   starts: LocalStarts,
   target: Target,
@@ -58,7 +61,7 @@ export async function prepareStart(
       ),
     );
   }
-  // This comes second, because its remedy doesn't work with such a flag.
+  // Check this second, because its remedy doesn't work while such a flag is in use.
   const change = await checkProjectSettings(starts, target);
   if (change !== undefined) refuse(change);
 
@@ -95,7 +98,7 @@ export async function checkProjectSettings(
   const settings = await readProjectSettings(agent.startup.remote, place);
   const changed = starts.findChange(agent.name, place, settings);
   if (changed === undefined) return undefined;
-  // An agent chose the name, so it mustn't be able to add words of its own.
+  // An agent chose the file name, and must not be able to inject text into the message.
   const { path, latest } = changed;
   const file = withTilde(
     /^[\w./-]{0,100}$/.test(latest.path.slice(path.length)) ? latest.path : path,
@@ -144,7 +147,7 @@ async function readLastLines(
   const last = new Map<string, string>();
   for await (const { lines } of readTranscript(path)) {
     for (const line of lines) {
-      // Further on, a line can have JSON that a tool has returned.
+      // Only search the start of the line, since the rest can contain JSON from a tool.
       const mark = marks.find((each) => line.slice(0, LINE_HEAD_CHARS).includes(each));
       if (mark === undefined) continue;
       last.delete(mark);

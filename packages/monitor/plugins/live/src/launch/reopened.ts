@@ -1,5 +1,5 @@
-// Some agents report a resumed session only with its next prompt. In a terminal of our own, we can
-// see that it's open again, so it's listed and takes a reply like any other.
+// Some agents don't report a resumed session until its next prompt. In a private terminal we can
+// see that it's open again, so it can be listed and replied to like any other.
 import { AGENTS } from '@aepkit/agents';
 import { isConnected } from '@aepkit/agents/hooks';
 import { identifyProcess } from '@aepkit/agents/process';
@@ -16,7 +16,7 @@ import {
 import { typePrompt } from './first-prompt.js';
 
 const MAX_REMEMBERED = 1000;
-/** How long a person has to answer a dialog, in milliseconds. */
+/** How long the user has to answer a startup dialog. */
 const MAX_WAIT_MS = 600_000;
 
 interface ReopenedDeps {

@@ -118,7 +118,7 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
     const launch = await start(body.id, caller, async () =>
       planner.planResume(await findSession(history, sessionId), body.prompt, caller),
     );
-    // The agent is running by now, so a full disk must not keep that out of the audit log.
+    // The agent is already running, so a full disk must not keep the start out of the audit log.
     await findSession(history, sessionId)
       .then((summary) => interrupted.dismiss(summary))
       .catch(() => undefined);

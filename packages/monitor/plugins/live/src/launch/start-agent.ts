@@ -6,17 +6,17 @@ import { openPrivateTerminal, type TerminalPurpose } from '../terminal/private-t
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** These describe the terminal around ours. An agent would send its keys and images there. */
+/** These describe the outer terminal, where an agent would then send its keys and images. */
 const TERMINAL_VARIABLE = /^(?:TMUX_PANE|ZELLIJ.*|KITTY_.*|WEZTERM_.*)$/;
 
 /** An agent that aepkit knows how to start. */
 export interface StartableAgent extends Agent {
   /** Such as `claude-code`. */
   readonly name: string;
-  /** Its name for people. */
+  /** The display name. */
   readonly title: string;
   readonly startup: Startup;
-  /** Absolute path of its program. Undefined unless it's installed in a trusted place. */
+  /** The executable's absolute path, or undefined unless it's installed in a trusted location. */
   readonly file: string | undefined;
 }
 
@@ -31,7 +31,7 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
 }
 
 interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
-  /** The agent's id of the session to reopen. Default: a new session. */
+  /** The agent's id for the session to resume. Omit it to start a new one. */
   readonly session?: string | undefined;
   /** The agent's own flags, from the person's command line or from `prepareStart`. */
   readonly args?: readonly string[] | undefined;
@@ -39,11 +39,11 @@ interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
 }
 
 /**
- * Starts an agent in a private terminal, and returns its socket. Nothing that a remote caller has
- * written becomes an argument, except a plain session id.
- *
+ * Starts an agent in a private terminal, and returns the terminal's socket. Apart from a plain
+ * session id, no input from a remote caller becomes an argument.
  * @param data the data folder
- * @throws TypeError if the agent isn't installed or the id isn't plain, and ProgramError
+ * @throws TypeError if the agent isn't installed or the id isn't plain.
+ * @throws {@link ProgramError} if tmux fails.
  */
 export async function startAgent(
   data: string,

@@ -1,4 +1,4 @@
-// Notices when the person starts an agent at the machine, or gives it an "Always allow".
+// Detects when the user starts an agent at the machine, or chooses "Always allow".
 import { lstat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
@@ -21,7 +21,7 @@ import { readProjectSettings, type Setting } from './project-settings.js';
 
 const MAX_PROCESSES = 1000;
 const MAX_REQUESTS = 20;
-/** An older Event has waited for the collector, in milliseconds. */
+/** An Event older than this has been waiting in a spool. */
 const FRESH_MS = 5000;
 /** A network drive can hang. */
 const NOTE_WITHIN_MS = 20_000;
@@ -32,7 +32,7 @@ interface WatcherDeps {
   readonly log: Log;
 }
 
-/** A request for permission, and the files with rules as they were before its answer. */
+/** A permission request, and the rule files as they were before it was answered. */
 interface OpenRequest {
   readonly event: AepEvent;
   readonly before: Promise<readonly Setting[]>;
@@ -58,7 +58,7 @@ export class StartWatcher implements PartDefinition {
       },
       onEvent: (event) => {
         const { type, cause = '', data } = event;
-        // Other senders have none, and neither has an agent that another one runs in its sandbox.
+        // No process is known for other senders, or for an agent inside another agent's sandbox.
         const process = session.tracker?.process;
         if (process === undefined || session.tracker?.isReopened === true) return;
         if (type === 'session.started' && process !== startedIn) {
@@ -106,10 +106,11 @@ export class StartWatcher implements PartDefinition {
     const { pid } = parseProcess(process);
     const hasTerminal = await findForegroundDevice(pid).then(Boolean, () => false);
     if (flag !== undefined) {
-      // It may have skipped the project's settings. And a script's flags aren't the person's habit.
+      // The flag may have bypassed the project's settings, so don't approve them. A script's flags
+      // also say nothing about how the user runs the agent.
       return starts.noteStart({ ...name, flag }, hasTerminal ? worktree : undefined);
     }
-    // `/clear` is no start. A background service, though, reads the settings for each session.
+    // `/clear` isn't a real start, but a background service rereads settings for each session.
     if (isUntouched && !(isKnown && hasTerminal)) {
       await starts.noteSettings(name.agent, folder, settings);
     }
@@ -124,7 +125,7 @@ export class StartWatcher implements PartDefinition {
       );
   }
 
-  /** Accepts the rules that have appeared with an answer, if its dialog could have offered them. */
+  /** Approves the rules that appeared after a decision, if its dialog could have offered them. */
   async #noteRules(session: LiveSession, { event, before }: OpenRequest): Promise<void> {
     const savedRules = (await loadRemote(session.name))?.savedRules;
     const subject = ownString(event.data, 'prompt')?.replace(/^.*\n?/, '') ?? '';
@@ -155,7 +156,7 @@ async function loadRemote({ agent }: SessionName): Promise<RemoteStart | undefin
   return (await AGENTS.get(agent)?.())?.startup?.remote;
 }
 
-/** Nobody can backdate a change time. But a file keeps its own when its folder is swapped in. */
+/** A ctime can't be backdated, but a file keeps its ctime when its folder is swapped in. */
 async function isUntouchedSince(time: number, settings: readonly Setting[]): Promise<boolean> {
   const present = settings.filter(({ digest }) => digest !== '');
   const folders = Date.now() - time > FRESH_MS ? present.map(({ path }) => dirname(path)) : [];

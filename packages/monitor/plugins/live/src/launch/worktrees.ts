@@ -36,7 +36,7 @@ export function isLocal({ sender, source, agent, session }: SessionSummary): boo
   return sender === OWNER && source === sourceUri({ host, agent, session });
 }
 
-/** The checkouts of this machine's sessions. Each call looks at the disk again. */
+/** The checkouts that this machine's sessions have used. Every call rechecks the disk. */
 export class Worktrees {
   readonly #history: HistoryReader;
   readonly #data: string;
@@ -50,7 +50,7 @@ export class Worktrees {
     this.#data = data;
   }
 
-  /** Returns them with the latest first. */
+  /** Returns the most recently used first. */
   async list(): Promise<Worktree[]> {
     await this.#catchUp();
     const latestFirst = [...this.#places.values()].sort((a, b) => b.lastAt - a.lastAt);

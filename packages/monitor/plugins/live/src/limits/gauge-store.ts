@@ -1,5 +1,5 @@
-// All sessions of an agent report the limits of one subscription, each as it last saw them. An idle
-// session repeats its old figures, which must not replace newer ones.
+// An agent's sessions all report the same subscription's limits, each as it last saw them. An idle
+// session keeps repeating stale figures, which must not overwrite newer ones.
 import { NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
 import type { Gauges, UsageLimit } from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
@@ -7,19 +7,18 @@ import { BoundedMap } from '@aepkit/utils';
 import { type SessionName, toSessionKey } from '../shared/session-name.js';
 
 const MAX_SESSIONS = 256;
-/** Reset times of one period differ by less than this, in milliseconds. */
+/** Reset times that are closer than this belong to the same period. */
 const JITTER_MS = 300_000;
-/** Figures of an agent that has reported none for this long are dropped, in milliseconds. */
+/** An agent's figures expire after this long without an update. */
 const MAX_AGE_MS = 8 * 86_400_000;
-/** Percentages that cause a warning, the highest first. */
+/** The percentages that trigger a warning, highest first. */
 const THRESHOLDS = [100, NEARLY_FULL_PERCENT];
 
-/** The latest figures of a session. */
 export interface SessionEntry extends SessionName {
   readonly gauges: Gauges;
 }
 
-/** The latest limits of an agent. */
+/** An agent's latest usage limits. */
 export interface AgentEntry {
   readonly agent: string;
   /** Milliseconds since 1970. */
@@ -28,17 +27,16 @@ export interface AgentEntry {
 }
 
 interface KnownLimit extends UsageLimit {
-  /** The highest threshold that has caused a warning in this period, or 0. */
+  /** The highest threshold that has triggered a warning in this period, or 0. */
   readonly warnedPercent: number;
 }
 
-/** All that a {@link GaugeStore} knows, as JSON. */
 export interface GaugeState {
   readonly agents: readonly AgentEntry[];
   readonly sessions: readonly SessionEntry[];
 }
 
-/** Keeps the latest figures, and warns once at each threshold of each period. */
+/** Keeps the latest figures, and warns once per threshold and period. */
 export class GaugeStore {
   readonly #agents = new Map<string, AgentEntry>();
   readonly #sessions = new BoundedMap<SessionEntry>(MAX_SESSIONS);
@@ -57,7 +55,7 @@ export class GaugeStore {
     return { agents, sessions: [...this.#sessions.values()] };
   }
 
-  /** Takes the figures of a session. Returns false if it has reported the same before. */
+  /** Records a session's figures. Returns false if they haven't changed. */
   add({ agent, session }: SessionName, gauges: Gauges): boolean {
     const key = toSessionKey({ agent, session });
     const previous = this.#sessions.get(key)?.gauges;
@@ -78,8 +76,8 @@ export class GaugeStore {
   #setLimits(agent: string, { limits, time = Infinity }: Gauges): void {
     const known = this.#agents.get(agent)?.limits ?? [];
     const reported = limits.map((limit) => this.#checkThresholds(agent, limit, known));
-    // After its reset, an agent leaves a limit out until it has a new figure. If it does so
-    // earlier, the plan no longer has that limit.
+    // After a reset, agents omit a limit until they have a new figure. If it disappears before its
+    // reset, the plan no longer has that limit.
     const updatedAt = Math.min(time, Date.now());
     const others = known.filter((limit) => findWindow(limits, limit) === undefined);
     const all = [
@@ -102,18 +100,18 @@ export class GaugeStore {
   }
 }
 
-/** @param previous the last report of the same session */
+/** @param previous the same session's last report */
 function isNewer(gauges: Gauges, known: AgentEntry, previous: Gauges | undefined): boolean {
   if (gauges.time !== undefined) return gauges.time >= known.updatedAt;
-  // Only a new response of the vendor changes a limit in a session. So that counts also if the
-  // figure has fallen, as after an upgrade of the subscription.
+  // Within a session, a limit only changes with a fresh API response. Any change is therefore
+  // current, even a drop, as after a plan upgrade.
   const hasChanged = gauges.limits.some(
     (limit) => previous !== undefined && !isSame(findWindow(previous.limits, limit), limit),
   );
   return hasChanged || gauges.limits.every((limit) => !isBehind(limit, known.limits));
 }
 
-/** Returns whether a figure is from an earlier period than the known one, or lower in the same. */
+/** Returns whether a figure is from an earlier period, or is lower within the same period. */
 function isBehind(limit: UsageLimit, known: readonly UsageLimit[]): boolean {
   const other = findWindow(known, limit);
   if (other === undefined || isLaterPeriod(limit, other)) return false;
@@ -128,7 +126,7 @@ function findWindow<T extends UsageLimit>(limits: readonly T[], { windowMs }: Us
   return limits.find((each) => each.windowMs === windowMs);
 }
 
-/** The file has lost the members that are undefined, so this compares JSON. */
+/** Compares as JSON, because saving drops undefined properties. */
 function isSame(a: object | undefined, b: object): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

@@ -19,8 +19,8 @@ export const USAGE_LIMITS = defineService<() => readonly AgentEntry[]>(
 );
 
 /**
- * Keeps the usage limits, the context and the cache that agents report, warns at 80 % and 100 % of
- * a limit, and serves `GET /api/limits`.
+ * Tracks the usage limits, context size and cache state that agents report, warns at 80% and 100%
+ * of a limit, and serves `GET /api/limits`.
  */
 export const limitsPlugin = definePlugin({
   name: 'limits',
@@ -69,7 +69,7 @@ export const limitsPlugin = definePlugin({
         ),
       { obeysSenders: true },
     );
-    // The last save drops the sessions that have ended since their figures came.
+    // The final save drops sessions that have ended since they last reported.
     return { close: () => (store.state.sessions.length > 0 ? save() : undefined) };
   },
 });

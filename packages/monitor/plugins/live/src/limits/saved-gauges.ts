@@ -26,7 +26,7 @@ const GAUGES = Type.Object({
   ),
 });
 
-/** The figures and warnings that outlast a restart. They have only numbers and ids. */
+/** The figures and warnings that survive a restart. They contain only numbers and ids. */
 export const SAVED_GAUGES: StateDefinition<GaugeState> = {
   name: 'limits',
   schema: standardSchema(

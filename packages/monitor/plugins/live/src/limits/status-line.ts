@@ -1,5 +1,5 @@
-// Takes the input of a status line from `status-line.sh` of `@aepkit/agents`, and returns our part
-// of that line.
+// Receives an agent's status line input from `status-line.sh` in `@aepkit/agents`, and responds
+// with aepkit's part of the line.
 import { isTrusted } from '@aepkit/access';
 import { computeStatus } from '@aepkit/activity';
 import { type Gauges, parsePayload } from '@aepkit/adapter-kit';
@@ -13,7 +13,7 @@ import type { SessionName } from '../shared/session-name.js';
 import type { Pauses } from '../steering/index.js';
 
 const MAX_INPUT_BYTES = 65_536;
-/** Only the sessions of this many of the latest open requests are counted. */
+/** Only the most recent open requests are counted. */
 const MAX_REQUESTS = 50;
 
 /** Creates the handler of `POST /status-line/{agent}`. It passes the figures to `onGauges`. */
@@ -54,7 +54,6 @@ async function countOthersAsking(history: HistoryReader, own: SessionName): Prom
   return asking.length;
 }
 
-/** @param isDated adds the time, for a line that can stay on the screen after it is out of date */
 function describeAsking(count: number, isDated: boolean): string {
   if (count === 0) return '';
   const text = count === 1 ? '1 other agent needs you' : `${count} other agents need you`;

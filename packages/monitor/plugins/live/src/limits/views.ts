@@ -1,4 +1,4 @@
-// The figures for the API and for notifications.
+// Formats usage limits for the API and for notifications.
 import { formatReset, formatWindow, roundPercent } from '@aepkit/activity';
 import type { PromptCache, UsageLimit } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
@@ -40,7 +40,7 @@ async function viewSession(
   return { agent, session, contextPercent, cache: cache ? await viewCache(cache, prices) : null };
 }
 
-/** After the end of the cache, the same tokens are written to it instead of read from it. */
+/** Once the cache expires, the same tokens are billed as cache writes instead of reads. */
 async function viewCache(cache: PromptCache, prices: Prices): Promise<SessionGauges['cache']> {
   const { endsAt, lastsAnHour, tokens, model } = cache;
   const estimate = await prices();

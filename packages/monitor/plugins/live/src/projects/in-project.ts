@@ -6,8 +6,7 @@ import { findProject, listWorktrees } from '@aepkit/installation/repository';
 
 /**
  * Returns whether a session's folder is in a project or one of its worktrees, even a deleted one.
- * It's a guess that selects transcripts, so it must not grant access.
- *
+ * This is a heuristic for selecting transcripts, and must not be used to grant access.
  * @param names the project's `folderNames`
  */
 export async function isInProject(folder: string, names: readonly string[]): Promise<boolean> {

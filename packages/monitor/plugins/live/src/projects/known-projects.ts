@@ -13,34 +13,34 @@ const MAX_FOLDERS = 10_000;
 const SHARED_WORKTREES =
   /^.*[\\/](?:(?:\.\w+-)?worktrees?|conductor[\\/]workspaces)[\\/]([^\\/]+)[\\/]([^\\/]+)/;
 
-/** What a session says about a folder that is gone. */
+/** A deleted folder, and the Git remote that its session reported. */
 export interface LostFolder {
   readonly folder: string;
   readonly remote: string | null;
 }
 
-/** The projects and worktrees that sessions of this machine have used. */
+/** The projects and worktrees that this machine's sessions have used. */
 export class KnownProjects {
   /** Grows with each project or worktree that is added. */
   size = 0;
   readonly #unread = new Set<string>();
-  /** Each project that is a repository, with the names of its remotes. */
+  /** Maps each repository to the names of its remotes. */
   readonly #repositories = new Map<string, readonly string[]>();
-  /** The project of each worktree. A main checkout has an entry too. */
+  /** Maps each worktree, including a main checkout, to its project. */
   readonly #worktrees = new Map<string, string>();
 
   add(checkout: Checkout): void {
     const project = expandPath(checkout.project);
     const worktree = expandPath(checkout.worktree);
     if (this.size >= MAX_FOLDERS || this.#worktrees.get(worktree) === project) return;
-    // A lost folder counts as its own project until we know better.
+    // A deleted folder is its own project by default, which must not override a real answer.
     if (project === worktree && this.#worktrees.has(worktree)) return;
     this.size += 1;
     this.#worktrees.set(worktree, project);
     if (!this.#repositories.has(project)) this.#unread.add(project);
   }
 
-  /** Returns undefined if nothing points to one particular repository. */
+  /** Returns undefined unless the evidence points to exactly one repository. */
   async infer({ folder, remote }: LostFolder): Promise<Checkout | undefined> {
     await this.#readRepositories();
     for (const [worktree, project] of this.#worktrees) {
@@ -58,7 +58,7 @@ export class KnownProjects {
     return only === undefined || more.length > 0 ? undefined : { project: only[0], worktree };
   }
 
-  /** Reads the disk only once a folder is missing, which many histories never need. */
+  /** Runs lazily, since many histories have no deleted folders at all. */
   async #readRepositories(): Promise<void> {
     for (const path of this.#unread) {
       this.#unread.delete(path);

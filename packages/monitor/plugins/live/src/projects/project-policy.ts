@@ -2,8 +2,8 @@ import { vendorName } from '@aepkit/activity';
 import { HubError, type Policy } from '@aepkit/hub';
 
 /**
- * A session's project decides which agents may read it. Agents can send Events with the token in
- * the owner's file, so that token must not state one.
+ * A session's project determines which agents may read it. Agents can get at the owner's token
+ * file, so that token must not be able to set a project.
  */
 export const PROJECT_POLICY: Policy = {
   check(events, { principal }) {

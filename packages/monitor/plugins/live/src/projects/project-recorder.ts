@@ -1,6 +1,6 @@
-// Finds the project of each session of this machine on its disk, and adds it as an Event, so that
-// it outlives the folder and reaches central collectors. Hooks, spools, imports and old histories
-// all show up in the history's changes, so none of them needs code for it.
+// Looks up each local session's project on disk and stores it as an Event, so that it outlives the
+// folder and reaches central collectors. It follows the history's change feed, which covers hooks,
+// spools, imports and existing sessions alike.
 import { isAbsolute } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
@@ -21,19 +21,18 @@ import type { SessionName } from '../shared/session-name.js';
 import { KnownProjects, type LostFolder } from './known-projects.js';
 
 const POLL_INTERVAL_MS = 1000;
-/** For an older session, today's disk is only a hint: its folder may have been reused. */
+/** For an older session, the disk is only a hint, because its folder may have been reused. */
 const RECORD_WITHIN_MS = 300_000;
 /** A network drive can hang. */
 const DISK_TIMEOUT_MS = 10_000;
 const MAX_SESSIONS = 100_000;
 
-/** Dependencies of a {@link ProjectRecorder}. */
 export interface ProjectRecorderDeps {
   readonly history: Pick<History, 'changes' | 'events' | 'revision' | 'sessions'>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   /** The host in the `source` of this machine's sessions. */
   readonly host: string;
-  /** Creates an adapter for a capture level, whatever the settings say by now. */
+  /** Creates an adapter with this capture level, regardless of the current settings. */
   readonly createAdapter: (agent: string, ceiling: Capture) => HookAdapter | undefined;
   readonly log: Log;
 }
@@ -46,22 +45,21 @@ interface LocalSession extends SessionSummary {
 
 type Finding = Checkout & { readonly recorded?: true };
 
-/** A session whose folder is gone, and the repository that is around that path now. */
+/** A session whose folder is gone, and the repository that now encloses that path. */
 interface LostSession extends LostFolder {
   readonly name: SessionName;
   readonly around: Checkout | undefined;
-  /** `size` of the known projects at the last attempt. */
+  /** `KnownProjects.size` at the last attempt. */
   triedWith?: number;
 }
 
-/** Gives sessions their projects. */
 export class ProjectRecorder {
-  /** Resolves when the sessions that are stored by now have their projects. Never rejects. */
+  /** Resolves once every session stored so far has its project. Never rejects. */
   readonly catchUp: () => Promise<void> = coalesced(() => this.#guard(() => this.#readChanges()));
   readonly #deps: ProjectRecorderDeps;
   readonly #closing = new AbortController();
   readonly #known = new KnownProjects();
-  /** By session id: what its activity said when we last read the disk for it. */
+  /** By session id: the folder and remote that were last looked up on disk. */
   readonly #examined = new BoundedMap<string>(MAX_SESSIONS);
   readonly #lost = new Map<number, LostSession>();
   #revision = 0;
@@ -80,8 +78,7 @@ export class ProjectRecorder {
   }
 
   /**
-   * Records the project of a running session without waiting for a backlog, and the worktree of its
-   * current `folder`. Never rejects.
+   * Records a running session's project and current worktree, ahead of any backlog. Never rejects.
    */
   recordLive(live: CheckoutReport): Promise<void> {
     return this.#guard(async () => {
@@ -104,7 +101,6 @@ export class ProjectRecorder {
     });
   }
 
-  /** Settles when the history's changes are no longer read. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.catchUp();
@@ -149,7 +145,7 @@ export class ProjectRecorder {
     const { project, worktree, remote } = activity;
     const folder = findFirstFolder(activity);
     if (folder === undefined || project === null || worktree === null) return;
-    // Once a worktree has its repository, a later use of the same path says nothing about it.
+    // Once a worktree's repository is known, ignore whatever is later created at the same path.
     const guesses = [worktree, guessProject(worktree).project, nameAfterRemote(worktree, remote)];
     const isSettled = !guesses.includes(project);
     if (isLocalPath(project)) {
@@ -177,7 +173,7 @@ export class ProjectRecorder {
     }
   }
 
-  /** An import can bring a repository long after the sessions of its deleted worktrees. */
+  /** Retries as projects appear, since an import may reach a repository after its worktrees. */
   async #inferLost(): Promise<void> {
     const slices = new Slices();
     for (const [sessionId, lost] of this.#lost) {
@@ -203,13 +199,13 @@ export class ProjectRecorder {
     const payload = { session_id: session.session, hook_event_name: 'Project' };
     const options = {
       events: [projectEvent(session.agent, data)],
-      // It's no sign of life of the agent.
+      // Backdated, so that it doesn't count as activity.
       time: session.activity.lastAt,
       idempotencyKey: deriveIdempotencyKey(`project ${session.source} ${session.offset}`),
     };
     const level = await this.#findLevel(session);
     const event = level && createAdapter(session.agent, level)?.handle(payload, options)[0]?.event;
-    // Redaction can have changed the paths, and another call can have come first.
+    // Redaction may have changed the paths, or a concurrent call may have stored them first.
     const isStillNew = async (): Promise<boolean> => {
       const latest = await this.#find(session);
       return latest !== undefined && addsTo(latest.activity, readFinding(event));
@@ -221,8 +217,8 @@ export class ProjectRecorder {
   }
 
   /**
-   * Returns the capture level of a session's folder. Its project must have the same, or an uplink
-   * would pass on a path that it otherwise holds back.
+   * Returns the capture level that the session's folder was stored at. The project needs the same
+   * level, or an uplink would forward a path that it otherwise withholds.
    */
   async #findLevel({ source, session, level }: LocalSession): Promise<Capture | undefined> {
     const starts = this.#deps.history.events({ source, session, types: ['session.started'] });
@@ -237,7 +233,7 @@ export class ProjectRecorder {
     return summaries.filter((each) => this.#isLocal(each)).find((each) => each.agent === agent);
   }
 
-  /** The paths of other machines and other senders must never be looked up on this disk. */
+  /** Paths from other machines or senders must never be looked up on this disk. */
   #isLocal(summary: SessionSummary): summary is LocalSession {
     const { sender, source, agent, session, activity } = summary;
     if (sender !== OWNER || activity === undefined) return false;
@@ -265,7 +261,7 @@ function findFirstFolder({ earlierFolders, folder }: SessionActivity): string | 
   return first !== null && isLocalPath(first) ? expandPath(first) : undefined;
 }
 
-/** Returns the repository above a missing folder, or the one that its path or its remote names. */
+/** Returns the repository above a missing folder, or else guesses one from its path or remote. */
 async function findAround(
   { folder, remote }: LostFolder,
   find: FindProject,
@@ -290,7 +286,7 @@ function nameAfterRemote(folder: string, remote: string | null): string {
   return [...parts.slice(0, parts.lastIndexOf(name)), name].join('');
 }
 
-/** Returns whether an Event with a finding would change an activity. */
+/** Returns whether storing a finding would change the session's project or worktree. */
 function addsTo(activity: SessionActivity, { project, worktree, recorded }: Finding): boolean {
   const isSame = (stored: string | null, path: string): boolean =>
     stored !== null && isSamePath(expandPath(stored), expandPath(path));

@@ -13,29 +13,26 @@ import type { Typist } from './typing.js';
 
 const MAX_COMMAND_MS = 20_000;
 
-/** A channel into a session. */
 export interface Channel {
   readonly kind: Reply['kind'];
-  /** Whether the agent needs some seconds to notice a reply. */
+  /** Whether the agent takes a few seconds to notice a reply. */
   readonly isSlow?: boolean;
   /** Matches a reply that would be a command on this channel. */
   readonly commands?: RegExp;
-  /** Returns false if the agent has certainly not got the text. Rejects if nobody knows. */
+  /** Returns false if the text definitely didn't arrive, and rejects if that's unclear. */
   readonly send: (text: string) => Promise<boolean>;
 }
 
-/** A session that gets a reply. */
 export interface Recipient {
   readonly name: SessionName;
   readonly agent?: Agent | undefined;
   readonly replies: Replies;
-  /** Whether a turn is open. The reply then waits, so the input line does not matter yet. */
+  /** Whether a turn is open. If so, the reply is queued and the input line doesn't matter yet. */
   readonly isWorking: boolean;
   /** Whether its latest turn was cancelled. */
   readonly isInterrupted: boolean;
 }
 
-/** Dependencies of {@link findChannel}. */
 export interface ChannelDeps {
   readonly session: Pick<LiveSession, 'running' | 'plugin'>;
   readonly typist: Typist;
@@ -43,9 +40,8 @@ export interface ChannelDeps {
 }
 
 /**
- * Returns the best channel, or why there is none. Never rejects.
- *
- * @param kind the kind that the person has chosen. A prompt must never become a note
+ * Returns the best channel, or the reason why there is none. Never rejects.
+ * @param kind the kind that the user chose. A prompt must never turn into a note
  */
 export async function findChannel(
   deps: ChannelDeps,
@@ -67,7 +63,7 @@ async function findPromptChannel(
 ): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   const { plugin, command, terminal } = replies;
-  // Until its agent has reported it, the terminal is all that we know of a reopened session.
+  // Until the agent reports a reopened session, it can only be reached through its terminal.
   if (deps.session.running?.isReopened === true) {
     return await throughTerminal(deps, recipient, recipient.agent?.startup?.input);
   }

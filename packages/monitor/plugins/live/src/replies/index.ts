@@ -26,9 +26,8 @@ const settings = {
 };
 
 /**
- * Passes the next prompt to agents on this machine, and adds the routes under
- * `/api/sessions/{sessionId}/replies`. A reply is not a command of the protocol, so neither an
- * uplink nor the button of a notification can carry one.
+ * Sends the next prompt to agents on this machine, and serves `/api/sessions/{sessionId}/replies`.
+ * A reply isn't a protocol command, so neither an uplink nor a notification button can send one.
  */
 export const repliesPlugin = definePlugin({
   name: 'replies',
@@ -61,7 +60,7 @@ export const repliesPlugin = definePlugin({
     for (const entry of fromSaved(file.value)) sessions.open(entry.name).part(queues).load(entry);
     file.onForget((name) => sessions.forget(name));
 
-    /** A session that isn't live gets an empty queue, which can only say why it takes no reply. */
+    /** A session that isn't live gets an empty queue, which only explains why it's read-only. */
     const find = async (sessionId: number) => {
       const session = await readSession(history, sessionId);
       if (session === undefined) {
@@ -93,7 +92,7 @@ export const repliesPlugin = definePlugin({
   },
 });
 
-/** Demands the same rights as the routes, which reject a restricted token. */
+/** Requires the same rights as the routes, which reject restricted tokens. */
 function mayReply(access: Access, author: CallerId): boolean {
   if (author.name === OWNER) return true;
   const rights = access.findCaller(author);

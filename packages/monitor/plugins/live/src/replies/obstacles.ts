@@ -1,7 +1,7 @@
 import type { Replies } from '@aepkit/adapter-kit';
 import type { ReplyObstacle } from '@aepkit/api';
 
-/** Why a session does not take a reply now, or why a reply was not sent. */
+/** Why a session can't accept a reply right now, or why a reply wasn't sent. */
 export type ObstacleCode = ReplyObstacle['code'];
 
 const MESSAGES: Readonly<Record<ObstacleCode, (title: string, replies: Replies) => string>> = {
@@ -38,7 +38,6 @@ const LASTING: readonly ObstacleCode[] = [
 
 export const OBSTACLE_CODES = Object.keys(MESSAGES) as readonly ObstacleCode[];
 
-/** Returns an obstacle with its sentence for people, given the agent's name and channels. */
 export function describeObstacle(
   code: ObstacleCode,
   { title, replies }: { readonly title: string; readonly replies: Replies },

@@ -1,7 +1,7 @@
-// The latest reply of a session, from the click to the turn that it starts.
+// Tracks a session's latest reply, from the click to the turn that it starts.
 //
-// An entry never changes: `#replace` puts a new one in its place, and only if the old one is still
-// there. So of two things that happen together, such as sending and taking back, one wins.
+// Entries are immutable, and `#replace` is a compare-and-swap. When two operations race, such as
+// sending and withdrawing, exactly one of them wins.
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CallerId } from '@aepkit/access';
@@ -17,39 +17,34 @@ import { describeObstacle, type ObstacleCode } from './obstacles.js';
 import type { SessionState } from './sessions.js';
 import { checkText, isSamePrompt } from './text.js';
 
-/** Poll interval for a session whose reply has not arrived, in milliseconds. */
 const POLL_INTERVAL_MS = 250;
-/**
- * After a turn or a restart, a terminal or a plugin gets this long to be ready, in milliseconds.
- */
+/** How long a terminal or plugin gets to become ready after a turn or a restart. */
 const READY_WITHIN_MS = 10_000;
 
-/** A reply, as the queue and its file have it. */
 export interface Entry extends Omit<Reply, 'obstacle'> {
   readonly sessionId: number;
   readonly name: SessionName;
-  /** The callers that have written a part of its text. */
+  /** Everyone who wrote part of the text. */
   readonly authors: readonly CallerId[];
-  /** Number of the turn that it follows. */
+  /** The number of the turn that it follows. */
   readonly turn: number;
-  /** Whether that turn was open when the person wrote it. */
+  /** Whether that turn was still open when the reply was written. */
   readonly awaitsTurn: boolean;
-  /** Start of its state, in milliseconds since 1970. */
+  /** When the entry last changed, in milliseconds since 1970. */
   readonly since: number;
   readonly obstacle?: ObstacleCode | undefined;
-  /** Since when the agent is idle, and has no channel for it. */
+  /** When the agent was first found idle but unreachable. */
   readonly blockedAt?: number | undefined;
 }
 
-/** A new reply, with what its author has seen of the session. */
+/** A new reply, along with the state of the session that its author saw. */
 export interface NewReply extends Pick<Entry, 'id' | 'kind' | 'turn'> {
   readonly text: string;
   readonly author: CallerId;
-  /** Id of the latest reply. */
+  /** The id of the previous reply. */
   readonly after: string | null;
 }
 
-/** Dependencies of a {@link ReplyQueue}. */
 export interface QueueDeps {
   readonly isOn: () => boolean;
   /** Returns whether an earlier caller still has the right to reply. */
@@ -59,14 +54,14 @@ export interface QueueDeps {
     session: SessionState,
     kind?: Channel['kind'],
   ) => Promise<Channel | ObstacleCode>;
-  /** Returns a prompt as the history would store it. Undefined if it would store no text. */
+  /** Returns a prompt as the history would store it, or undefined if no text is stored. */
   readonly lowerPrompt: (text: string) => string | undefined;
   /** Writes the `saved` entry of every queue to the file. */
   readonly save: () => Promise<void>;
   readonly log: Log;
 }
 
-/** Keeps a session's reply until its agent waits for a prompt, and sends it at most once. */
+/** Holds a session's reply until the agent is ready for a prompt, and sends it at most once. */
 export class ReplyQueue implements SessionPart {
   readonly #deps: QueueDeps;
   readonly #closing = new AbortController();
@@ -82,14 +77,14 @@ export class ReplyQueue implements SessionPart {
     return this.#entry?.state === 'queued' || this.#entry?.state === 'sending';
   }
 
-  /** The file has a text only while it is needed, and only if the history could have all of it. */
+  /** The text is only saved while it's needed, and only if the capture level allows all of it. */
   get saved(): Entry | undefined {
     const entry = this.#entry;
     if (entry === undefined) return undefined;
     return this.isBusy && this.#lower(entry) === entry.text ? entry : { ...entry, text: null };
   }
 
-  /** Takes the entry of the previous collector. Nothing is sent before `recover`. */
+  /** Restores the entry from before a restart. Nothing is sent until `recover`. */
   load(entry: Entry): void {
     const isLost = entry.state === 'queued' && entry.text === null;
     this.#entry = { ...entry, ...(isLost ? notSent('restarted') : { blockedAt: undefined }) };
@@ -99,7 +94,7 @@ export class ReplyQueue implements SessionPart {
     if (this.isBusy) this.#follow();
   }
 
-  /** Returns how a reply would arrive now. */
+  /** Returns the latest reply, and how a new one would be delivered. */
   async read(session: SessionState): Promise<ReplyState> {
     this.#confirm(session);
     const channel = await this.#findChannel(session);
@@ -114,8 +109,8 @@ export class ReplyQueue implements SessionPart {
   }
 
   /**
-   * Queues a reply, or adds it to the queued one. Rejects with RouteError `invalid-reply`,
-   * `changed`, or the code of an obstacle.
+   * Queues a reply, or appends it to the one that's already queued.
+   * @throws {@link RouteError} `invalid-reply`, `changed`, or an obstacle's code
    */
   async add(session: SessionState, reply: NewReply): Promise<Reply> {
     const channel = await this.#findChannel(session);
@@ -150,7 +145,10 @@ export class ReplyQueue implements SessionPart {
     return view(entry, session);
   }
 
-  /** Returns the text of a reply that will not be sent now. Rejects with RouteError `changed`. */
+  /**
+   * Cancels a reply, and returns its text.
+   * @throws {@link RouteError} `changed` if it has been sent or replaced.
+   */
   async takeBack(id: string): Promise<string | null> {
     const entry = this.#entry;
     if (entry?.id !== id) throw changed('a newer reply has replaced it');
@@ -162,7 +160,7 @@ export class ReplyQueue implements SessionPart {
     return entry.text;
   }
 
-  /** Settles when no reply is half sent. Never rejects. */
+  /** Waits for a send in flight. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#follower;
@@ -174,7 +172,7 @@ export class ReplyQueue implements SessionPart {
     if (obstacle !== undefined) return obstacle;
     const promised = this.#entry?.state === 'queued' ? this.#entry.kind : undefined;
     const channel = await this.#deps.findChannel(session, promised);
-    // Only now, since the sending may have started meanwhile.
+    // Check this last, since sending may have started in the meantime.
     return this.#entry?.state === 'sending' ? 'sending' : channel;
   }
 
@@ -199,10 +197,10 @@ export class ReplyQueue implements SessionPart {
   async #poll(): Promise<void> {
     const entry = this.#entry;
     const session = entry && (await this.#deps.readSession(entry.sessionId));
-    // A reply that has come meanwhile is newer than this state of the session.
+    // If another reply arrived in the meantime, this snapshot of the session is too old for it.
     if (entry === undefined || entry !== this.#entry || this.#closing.signal.aborted) return;
 
-    // After a restore of the history, a session id can belong to another session.
+    // After the history is restored from a backup, the id may belong to a different session.
     if (session === undefined || !isDeepStrictEqual(session.name, entry.name)) {
       this.#entry = undefined;
     } else if (entry.state === 'queued') await this.#sendIfDue(entry, session);
@@ -212,7 +210,7 @@ export class ReplyQueue implements SessionPart {
 
   async #sendIfDue(entry: Entry, session: SessionState): Promise<void> {
     if (!entry.authors.every((author) => this.#deps.mayReply(author))) {
-      // The text may be that of a thief, so it must not return to the box of another person.
+      // The text may come from a stolen device, so don't return it to anyone else's reply box.
       return void this.#replace(entry, { ...notSent('revoked'), text: null });
     }
     const obstacle = this.#findObstacle(session) ?? findTurnObstacle(entry, session);
@@ -229,7 +227,7 @@ export class ReplyQueue implements SessionPart {
     const entry = this.#replace(queued, { state: 'sending' });
     if (entry === undefined) return;
     try {
-      // The file comes first. Otherwise the next collector could send the reply again.
+      // Save first, or a restarted collector could send the reply again.
       const mayBeSent = (await this.#trySave()) && (await channel.send(entry.text ?? ''));
       this.#replace(entry, mayBeSent ? {} : notSent('not-taken'));
     } catch (error) {
@@ -238,7 +236,7 @@ export class ReplyQueue implements SessionPart {
     }
   }
 
-  /** Only a turn that starts with the reply shows that the agent has it. */
+  /** The only proof of delivery is a turn that starts with the reply. */
   #confirm(session: SessionState): void {
     const entry = this.#entry;
     if (entry?.state !== 'sending' && entry?.state !== 'unconfirmed') return;
@@ -262,7 +260,6 @@ export class ReplyQueue implements SessionPart {
     return text === null ? undefined : this.#deps.lowerPrompt(text);
   }
 
-  /** Returns whether the file has all changes so far. */
   async #trySave(): Promise<boolean> {
     try {
       await this.#deps.save();
@@ -274,7 +271,7 @@ export class ReplyQueue implements SessionPart {
   }
 }
 
-/** A person writes a reply for one turn, and expects that turn to finish. */
+/** A reply is written for a specific turn, on the assumption that the turn finishes normally. */
 function findTurnObstacle(entry: Entry, session: SessionState): ObstacleCode | undefined {
   if (session.turn !== entry.turn) return 'overtaken';
   const outcome = session.recentTurns.at(-1)?.outcome ?? 'finished';

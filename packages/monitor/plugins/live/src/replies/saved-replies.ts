@@ -25,7 +25,7 @@ const ENTRY = Type.Object({
   text: Type.Union([Type.String(), Type.Null()]),
   kind: Type.Enum(['prompt', 'note']),
   state: Type.Enum(['queued', 'sending', 'arrived', 'unconfirmed', 'not-sent', 'taken-back']),
-  // A reply without an author would be sent without a check of anybody's rights.
+  // A reply without an author would be sent without any permission check.
   authors: Type.Array(AUTHOR, { minItems: 1 }),
   turn: Type.Integer(),
   awaitsTurn: Type.Boolean(),

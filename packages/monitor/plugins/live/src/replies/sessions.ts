@@ -1,4 +1,3 @@
-// Reads the state of a session for the queue.
 import { OWNER } from '@aepkit/access';
 import { computeStatus, type Turn } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
@@ -8,22 +7,21 @@ import type { SessionName } from '../shared/session-name.js';
 import type { Recipient } from './channels.js';
 import type { ObstacleCode } from './obstacles.js';
 
-/** A session at one moment. */
+/** A snapshot of a session, as the reply queue needs it. */
 export interface SessionState extends Recipient {
   readonly sessionId: number;
-  /** Name of its agent for people. */
+  /** The agent's display name. */
   readonly title: string;
-  /** Number of its latest turn. */
+  /** The number of the latest turn. */
   readonly turn: number;
-  /** Its latest turns, oldest first. */
+  /** Oldest first. */
   readonly recentTurns: readonly Pick<Turn, 'number' | 'outcome' | 'prompt'>[];
-  /** Whether a person has asked its latest turn to stop. That turn can still finish. */
+  /** Whether the user asked the latest turn to stop. It may have finished anyway. */
   readonly wasStopped: boolean;
-  /** Why it does not take a reply, whatever channels its agent has. */
+  /** What prevents a reply, regardless of the agent's channels. */
   readonly obstacle: ObstacleCode | undefined;
 }
 
-/** Returns the state of a session. Undefined if the history does not have it. */
 export async function readSession(
   history: HistoryReader,
   sessionId: number,
@@ -35,7 +33,7 @@ export async function readSession(
   const agent = await AGENTS.get(name.agent)?.();
   const { state, inferred } = computeStatus(activity, Date.now());
   const { outcome } = activity.recentTurns.at(-1) ?? {};
-  // A long call makes a session quiet, and a request interrupts it, but its turn is still open.
+  // The turn is still open while a long call keeps the session quiet, or a request is pending.
   const isWorking =
     state === 'working' ||
     (state === 'quiet' && inferred) ||
@@ -44,9 +42,9 @@ export async function readSession(
   const findObstacle = (): ObstacleCode | undefined => {
     if (state === 'ended') return 'ended';
     if (agent?.replies === undefined) return 'unsupported';
-    // Another sender could use the id of a session of the owner.
+    // Another sender could reuse one of the owner's session ids.
     if (sender !== OWNER) return 'elsewhere';
-    // A reply waits for the end of the turn, so it never lands in the prompt of a request.
+    // During a turn, a reply is queued until the end, so it can't land in a request's dialog.
     return state === 'asks-you' && !isWorking ? 'asks-you' : undefined;
   };
   return {

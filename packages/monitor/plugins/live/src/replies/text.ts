@@ -1,26 +1,29 @@
-// The text of a reply: what it may contain, and how to recognise it in a turn.
+// Validates a reply's text, and recognizes it again in a turn or on screen.
 import { MAX_REPLY_CHARS } from '@aepkit/api/client';
 import { RouteError } from '@aepkit/utils/http';
 
-/** A terminal obeys control characters: one of them ends a paste, and the rest counts as keys. */
+/** A control character could end the paste, and turn the remaining text into keystrokes. */
 const CONTROL = /(?![\n\t])[\p{Cc}\p{Cs}\p{Zl}\p{Zp}]/u;
-/** An agent may drop these, and find a command in what is left. They can also hide a prompt. */
+/** An agent may strip these and find a command in what's left. They can also hide a prompt. */
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 /** Joiners, direction marks and variation selectors, which emoji and many scripts need. */
 const PART_OF_WORD = /(?<=[^\s\p{ASCII}])[\u200c-\u200f]|(?<=\p{Emoji})\p{Variation_Selector}/gu;
-/** A turn has only the beginning of its prompt. */
+/** A turn's summary only includes the beginning of its prompt. */
 const COMPARED_CHARS = 40;
 const COMPARED_END_CHARS = 20;
 
 interface TextContext {
-  /** Text of the reply that waits already. */
+  /** The text that's already queued. */
   readonly queued?: string | null | undefined;
   readonly commands: RegExp | undefined;
-  /** What errors call the text. Default: `reply`. */
+  /** What error messages call the text. */
   readonly noun?: 'reply' | 'prompt';
 }
 
-/** Returns the text to send. Throws RouteError `invalid-reply` or `invalid-prompt`. */
+/**
+ * Returns the text to send.
+ * @throws {@link RouteError} `invalid-reply` or `invalid-prompt` if it's empty, too long or unsafe.
+ */
 export function checkText(
   given: string,
   { queued, commands, noun = 'reply' }: TextContext,
@@ -45,9 +48,8 @@ export function checkText(
 }
 
 /**
- * Returns whether the prompt of a turn is a reply. If the history stores no text, any turn counts.
- * Agents change white space, and put words before a note.
- *
+ * Returns whether a turn's prompt is this reply, allowing for agents that change whitespace or add
+ * a prefix to notes. If the history stores no text, any turn matches.
  * @param reply as the history would store it
  */
 export function isSamePrompt(prompt: string | null, reply: string | undefined): boolean {
@@ -56,8 +58,8 @@ export function isSamePrompt(prompt: string | null, reply: string | undefined): 
 }
 
 /**
- * Returns whether the visible part of an input is a reply, or its last lines. A few words could be
- * the end of a reply by chance, so they don't count.
+ * Returns whether the input shows this reply or its last lines. A few words aren't enough, since
+ * they could match by chance.
  */
 export function isEndOf(reply: string, visible: string): boolean {
   const whole = squeeze(reply);

@@ -5,23 +5,22 @@ import { delay, systemTimers } from '@aepkit/utils';
 import type { SessionPane, Snapshot } from '../terminal/pane.js';
 import { isEndOf } from './text.js';
 
-/** A text with more pieces is one paste. A tmux command can have about 16 KB. */
+/** Longer text is sent as a single paste, since a tmux command is limited to about 16 KB. */
 const MAX_PIECES = 100;
 const POLL_INTERVAL_MS = 100;
-/** How long an agent gets to react to a paste or a key, in milliseconds. */
+/** How long an agent gets to react to a paste or a key. */
 const REACT_WITHIN_MS = 10_000;
 /** What an agent shows in place of a long paste, such as `[Pasted text #1 +139 lines]`. */
 const PLACEHOLDER = /^\[past[^\]]+\]$/i;
 
-/** The input of an idle agent at one moment. */
+/** A snapshot of an idle agent's input line. */
 interface SeenInput {
   readonly pane: SessionPane;
   readonly screen: Snapshot;
-  /** Its visible text. */
+  /** Only the visible part. */
   readonly text: string;
 }
 
-/** Types into the terminal of one session. */
 export class Typist {
   readonly #findPane: () => Promise<SessionPane | undefined>;
   /** A reply that was pasted, but neither submitted nor removed. */
@@ -46,13 +45,13 @@ export class Typist {
   }
 
   /**
-   * Pastes a text into the empty input, and submits it. Returns false if the agent certainly hasn't
-   * taken it, and rejects if nobody can tell.
+   * Pastes text into the empty input and submits it. Returns false if the agent definitely didn't
+   * receive it, and rejects if that's unclear.
    */
   async type(text: string, input: TerminalInput): Promise<boolean> {
     const empty = await this.#clear(input);
     if (empty === undefined) return false;
-    // After `@name`, Enter would take a completion, and after `\` it would start a new line.
+    // Without the space, Enter would accept a completion after `@name`, or add a line after `\`.
     const padded = `${text} `;
     const pieces = splitText(padded, input.maxPasteChars);
     const isOnePaste = pieces.length > MAX_PIECES || input.maxPasteChars === undefined;
@@ -68,7 +67,7 @@ export class Typist {
       this.#leftover = undefined;
       return true;
     }
-    // Enter may be bound to something else. But a frozen agent could still take it later.
+    // Enter may be bound to something else, or a frozen agent may still process it later.
     if ((await this.#clear(input)) !== undefined) return false;
     throw new Error("the agent hasn't reacted to Enter");
   }
@@ -88,7 +87,7 @@ export class Typist {
     return false;
   }
 
-  /** Returns the empty input, after removing a leftover. A person's own text is never removed. */
+  /** Clears our own leftover text, but never the user's. Returns the input if it's empty. */
   async #clear(input: TerminalInput): Promise<SeenInput | undefined> {
     let seen = await this.#read(input);
     if (seen !== undefined && this.#isLeftover(seen) && (await seen.pane.acceptsKeys())) {
@@ -117,7 +116,7 @@ export class Typist {
     }
   }
 
-  /** Finds the pane anew, since another program can take it at any time. */
+  /** Looks up the pane every time, since another program can take it over at any moment. */
   async #read(input: TerminalInput): Promise<SeenInput | undefined> {
     const pane = await this.#findPane();
     return pane && (await readInput(pane, input));
@@ -133,14 +132,14 @@ export class Typist {
 async function readInput(pane: SessionPane, input: TerminalInput): Promise<SeenInput | undefined> {
   const screen = await pane.read().catch(() => undefined);
   const text = screen && input.read(screen);
-  // Only the state says that this input belongs to the session, and that no turn has started.
+  // The screen alone doesn't prove that the input is this session's, or that no turn has started.
   if (screen === undefined || text === undefined || pane.readState() !== 'idle') return undefined;
   return { pane, screen, text };
 }
 
 function splitText(text: string, maxChars: number | undefined): readonly string[] {
   if (maxChars === undefined) return [text];
-  // With `u`, a character can have two code units.
+  // With the `u` flag, one character can be two code units.
   const piece = new RegExp(String.raw`[^\n]{1,${Math.floor(maxChars / 2)}}\n?|\n`, 'gu');
   return text.match(piece) ?? [];
 }

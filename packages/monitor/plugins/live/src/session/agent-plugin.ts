@@ -4,16 +4,15 @@ import type { JsonObject } from '@aepkit/envelope';
 import { LISTEN_MS, RELEASED } from '@aepkit/hook-client/protocol';
 import { backgroundTimers, within } from '@aepkit/utils';
 
-/** Time in which a hook command polls again after a message, in milliseconds. */
+/** How long a hook command has to poll again after receiving a message. */
 const NEXT_POLL_MS = 3000;
 
-/** The latest long poll. */
 interface Poll {
   /** Undefined once the poll has ended. */
   respond: ((message?: JsonObject) => void) | undefined;
   /** When the next poll is due after a message, in milliseconds since 1970. */
   dueAt: number;
-  /** Resolves with the next poll. */
+  /** Resolves when the next poll arrives. */
   readonly next: PromiseWithResolvers<true>;
 }
 
@@ -26,14 +25,14 @@ export class AgentPlugin {
     this.#session = session;
   }
 
-  /** Returns whether the plugin takes messages now, also between turns. */
+  /** Returns whether the plugin can receive messages, which it also does between turns. */
   isListening(): boolean {
     return this.#poll?.respond !== undefined || Date.now() < (this.#poll?.dueAt ?? 0);
   }
 
   /**
-   * Sends a message to the plugin's `onMessage`, at most once. Returns whether it was written. Only
-   * later hook calls show its effect. Never rejects.
+   * Sends a message to the plugin's `onMessage` at most once, and returns whether it was written.
+   * Its effect only shows up in later hook calls. Never rejects.
    */
   async send(message: JsonObject & { readonly type: string }): Promise<boolean> {
     for (;;) {
@@ -50,7 +49,7 @@ export class AgentPlugin {
     }
   }
 
-  /** Returns the next message. Undefined if the poll ends without one. */
+  /** Returns the next message, or undefined if the poll ends without one. */
   async poll(signal: AbortSignal): Promise<JsonObject | undefined> {
     const { promise, resolve } = Promise.withResolvers<JsonObject | undefined>();
     const poll: Poll = { respond: resolve, dueAt: 0, next: Promise.withResolvers() };
@@ -61,7 +60,7 @@ export class AgentPlugin {
     const end = (): void => {
       poll.respond = undefined;
     };
-    // At once, so that no message goes to a connection that has ended.
+    // End the poll synchronously, so that no message is sent to a closed connection.
     addAbortListener(signal, end);
     return within(backgroundTimers, LISTEN_MS, promise, signal).finally(end);
   }

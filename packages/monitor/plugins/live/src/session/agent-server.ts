@@ -1,4 +1,4 @@
-// A client for the server of an agent: JSON-RPC over a WebSocket on a Unix socket.
+// A client for an agent's server, which speaks JSON-RPC over a WebSocket on a Unix socket.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -9,21 +9,21 @@ import { type Agent, agentFolder } from '@aepkit/agents';
 import { own, tryParseJson } from '@aepkit/utils';
 import { WebSocket } from 'ws';
 
-/** Timeout for the handshake and for each response, in milliseconds. */
+/** Applies to the handshake and to each response. */
 const TIMEOUT_MS = 5000;
-/** A response can have a whole turn, with the output of its commands. */
+/** A response can contain a whole turn, including command output. */
 const MAX_MESSAGE_BYTES = 16_777_216;
-/** Maximum number of the server's messages that wait for their reader. */
+/** The connection is closed if this many messages pile up. */
 const MAX_UNREAD = 10_000;
 
 export interface OpenConnection extends ServerConnection {
   readonly close: () => void;
 }
 
-/** Connects to a server. Rejects if that fails, or takes too long. */
+/** Rejects if the connection fails or times out. */
 export async function connectToServer(path: string): Promise<OpenConnection> {
   const socket = new WebSocket('ws://localhost/', {
-    // An address with `ws+unix:` cannot have every path.
+    // A `ws+unix:` URL can't express every path.
     createConnection: () => connect(path),
     handshakeTimeout: TIMEOUT_MS,
     maxPayload: MAX_MESSAGE_BYTES,
@@ -33,7 +33,7 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
   const waiting = new Map<unknown, PromiseWithResolvers<unknown>>();
   const messages = new Readable({ objectMode: true, read: () => undefined });
   const ended = new Error('the connection has ended');
-  // Both report an error again to whoever waits on them.
+  // Errors still reach whoever is awaiting the socket or reading the messages.
   for (const emitter of [socket, messages]) emitter.on('error', () => undefined);
   socket.on('close', () => {
     messages.destroy(ended);
@@ -41,7 +41,7 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
   });
   socket.on('message', (data: Buffer) => {
     const message = tryParseJson(data.toString());
-    // The requests of the server have ids, too.
+    // The server's own requests have ids too, so a response is recognized by having no method.
     if (own(message, 'method') === undefined) waiting.get(own(message, 'id'))?.resolve(message);
     else if (messages.readableLength < MAX_UNREAD) messages.push(message);
     else close();
@@ -73,16 +73,15 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
   };
 }
 
-/** Connects to a server for the time of `use`. */
 async function withServer<T>(path: string, use: (call: CallServer) => Promise<T>): Promise<T> {
   const { call, close } = await connectToServer(path);
   return await use(call).finally(close);
 }
 
-/** Calls a server. Resolves with false, and calls nothing, if it no longer runs the session. */
+/** Connects and runs `use`, or resolves to false if the server no longer runs the session. */
 type UseServer = (use: (call: CallServer) => Promise<unknown>) => Promise<boolean>;
 
-/** Returns undefined unless the agent's server runs a session now. Never rejects. */
+/** Returns undefined unless the agent's server is running this session. Never rejects. */
 export async function findServer(agent: Agent, session: string): Promise<UseServer | undefined> {
   const server = agent.steering?.server;
   if (server === undefined) return undefined;

@@ -7,9 +7,9 @@ import type { ControlTargets } from './control-targets.js';
 import type { LiveSession } from './live-session.js';
 
 /**
- * Claims a session whose turn began before this collector started. A long command makes no hook
- * call, and must be stoppable nevertheless. Only an Event can claim, so this sends the start of the
- * turn again. The history drops it as a duplicate.
+ * Claims a session whose turn began before this collector started, so that it can be stopped even
+ * during a long command that makes no hook calls. Claiming requires an Event, so this resends the
+ * turn's start, which the history drops as a duplicate.
  */
 export async function claimOpenTurn(
   live: LiveSession,

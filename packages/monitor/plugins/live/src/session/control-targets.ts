@@ -1,4 +1,4 @@
-// The collector takes the commands for the agents that report through hooks (AEP-0004 §7).
+// The collector receives commands on behalf of agents that report through hooks (AEP-0004 §7).
 import type { Principal } from '@aepkit/access';
 import type { HookAdapter } from '@aepkit/adapter-kit';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
@@ -11,7 +11,7 @@ import type { SessionName } from '../shared/session-name.js';
 import type { LiveSession } from './live-session.js';
 import type { CommandVerdict } from './part.js';
 
-/** Commands whose ack is remembered, so that a retry gets the same one. */
+/** Acks are remembered so that a retried command gets the same one. */
 const MAX_REMEMBERED_ACKS = 10_000;
 
 /** The collector itself, as the target of commands. */
@@ -27,20 +27,20 @@ export interface ControlTargetsDeps {
     accepts(agent: string): readonly string[];
     open(name: SessionName): LiveSession;
   };
-  /** Identity of this collector, for the roster. */
+  /** This collector's id, for the roster. */
   readonly instance: string;
   readonly log: Log;
 }
 
 /**
- * One control target for each agent. A target claims a session by sending one of its Events. The
- * hub then passes it the commands for that session.
+ * One control target per agent. A target claims a session by sending one of its Events, after which
+ * the hub routes the session's commands to it.
  */
 export class ControlTargets {
   readonly #deps: ControlTargetsDeps;
   readonly #peers = new Map<string, PeerConnection | undefined>();
   readonly #connections: Connection[] = [];
-  /** The Event that has accepted or rejected a command, by its dedupe key. */
+  /** By the command's dedupe key. */
   readonly #acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   #isClosed = false;
 
@@ -48,13 +48,13 @@ export class ControlTargets {
     this.#deps = deps;
   }
 
-  /** Returns the target of an agent. Undefined if it accepts no command. */
+  /** Returns an agent's target, or undefined if the agent accepts no commands. */
   find(agent: string): PeerConnection | undefined {
     if (!this.#peers.has(agent) && !this.#isClosed) this.#peers.set(agent, this.#connect(agent));
     return this.#peers.get(agent);
   }
 
-  /** Ends all claims. Commands reach nobody afterwards. */
+  /** Releases all claims. */
   close(): void {
     this.#isClosed = true;
     for (const connection of this.#connections) connection.close();
@@ -75,8 +75,7 @@ export class ControlTargets {
       capabilities: { control },
       send: (command, from) => {
         if (this.#isClosed || from === undefined) return false;
-        // The hub appends the command to the log after `send` returns, in the same tick. The ack
-        // has to come after the command.
+        // The hub logs the command right after `send` returns, and the ack must come after it.
         queueMicrotask(() => void this.#receive(agent, command.event, from.principal));
         return true;
       },
@@ -86,11 +85,11 @@ export class ControlTargets {
     return peer;
   }
 
-  /** Stores the ack of a command, and only then carries the command out. */
+  /** Stores a command's ack, and only then executes the command. */
   async #receive(agent: string, command: AepEvent, sender: Principal): Promise<void> {
     const session = this.#deps.sessions.open({ agent, session: command.session ?? '' });
     const commandKey = dedupeKey(command);
-    /** Set for a new command. */
+    /** Stays undefined for a retry. */
     let verdict: CommandVerdict | undefined;
 
     const createEvents = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
@@ -107,7 +106,7 @@ export class ControlTargets {
       verdict?.onStored?.();
     } catch (error) {
       this.#deps.log.error({ agent, err: error }, 'cannot store the answer to a command');
-      // Nobody has seen the ack, so the next delivery of the command is a new one.
+      // No one has seen the ack, so treat a redelivery as a new command.
       if (verdict !== undefined) this.#acks.delete(commandKey);
       verdict?.onFailed?.();
     }

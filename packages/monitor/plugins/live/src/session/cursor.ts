@@ -5,15 +5,15 @@ import { readTranscript } from '@aepkit/agents/transcripts';
 import { ignoreErrors } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
-/** A transcript, as far as it was read. */
+/** A read position in a transcript. */
 export class Cursor {
   readonly path: string;
   reader: TranscriptReader;
   readonly #format: TranscriptFormat;
   #offset = 0;
-  /** Lines of a known form, less the others. */
+  /** Recognized lines minus unrecognized ones. */
   #balance = 0;
-  /** The file when it was last read to its end. */
+  /** The file's stats when it was last read to the end. */
   #read: Stats | undefined;
 
   constructor(format: TranscriptFormat, path: string) {
@@ -22,12 +22,12 @@ export class Cursor {
     this.reader = format.createReader(path);
   }
 
-  /** False if most lines have a form that the reader doesn't know. */
+  /** False if the reader doesn't recognize most of the lines. */
   get isUnderstood(): boolean {
     return this.#balance >= 0;
   }
 
-  /** Returns the file if it has changed since it was read. A missing one says nothing any more. */
+  /** Returns the file's stats if it has changed. Resets the reader if the file is gone. */
   findChange(): Stats | undefined {
     const file = ignoreErrors(() => lstatSync(this.path, { throwIfNoEntry: false }));
     if (file?.isFile() !== true) {
@@ -39,13 +39,12 @@ export class Cursor {
   }
 
   /**
-   * Yields the steps of the new lines, a few at a time. If the caller stops early, the next call
-   * starts from the first line.
-   *
-   * @param file result of {@link findChange}
+   * Yields the new steps in batches. If the caller stops early, the next call starts over from the
+   * first line.
+   * @param file from {@link findChange}
    */
   async *readSteps(file: Stats): AsyncGenerator<readonly TranscriptStep[]> {
-    // Only files of JSON lines grow at their end, and even those can be written anew.
+    // Only JSONL files are appended to, and even they can be rewritten.
     const hasGrown =
       this.path.endsWith('.jsonl') && file.ino === this.#read?.ino && file.size > this.#read.size;
     if (!hasGrown) this.#rewind();

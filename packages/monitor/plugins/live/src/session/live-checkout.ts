@@ -2,22 +2,21 @@ import { isAbsolute } from 'node:path';
 
 import { findProject, readBranch } from '@aepkit/installation/repository';
 
-/** Poll interval while the agent makes no hook calls, in milliseconds. */
+/** Applies while the agent makes no hook calls. */
 const IDLE_POLL_INTERVAL_MS = 10_000;
 
-/** What differs from the last poll. */
 interface CheckoutChange {
   readonly hasMoved?: boolean;
   readonly branch?: string | undefined;
 }
 
-/** Follows the worktree and the branch of a live session. No hook reports that they've changed. */
+/** Polls a live session's worktree and branch, since no hook reports when they change. */
 export class LiveCheckout {
   #worktree: string | undefined;
   #branch: string | undefined;
   #polledAt = -Infinity;
 
-  /** Makes the next poll read the files: the agent may have changed branch or folder. */
+  /** Forces the next poll to read the disk, as the agent may have changed branch or folder. */
   hookCalled(): void {
     this.#polledAt = -Infinity;
   }
@@ -29,7 +28,7 @@ export class LiveCheckout {
     this.#polledAt = performance.now();
 
     const { exists, worktree, gitDir } = await findProject(folder);
-    // The repository around a deleted worktree is on another branch.
+    // For a deleted worktree, we'd otherwise report the enclosing repository's branch.
     if (!exists) return {};
     const branch = gitDir === undefined ? undefined : await readBranch(gitDir);
     const change = {

@@ -23,29 +23,30 @@ import type { Tracker } from './tracker.js';
 export interface PartDefinition<Part extends SessionPart = SessionPart> {
   create(session: LiveSession): Part;
   readonly commands?: PartCommands<Part>;
-  /** Yields further sessions to recover, which the previous collector may not have saved. */
+  /** Yields additional sessions to recover, which the previous collector may not have saved. */
   findUnfinished?(): AsyncIterable<SessionName>;
 }
 
-/** What all sessions of a collector share. */
+/** Shared by all of a collector's sessions. */
 export interface SessionContext {
-  /** In the order in which they recover. */
+  /** In recovery order. */
   readonly parts: readonly PartDefinition[];
   readonly hookIngest: Pick<HookIngest, 'add'>;
-  /** Makes the hub route the commands for a session here. */
+  /** Makes the hub route a session's commands to this collector. */
   readonly claim: (session: LiveSession) => Promise<void>;
   readonly onArmedChange: () => void;
   readonly log: Log;
 }
 
 /**
- * Everything that the collector keeps in memory about one session. Approvals, steering, replies and
- * guardrails are its parts: they recover, see Events, decide commands and close through it.
+ * A session that the collector is following. Features such as approvals, steering, replies and
+ * guardrails keep their state in its parts, and it passes them Events, commands and lifecycle
+ * calls. Open turns, calls and requests belong to the agent's adapter.
  */
 export class LiveSession {
   readonly name: SessionName;
   readonly plugin: AgentPlugin;
-  /** Follows the agent on this machine. The sessions of other senders have none. */
+  /** Follows the agent on this machine. Other senders' sessions have no tracker. */
   tracker: Tracker | undefined;
   readonly #context: SessionContext;
   readonly #parts = new Map<PartDefinition, SessionPart>();
@@ -101,8 +102,8 @@ export class LiveSession {
   }
 
   /**
-   * Stores Events at the next positions, all or none. `create` runs between the session's hook
-   * calls. Rejects with errors of the hub.
+   * Atomically stores Events at the session's next positions. `create` never overlaps with one of
+   * the session's hook calls. Rejects with the hub's errors.
    */
   async store(create: CreateEvents, from?: Ingress): Promise<readonly WireEvent[]> {
     return this.#isDeleted ? [] : await this.#context.hookIngest.add(this.name, create, from);
@@ -128,7 +129,7 @@ export class LiveSession {
     }
   }
 
-  /** Call it inside {@link store}, so that no hook call comes between the verdict and its ack. */
+  /** Call this inside {@link store}, so that no hook call comes between the verdict and its ack. */
   decide(received: ReceivedCommand): CommandVerdict | Promise<CommandVerdict> {
     for (const definition of this.#findTakers(received.command)) {
       const verdict = definition.commands?.decide(this.part(definition), received);

@@ -9,18 +9,13 @@ import { BoundedMap } from '@aepkit/utils';
 
 import { Cursor } from './cursor.js';
 
-/**
- * Time between two searches for the transcripts of subagents during a turn, in milliseconds. A
- * search can visit all transcripts of the agent.
- */
+/** Throttles the search for subagents during a turn, which can scan all of an agent's files. */
 const SUBAGENTS_MS = 5000;
-/** Maximum number of subagents whose transcripts keep their cursor. */
 const MAX_SUBAGENTS = 200;
 
-/** Steps of new lines. */
 export interface NewSteps {
   readonly steps: readonly TranscriptStep[];
-  /** Those that stand for hook calls which the agent may not have made. */
+  /** The steps that stand in for hook calls that the agent may have skipped. */
   readonly missedCalls: readonly TranscriptStep[];
 }
 
@@ -31,21 +26,21 @@ export class LiveTranscript {
   readonly #readUntil: number;
   readonly #subagents = new BoundedMap<Cursor>(MAX_SUBAGENTS);
   #main: Cursor | undefined;
-  /** The main file before the present one, to return to after a detour. */
+  /** The previous main file, to return to after a detour. */
   #previous: Cursor | undefined;
-  /** The path from which `#main` was found. */
+  /** The path that the hook had named when `#main` was opened. */
   #namedPath: string | undefined;
   #account: string | undefined;
   #searchedAt = 0;
   /** Whether the main file has grown since the subagents were read. */
   #hasGrown = false;
-  /** Whether the main file has grown since the steps that its reader holds back were taken. */
+  /** Whether the reader may be holding back steps that we haven't peeked at yet. */
   #mayHoldSteps = false;
   #takenGauges: Gauges | undefined;
 
   /**
-   * @param readUntil time up to which an earlier collector has read, in milliseconds since 1970. An
-   *   older file is read only when the agent works again
+   * @param readUntil how far the previous collector had read, in milliseconds since 1970. An older
+   * file isn't read until the agent resumes work
    */
   constructor(agent: string, format: TranscriptFormat, readUntil: number) {
     this.#readUntil = readUntil;
@@ -58,17 +53,17 @@ export class LiveTranscript {
     return this.#main !== undefined;
   }
 
-  /** Whether the file was found, and most of its lines have a form that the adapter knows. */
+  /** Whether the file was found, and the adapter recognizes most of its lines. */
   get isUnderstood(): boolean {
     return this.#main?.isUnderstood === true;
   }
 
-  /** Whether the file says which turn takes a queued prompt. */
+  /** Whether the file shows which turn picks up a queued prompt. */
   get showsQueue(): boolean {
     return this.#format.showsQueue === true;
   }
 
-  /** Settings folder of the account that has the file, once that was found. */
+  /** The settings folder of the account that the file belongs to. */
   get account(): string | undefined {
     return this.#account;
   }
@@ -97,10 +92,9 @@ export class LiveTranscript {
   }
 
   /**
-   * Looks for the file, unless it is open. An agent may create it only after its first hook calls,
-   * and can move it.
-   *
-   * @param path transcript that a hook call has named. It is not checked yet
+   * Looks for the file, unless it's already open. An agent may not create it until after its first
+   * hook calls, and may move it later.
+   * @param path the unvalidated path from a hook call
    */
   async open(session: string, path: string | undefined): Promise<void> {
     if (this.isOpen && path === this.#namedPath) return;
@@ -113,7 +107,7 @@ export class LiveTranscript {
     this.#namedPath = path;
   }
 
-  /** Returns the file in which the agent has continued the session after a rewind, since a time. */
+  /** Returns the file where the session continues after a rewind, if one was written `since`. */
   async findRewound(session: string, since: number): Promise<string | undefined> {
     const place = this.#format.rewoundFiles?.(session);
     const path = this.#main?.path;
@@ -122,7 +116,7 @@ export class LiveTranscript {
     return files.find((file) => file.path !== path && file.modifiedAt >= since)?.path;
   }
 
-  /** Yields the steps of all new lines. Rejects with the error of the file system. */
+  /** Yields the steps from all new lines. Rejects with file system errors. */
   async *readOn(isWorking: boolean, showsDialog: () => boolean): AsyncGenerator<NewSteps> {
     const main = this.#main;
     if (main === undefined) return;
@@ -142,7 +136,7 @@ export class LiveTranscript {
   }
 
   async *#followSubagents(main: Cursor, isWorking: boolean): AsyncGenerator<NewSteps> {
-    // The main file stands still while only subagents work.
+    // The main file doesn't grow while only subagents are working.
     const working = main.reader.turn?.subagents ?? [];
     const known = working.length === 0 ? [] : [...this.#subagents.values()];
     for (const cursor of known) yield* this.#readSubagent(cursor);
@@ -154,14 +148,14 @@ export class LiveTranscript {
     yield* this.#readSubagents(main);
   }
 
-  /** While the agent still acts on the choice in a dialog, a hook may say more than the lines. */
+  /** Holds off while a dialog is open, because a hook may still report the outcome in detail. */
   *#peek({ reader }: Cursor, showsDialog: () => boolean): Generator<NewSteps> {
     const missedCalls = this.#mayHoldSteps ? (reader.peek?.() ?? []) : [];
     this.#mayHoldSteps = missedCalls.length > 0 && showsDialog();
     if (missedCalls.length > 0 && !this.#mayHoldSteps) yield { steps: [], missedCalls };
   }
 
-  /** The end of a subagent's turn is not that of the session, so only its calls count. */
+  /** Only a subagent's tool calls count as missed, since its turn isn't the session's. */
   async *#readSubagent(cursor: Cursor): AsyncGenerator<NewSteps> {
     const file = cursor.findChange();
     if (file === undefined) return;

@@ -18,9 +18,8 @@ export interface SessionPart {
   /** Called for each stored Event, before the session's next hook call or command. Never throws. */
   onEvent?(event: AepEvent): void;
   /**
-   * Called for a hook call of the owner's agent, at any capture level. The hook gets its response
-   * afterwards, so be quick. Never rejects.
-   *
+   * Called for the owner's hook calls, at any capture level. The hook is waiting for its response,
+   * so be quick. Never rejects.
    * @param folder the working folder, if the call names one
    */
   onFileWork?(work: FileWork, folder: string | undefined): Promise<void>;
@@ -28,27 +27,26 @@ export interface SessionPart {
   close?(reason: CloseReason): Promise<void> | void;
 }
 
-/** A command that arrives for the first time. */
+/** A new command. Retries never reach a part. */
 export interface ReceivedCommand {
   readonly command: AepEvent;
   readonly sender: Principal;
-  /** The adapter of the addressed agent. It has the session in memory. */
+  /** The target agent's adapter, with the session already loaded. */
   readonly adapter: HookAdapter;
 }
 
-/** The decision about a command. */
 export interface CommandVerdict {
-  /** The ack, and then Events that are stored together with it. */
+  /** Stored in a single commit. */
   readonly events: readonly [ack: WireEvent, ...others: WireEvent[]];
-  /** Carries the command out. Must not throw. */
+  /** Executes the command. Must not throw. */
   readonly onStored?: () => void;
   /** Called instead if the Events cannot be stored. Must not throw. */
   readonly onFailed?: () => void;
 }
 
-/** The commands that a part takes (AEP-0004). */
+/** How a part handles commands (AEP-0004). */
 export interface PartCommands<Part> {
-  /** Returns the types that it takes for an agent. The roster lists them. */
+  /** Returns the command types to advertise in the roster for an agent. */
   accepts(agent: string): readonly string[];
   /** Delays a command, well within its ack window. Hook calls continue meanwhile. Never rejects. */
   prepare?(part: Part, command: AepEvent): Promise<unknown> | undefined;
@@ -59,7 +57,7 @@ export interface PartCommands<Part> {
   ): CommandVerdict | Promise<CommandVerdict> | undefined;
 }
 
-/** Returns the verdict that rejects a command. `detail` is stored from `redacted` on. */
+/** @param detail only stored at capture level `redacted` or higher */
 export function rejectCommand(
   { command, adapter }: ReceivedCommand,
   reason: 'unsupported' | 'invalid' | 'refused',

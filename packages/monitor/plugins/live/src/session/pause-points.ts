@@ -5,30 +5,30 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import type { SessionName } from '../shared/session-name.js';
 
-/** A hook of a session at which its agent waits for the collector. */
+/** A hook where a session's agent waits for the collector. */
 export interface PausePointId extends SessionName {
-  /** Name of the hook. Empty for a plugin, which waits before a tool call. */
+  /** The hook's name, or empty for a plugin, which waits before a tool call. */
   readonly hook: string;
 }
 
-/** An agent that has come to an armed pause point. */
+/** An agent that has reached an armed pause point. */
 export interface PausePointArrival extends Pick<PausePointId, 'hook'> {
-  /** How long it may wait, in milliseconds. 0 if no person attends it. */
+  /** How long the agent can wait, or 0 if it's unattended. */
   readonly waitMs: number;
-  /** Aborts when it no longer waits. */
+  /** Aborts when the agent stops waiting. */
   readonly signal: AbortSignal;
 }
 
-/** Decides whether the agent of a session passes its pause points. */
+/** Decides whether an agent may pass its pause points. */
 export interface PausePoints {
   isArmed(hook: string): boolean;
   /** Returns the verdict, within `waitMs`. Never rejects. */
   arrive(arrival: PausePointArrival): Promise<PauseResponse>;
-  /** Returns the preview of an open request about the pause. */
+  /** Returns the preview of an open pause request. */
   findPreview(request: string): Preview | undefined;
 }
 
-/** Returns the pause point that a ticket names. Undefined if the ticket is invalid. */
+/** Returns the pause point that a ticket names, or undefined if the ticket is invalid. */
 export function parseTicket(ticket: string): PausePointId | undefined {
   const [agent = '', hook = '', session] =
     ignoreErrors(() => ticket.split('/').map(decodeURIComponent)) ?? [];

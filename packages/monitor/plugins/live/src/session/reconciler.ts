@@ -1,6 +1,6 @@
-// Hooks are fast, but agents call none for Esc, "No" or a crash. The reconciler looks at each live
-// session twice a second, and stores what differs from its Events. It keeps no list of changes, so
-// a restart loses nothing. The rules are in `reconcile.ts` of `@aepkit/adapter-kit`.
+// Hooks are fast, but none of them fires for Esc, "No" or a crash. The reconciler polls each live
+// session twice a second, and stores whatever its Events are missing. It compares states rather
+// than queuing changes, so a restart loses nothing. The rules are in adapter-kit's `reconcile.ts`.
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 
@@ -36,15 +36,13 @@ import {
 } from './store-steps.js';
 import { type AgentSources, isStart, Tracker } from './tracker.js';
 
-/** Poll interval for each session, in milliseconds. */
 const POLL_INTERVAL_MS = 500;
 const MAX_PATH_LENGTH = 4096;
-/** A hook call that is younger than this, in milliseconds, is about the present. */
+/** An older hook call no longer reflects the agent's current state. */
 const FRESH_CALL_MS = 2000;
 /** How long a hook call may wait for the transcript. The launcher gives up after a second. */
 const CATCH_UP_MS = 500;
 
-/** Dependencies of a {@link Reconciler}. */
 export interface ReconcilerDeps extends TranscriptDeps {
   readonly sessions: Sessions;
   /** Returns Events that correct the open requests, after a poll that found nothing else. */
@@ -53,29 +51,29 @@ export interface ReconcilerDeps extends TranscriptDeps {
     observation: Observation & { readonly session: string },
   ) => Promise<readonly WireEvent[]>;
   readonly agents: readonly Agent[];
-  /** The adapters that take hook calls, by name of the agent. */
+  /** The adapters that handle hook calls, by agent name. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly state: StateStore;
   readonly log: Log;
 }
 
-/** Makes the stored state of live sessions follow their agents. It does nothing before `load`. */
+/** Keeps the stored state of live sessions in sync with their agents. */
 export class Reconciler {
   readonly #deps: ReconcilerDeps;
   readonly #sources = new Map<string, AgentSources>();
-  /** By agent: the signals that have worked in the session with its latest turn. */
+  /** By agent: the signals that worked in the session that most recently started a turn. */
   readonly #signals = new Map<string, ReadonlySet<Signal>>();
   readonly #closing = new AbortController();
   readonly #save = coalesced(() => this.#writeSessions());
   #state: State<SavedSessions> | undefined;
-  /** The sessions in the file, as JSON. */
+  /** The sessions as they were last saved, in JSON. */
   #savedText = '[]';
 
   constructor(deps: ReconcilerDeps) {
     this.#deps = deps;
   }
 
-  /** Opens the sessions that the previous collector saved. Call it before the first hook call. */
+  /** Opens the sessions that the previous collector saved. Call this before the first hook call. */
   async load(): Promise<void> {
     for (const agent of this.#deps.agents) {
       const name = agent.adapter.agent;
@@ -99,19 +97,19 @@ export class Reconciler {
   async watch(): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted) {
-      // A long transcript must not delay the other sessions, so nothing waits for a round.
+      // Not awaited, so that one long transcript doesn't delay the other sessions.
       void this.pollAll();
       await delay(backgroundTimers, POLL_INTERVAL_MS, signal);
     }
   }
 
-  /** Polls each session once, unless a poll of it is still in flight. Never rejects. */
+  /** Polls every session that doesn't already have a poll in flight. Never rejects. */
   async pollAll(): Promise<void> {
     let flushed: Promise<void> | undefined;
     const polls = this.#deps.sessions.all().flatMap((session) => {
       const { tracker } = session;
       if (tracker === undefined || tracker.polling !== undefined) return [];
-      // Hook calls that wait on disk are older than what is seen now.
+      // Spooled calls predate anything that this poll will see.
       flushed ??= this.#deps.flushSpools();
       return [this.#startPoll(session, tracker, flushed)];
     });
@@ -120,7 +118,7 @@ export class Reconciler {
     if (!this.#closing.signal.aborted) await this.#save();
   }
 
-  /** Resolves when a session has had a poll that began after this call. Never rejects. */
+  /** Waits for a poll of the session that starts after this call. Never rejects. */
   async catchUp(session: LiveSession): Promise<void> {
     const { tracker } = session;
     if (tracker === undefined) return;
@@ -129,8 +127,8 @@ export class Reconciler {
   }
 
   /**
-   * Catches up before a turn ends with a tool call still open. If no hook has reported its failure
-   * or denial, the transcript has that by now, and it no longer counts once the turn is over.
+   * Catches up before a turn ends with a tool call still open. The transcript may show a failure or
+   * denial that no hook reported, which would be ignored once the turn is over.
    */
   async beforeCall(record: HookRecord): Promise<void> {
     const session = this.#deps.sessions.get(record);
@@ -139,7 +137,7 @@ export class Reconciler {
     await within(backgroundTimers, CATCH_UP_MS, this.catchUp(session));
   }
 
-  /** Follows the session of a hook call that was stored. */
+  /** Starts or updates a session's tracker once a hook call has been stored. */
   hookCalled(record: HookRecord): void {
     const { agent, session, ceiling, ceilings, events } = record;
     const { tracker: known, plugin } = this.#deps.sessions.open(record, { isOwn: true });
@@ -156,27 +154,26 @@ export class Reconciler {
     const start = events.find(({ type }) => type === 'session.started');
     // A short session can end, and its worktree be deleted, before the first poll.
     if (start !== undefined) void this.#deps.sessions.reportCheckout({ agent, session });
-    // A call that has waited on disk, or that Node has sent, has no folder but this one.
+    // This is the only folder in a call that was spooled, or sent by the Node hook command.
     const cwd = ownString(start?.data, 'cwd') ?? '';
     const folder = isInFolder(cwd, '~') ? expandPath(cwd) : cwd;
     if (folder !== '') this.setPaths(record, { folder });
     if (ownString(start?.data, 'trigger') === 'clear') this.#replaceCleared(tracker);
   }
 
-  /** Follows an ended session that is open again in a process, which hasn't reported that. */
+  /** Tracks an ended session that a process has reopened without reporting it. */
   async reopen({ agent, session }: SessionName, process: string): Promise<void> {
     if (this.#deps.sessions.find({ agent, session }) !== undefined) return;
-    // Only a hook call says what may be stored.
+    // Store no content until a hook call tells us the capture level.
     const levels = { ceiling: 'none', ceilings: {} } as const;
     const saved = { agent, session, levels, process, isAgentProcess: true, isReopened: true };
     if (this.#follow(saved) !== undefined) await storeResume(this.#deps, saved);
   }
 
-  /** Notes the paths of a hook call that was stored. */
   setPaths(record: HookRecord, paths: Pick<ReadCall, 'transcript' | 'folder'>): void {
     const saved = this.#deps.sessions.get(record)?.tracker?.saved;
     if (saved === undefined) return;
-    // A call of the agent can move it, as into a worktree. A subagent has paths of its own.
+    // The agent's own calls can move the session, such as into a worktree. A subagent's can't.
     const isOwn = isStart(record) || (endsOwnCall(record) && namesSession(paths, record));
     for (const name of ['transcript', 'folder'] as const) {
       const path = paths[name];
@@ -185,19 +182,19 @@ export class Reconciler {
     if (saved.startFolder === undefined || opensSession(record)) saved.startFolder = saved.folder;
   }
 
-  /** Returns whether a hook call should say which process has made it. That has a cost. */
+  /** Returns whether it's worth the cost of looking up the process behind a hook call. */
   needsProcess(record: HookRecord): boolean {
     return (
       isStart(record) || this.#deps.sessions.get(record)?.tracker?.saved.isAgentProcess !== true
     );
   }
 
-  /** Returns what the sources of a session add to a hook call that is about to be stored. */
+  /** Returns what the session's other signals add to a hook call that's about to be stored. */
   consultSources(record: HookRecord): PlaceOptions {
     const tracker = this.#deps.sessions.get(record)?.tracker;
     if (tracker === undefined || tracker.hasEnded) return {};
     const has = (wanted: string): boolean => record.events.some(({ type }) => type === wanted);
-    // The commands of now say nothing about a call that has waited in a spool.
+    // The commands that are running now say nothing about a spooled call.
     const wantsCommands = has('run.cancelled') && isFresh(record);
     let observation: Observation | undefined;
     const observe = (): Observation => {
@@ -213,18 +210,18 @@ export class Reconciler {
     };
   }
 
-  /** Returns which signals of an agent have worked in its latest session. */
+  /** Returns which of an agent's signals worked in its latest session. */
   describeSignals(name: string): HookState['signals'] {
     const agent = this.#deps.agents.find(({ adapter }) => adapter.agent === name);
     const declared = agent?.coverage.signals ?? {};
-    // Commands are looked at only during a request, and need no more than the process.
+    // `commands` is left out: it's only used during a request, and works whenever `process` does.
     const others = (['status', 'transcript'] as const).filter((signal) => signal in declared);
     const signals: readonly Signal[] = ['process', ...others];
     const working = this.#signals.get(name);
     return signals.map((signal) => ({ signal, works: working?.has(signal) ?? null }));
   }
 
-  /** Settles when nothing is read or stored any more. */
+  /** Waits for the polls in flight, and saves the sessions. */
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.all(this.#trackers().flatMap(({ polling }) => polling ?? []));
@@ -244,8 +241,8 @@ export class Reconciler {
   }
 
   /**
-   * An agent can start a session in place of another one without ending that. If its process has
-   * several, as a shared server does, nothing says which one it was.
+   * An agent can replace a session without ending it. If the process runs several sessions, as a
+   * shared server does, there's no telling which one was replaced.
    */
   #replaceCleared(successor: Tracker): void {
     const { process } = successor.saved;
@@ -271,7 +268,7 @@ export class Reconciler {
 
   async #poll(session: LiveSession, tracker: Tracker): Promise<void> {
     if (this.#closing.signal.aborted) return;
-    // The transcript comes first: it may say how the turn of an agent that is gone has ended.
+    // Read the transcript first, since it may show how the turn ended before the agent exited.
     const errors: unknown[] = [];
     await this.#readTranscript(tracker).catch((error: unknown) => errors.push(error));
     this.#reportGauges(tracker);
@@ -322,9 +319,7 @@ export class Reconciler {
     if (branch !== undefined) await storeBranch(this.#deps, saved, branch);
   }
 
-  /**
-   * Runs between the hook calls of the session, so that none comes between the poll and its Events.
-   */
+  /** Runs in the session's queue, so no hook call comes between an observation and its Events. */
   async #reconcile(tracker: Tracker, adapter: HookAdapter): Promise<readonly WireEvent[]> {
     if (tracker.hasEnded) return [];
     const { session, levels } = tracker.saved;
@@ -332,7 +327,7 @@ export class Reconciler {
     const newName = name === tracker.name ? undefined : name;
     const isGone = observation.state === 'gone';
 
-    // These two Events would bring back a session that a person has deleted.
+    // Either Event would bring back a session that the user has deleted.
     if ((isGone || newName !== undefined) && !(await this.#isStored(tracker))) {
       tracker.end();
       return [];
@@ -349,7 +344,7 @@ export class Reconciler {
     return summaries.some((summary) => summary.agent === agent);
   }
 
-  /** Saves the sessions if they have changed, and at the end for the time. Never rejects. */
+  /** Saves the sessions when they change, and on close to update `savedAt`. Never rejects. */
   async #writeSessions(): Promise<void> {
     const sessions = this.#trackers()
       .filter((tracker) => !tracker.hasEnded && tracker.hasSource)

@@ -1,35 +1,34 @@
-// What a collector tells its successor about where the live sessions can be observed. Processes
-// and paths mean nothing on other machines, so they are in no Event.
+// What a restarted collector needs to find the live sessions again. Processes and paths are
+// meaningless on other machines, so they're kept as plugin state rather than as Events.
 import type { Ceilings } from '@aepkit/adapter-kit';
 import { standardSchema } from '@aepkit/api/server';
 import { CAPTURES } from '@aepkit/envelope';
 import type { StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
 
-/** What the hook calls of a session have said about it. */
+/** What a session's hook calls have revealed about it. */
 export interface SavedSession {
   readonly agent: string;
   readonly session: string;
-  /** Capture levels of the latest call. The environment of the agent can lower them. */
+  /** The latest call's capture levels, which the agent's environment can lower. */
   levels: Ceilings;
   /** The latest run that a call has named. */
   run?: string | undefined;
-  /** Path of the transcript. It is not checked yet. */
+  /** The transcript's path, unvalidated. */
   transcript?: string | undefined;
-  /** Working folder of the latest turn. It is not checked yet. */
+  /** The latest turn's working folder, unvalidated. */
   folder?: string | undefined;
   /** Where the session was started. Unlike `folder`, no tool call can move it. */
   startFolder?: string | undefined;
-  /** Result of `findAgentProcess`. */
+  /** As returned by `findAgentProcess`. */
   process?: string | undefined;
-  /** Whether `process` is the agent, and not a program that lives for one hook call. */
+  /** Whether `process` is the agent itself, rather than a wrapper around a single hook call. */
   isAgentProcess: boolean;
-  /** Whether we have seen it open again, while its agent has yet to report that. */
+  /** Whether we've seen the session reopen, although the agent hasn't reported it yet. */
   isReopened?: boolean | undefined;
 }
 
 export interface SavedSessions {
-  /** Name of the machine. */
   readonly host: string;
   /** Milliseconds since 1970. */
   readonly savedAt: number;

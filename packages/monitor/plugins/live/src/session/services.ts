@@ -4,37 +4,37 @@ import { defineService, type RouteHandler } from '@aepkit/plugin';
 
 import type { SessionName } from '../shared/session-name.js';
 
-/** A session of the owner that the collector follows. */
+/** One of the owner's running sessions. */
 export interface LiveSessionInfo {
-  /** Process of the agent, for `@aepkit/agents/process`. It may have ended. */
+  /** The agent's process, for `@aepkit/agents/process`. It may have exited. */
   readonly process: string | undefined;
-  /** Whether it's open again in a terminal of ours, while its agent has yet to report that. */
+  /** Whether it was reopened in a private terminal, and the agent hasn't reported that yet. */
   readonly isReopened?: boolean;
   /** Whether its capture level allows numbers. */
   readonly allowsNumbers: boolean;
   /** Whether its capture level allows the text of a request. */
   readonly allowsPreviews: boolean;
-  /** Returns the `command` digest of a recent call that has ended: see `RecordedEvent.tool`. */
+  /** Returns the `command` digest of a recently finished call: see `RecordedEvent.tool`. */
   readonly findCommandDigest: (callId: string) => string | undefined;
-  /** Looks at the agent now. Never throws. */
+  /** Reads the agent's current state. Never throws. */
   readonly observe: () => Observation;
-  /** Returns a prompt as the history would store it. Undefined if that would have no text. */
+  /** Returns a prompt as the history would store it, or undefined if no text is stored. */
   readonly lowerPrompt: (text: string) => string | undefined;
 }
 
-/** Gets the latest figures in the transcript of a session. Must not throw. */
+/** Receives the latest usage figures from a session's transcript. Must not throw. */
 export type GaugeListener = (name: SessionName, gauges: Gauges) => void;
 
 /** The sessions whose agents run on this machine. */
 export interface LiveSessions {
-  /** Returns undefined if the session has ended, or if no hook call of the owner has named it. */
+  /** Returns undefined if the session has ended, or the owner's hooks never reported it. */
   find(name: SessionName): LiveSessionInfo | undefined;
   /** Returns the sessions that `find` knows. */
   list(): readonly SessionName[];
   onGauges(listener: GaugeListener): void;
 }
 
-/** See {@link LiveSessions}. Collectors that share a database have none. */
+/** The sessions running on this machine. Always empty if collectors share a database. */
 export const LIVE_SESSIONS = defineService<LiveSessions>('@aepkit/plugin-live/live-sessions');
 
 /**
@@ -45,7 +45,7 @@ export const HOOK_SOCKET = defineService<
   ((path: string, handle: RouteHandler) => void) | undefined
 >('@aepkit/plugin-live/socket');
 
-/** Follows an ended session again, in a process. Undefined if collectors share a database. */
+/** Tracks an ended session that a process has reopened. Undefined with a shared database. */
 export const REOPEN_SESSION = defineService<
   ((name: SessionName, process: string) => Promise<void>) | undefined
 >('@aepkit/plugin-live/reopen');

@@ -25,7 +25,7 @@ export interface SessionsDeps {
   readonly hub: Pick<Hub, 'connect'>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: Pick<History, 'events'>;
-  /** Identity of this collector. */
+  /** This collector's id. */
   readonly instance: string;
   /** Tells hook commands whether any pause point is armed, in case the collector responds late. */
   readonly markArmed: (isAnyArmed: boolean) => void;
@@ -33,8 +33,8 @@ export interface SessionsDeps {
 }
 
 /**
- * The one table of live sessions. A session stays in it until it's evicted or deleted, so that a
- * reply that was never sent can still return to its author after the agent has exited.
+ * The table of live sessions. A session stays until it's evicted or deleted, so that an unsent
+ * reply can still be returned to its author after the agent has exited.
  */
 export class Sessions implements LiveSessions {
   readonly targets: ControlTargets;
@@ -61,13 +61,13 @@ export class Sessions implements LiveSessions {
     return this.#isClosed;
   }
 
-  /** Gives every session a part. Call it in `setup`: a target declares its commands only once. */
+  /** Adds a part to every session. Call this in `setup`, since commands are only declared once. */
   addPart<Part extends SessionPart>(definition: PartDefinition<Part>): PartDefinition<Part> {
     this.#parts.push(definition);
     return definition;
   }
 
-  /** Returns the types of the commands that the parts take for an agent. */
+  /** Returns the command types that any part accepts for an agent. */
   accepts(agent: string): readonly string[] {
     return [...new Set(this.#parts.flatMap(({ commands }) => commands?.accepts(agent) ?? []))];
   }
@@ -131,7 +131,7 @@ export class Sessions implements LiveSessions {
     return this.all().flatMap(({ name, running }) => (running === undefined ? [] : [name]));
   }
 
-  /** Returns the preview of the request about a pause. Only the owner's agents can be paused. */
+  /** Returns the preview of a pause request. Only the owner's agents can be paused. */
   findPreview(session: string, request: string): { preview: Preview; sender: string } | undefined {
     const [preview] = this.all().flatMap(({ name, pausePoints }) =>
       name.session === session ? (pausePoints?.findPreview(request) ?? []) : [],
@@ -157,8 +157,8 @@ export class Sessions implements LiveSessions {
   }
 
   /**
-   * Another sender must not push out the owner's agents, so its session may exceed the limit
-   * instead. It's only active while a prompt waits, and approvals limit those.
+   * Other senders must not evict the owner's agents, so their sessions may exceed the limit
+   * instead. Those are only active while a prompt is pending, and `Approvals` caps pending prompts.
    */
   #makeRoom(isOwn: boolean): void {
     while (this.#sessions.size >= MAX_SESSIONS) {
@@ -168,7 +168,7 @@ export class Sessions implements LiveSessions {
       if (evicted === undefined) return;
       this.#sessions.delete(toSessionKey(evicted.name));
       void evicted.close('dropped');
-      // An active session makes room for one other, even if the table is over its limit.
+      // Evict at most one active session, even if the table is over its limit.
       if (dormant === undefined) return;
     }
   }

@@ -1,4 +1,4 @@
-// Stores what the files of a live session say, and its hooks do not.
+// Stores what a live session's files show but its hooks don't report.
 import { type VendorName, vendorName } from '@aepkit/activity';
 import {
   AdapterError,
@@ -17,14 +17,10 @@ import type { HookIngest } from '../ingest/ingest.js';
 import { isImported, toStepIdempotencyKey } from '../ingest/step-ids.js';
 import type { SavedSession } from './saved-sessions.js';
 
-/** Dependencies of the collector that store the steps of live sessions. */
 export interface TranscriptDeps {
-  /**
-   * Creates an adapter with the capture levels and the redaction of hooks. It assigns each call to
-   * the turn that the transcript names.
-   */
+  /** Creates an adapter that assigns each call to the turn that the transcript names. */
   readonly createAdapter: (agent: string) => HookAdapter | undefined;
-  /** Returns the record of a step, as `adapter.read` does. A large step is read in a thread. */
+  /** Like `adapter.read`, but reads large steps in a worker thread. */
   readonly readStep: (
     step: TranscriptStep,
     adapter: HookAdapter,
@@ -32,11 +28,10 @@ export interface TranscriptDeps {
   ) => Promise<HookRecord>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: Pick<History, 'event' | 'events' | 'has' | 'sessions' | 'deletedPosition'>;
-  /** Waits until hook calls in the spools are stored. */
   readonly flushSpools: () => Promise<void>;
 }
 
-/** The types that no hook reports, or not for every agent. */
+/** The types that some or all agents have no hook for. */
 const UNREPORTED = new Set<VendorName | undefined>([
   'run.usage',
   'run.answer',
@@ -53,8 +48,8 @@ const UNREPORTED = new Set<VendorName | undefined>([
 ]);
 
 /**
- * Stores the steps that no hook reports. Skips those that are older than the first stored Event of
- * the session: people import the past if they want it.
+ * Stores the steps that no hook reports. Steps from before the session's first stored Event are
+ * skipped, because importing the past is opt-in.
  */
 export async function storeUnreported(
   deps: TranscriptDeps,
@@ -93,8 +88,8 @@ export async function storeUnreported(
 }
 
 /**
- * Secrets are only remembered in memory, so those from before a restart, or from a call that went
- * through the spool, are unknown. The transcript still has them.
+ * Known secrets are only kept in memory, so those from before a restart or from a spooled call have
+ * to be relearned from the transcript.
  */
 async function learnSecrets(
   adapter: HookAdapter,
@@ -108,7 +103,7 @@ async function learnSecrets(
   }
 }
 
-/** Yields the Events of some steps. Skips a step that is not what a hook could have sent. */
+/** Skips steps that the adapter rejects. */
 async function* toEvents(
   { readStep }: TranscriptDeps,
   adapter: HookAdapter,
@@ -127,7 +122,7 @@ async function* toEvents(
   }
 }
 
-/** Returns whether an Event is a prompt during a turn that a hook call has reported as well. */
+/** Returns whether an Event is a mid-turn prompt that a hook has already reported. */
 async function isReportedPrompt(
   history: TranscriptDeps['history'],
   { session, type, data }: AepEvent,
@@ -139,7 +134,7 @@ async function isReportedPrompt(
   return false;
 }
 
-/** Returns whether an Event adds the answer to the end of a run, and that end has it already. */
+/** Returns whether an Event repeats a final message that's already in `run.finished`. */
 async function isStoredAnswer(
   history: TranscriptDeps['history'],
   { session, run, type, data }: AepEvent,
@@ -152,7 +147,7 @@ async function isStoredAnswer(
   return false;
 }
 
-/** Stores steps in place of hook calls that the agent has not made, unless they are outdated. */
+/** Stores the steps that stand in for missing hook calls, unless they're stale. */
 export async function storeMissedCalls(
   deps: TranscriptDeps,
   live: SavedSession,
@@ -188,21 +183,21 @@ async function isOfOtherSession(
 }
 
 /**
- * @param run the latest run, as the agent names it
- * @param startedAt start of the open run, if there is one
+ * @param run the agent's id for its latest run
+ * @param startedAt when the open run started, if there is one
  */
 function isOutdated(step: TranscriptStep, run: string | undefined, startedAt = Infinity): boolean {
   const type = step.events?.[0]?.type;
   // The adapter knows which runs have started already.
   if (type === 'run.started') return false;
   if (run === undefined) return step.time <= startedAt;
-  // Agents name the member with the run differently, so any member counts.
+  // The field that holds the run id differs between agents, so check all of them.
   if (!Object.values(step.payload).includes(run)) return true;
-  // The line of a denial can come after the end of its run.
+  // A denial can be written after its run has ended.
   return type !== 'attention.answered' && step.time <= startedAt;
 }
 
-/** Stores that a session continues, although its agent has reported its end. */
+/** Records that a session continues, even though its agent has reported its end. */
 export async function storeResume(
   deps: TranscriptDeps,
   { agent, session, levels }: SavedSession,
@@ -212,7 +207,7 @@ export async function storeResume(
   await deps.hookIngest.add({ agent, session }, handle, FROM_HOOKS);
 }
 
-/** Stores the Git branch of a session, unless the history has it. */
+/** Stores a session's Git branch if it has changed. */
 export async function storeBranch(
   deps: TranscriptDeps,
   { agent, session, levels }: SavedSession,
@@ -223,7 +218,7 @@ export async function storeBranch(
   // A capture level that leaves out the project would leave out the branch, too.
   if (typeof activity?.project !== 'string' || activity.branch === branch) return;
 
-  // A person can change the branch beside an idle agent. That is no sign of life of the agent.
+  // Backdated, since the user can switch branches while the agent is idle.
   const options = { ...levels, time: activity.lastAt, events: [branchEvent(agent, branch)] };
   const payload = { session_id: session, hook_event_name: 'Branch' };
   const handle = (adapter: HookAdapter): readonly WireEvent[] => adapter.handle(payload, options);
@@ -231,8 +226,8 @@ export async function storeBranch(
 }
 
 /**
- * Returns an Event with the stored run that started last before it. For agents whose hooks and
- * transcripts do not name runs alike.
+ * Assigns an Event to the last stored run that started before it. This is for agents whose hooks
+ * and transcripts use different run ids.
  */
 async function assignRunByTime(
   history: TranscriptDeps['history'],

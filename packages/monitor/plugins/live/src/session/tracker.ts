@@ -17,19 +17,18 @@ import { LiveTranscript } from './live-transcript.js';
 import type { SavedSession } from './saved-sessions.js';
 import type { LiveSessionInfo } from './services.js';
 
-/** Agents write some lines after their hook call, within this many milliseconds. */
+/** Agents write some transcript lines up to this long after the hook call. */
 const LATE_LINES_MS = 3000;
-/** A transcript that is missing this many milliseconds after the first prompt may never come. */
+/** A transcript that's still missing this long after the first prompt may never appear. */
 const FIRST_LINES_MS = 5000;
-/** An agent that rewinds a session has its new file this long after the end, in milliseconds. */
+/** On a rewind, the new transcript appears within this time of the session's end. */
 const REWIND_MS = 1000;
-/** No program that runs the hook for the start of a session lives this long, in milliseconds. */
+/** No wrapper around a session start hook lives this long. */
 const MAX_HOOK_MS = 10_000;
 
-/** Calls of a session whose command is remembered. */
 const MAX_COMMAND_DIGESTS = 500;
 
-/** How the sessions of one agent are observed. */
+/** How an agent's sessions are observed. */
 export interface AgentSources {
   readonly observer: Observer;
   readonly format: TranscriptFormat | undefined;
@@ -37,7 +36,7 @@ export interface AgentSources {
   readonly findAdapter: () => HookAdapter | undefined;
 }
 
-/** Returns whether a hook call starts a session or a run. Only then can its agent be a new one. */
+/** Returns whether a call starts a session or run, which is when the process can change. */
 export function isStart({ events }: HookRecord): boolean {
   return events.some(({ type }) => type === 'session.started' || type === 'run.started');
 }
@@ -49,14 +48,14 @@ export class Tracker implements LiveSessionInfo {
   readonly checkout = new LiveCheckout();
   /** The signals that have worked in this session. */
   readonly signals = new Set<Signal>();
-  /** Name of the session, when it was last stored. */
+  /** The session's title, as last stored. */
   name: string | undefined;
-  /** Whether the last poll has failed. The error is logged once, not twice a second. */
+  /** Whether the last poll failed, so that the error is logged once rather than twice a second. */
   isFailing = false;
   /** The poll in flight. */
   polling: Promise<void> | undefined;
   readonly #sources: AgentSources;
-  /** By the id of a call. No Event has them. */
+  /** By call id. These never appear in an Event. */
   readonly #commandDigests = new BoundedMap<string>(MAX_COMMAND_DIGESTS);
   /** This and the other times are in milliseconds since 1970. */
   #calledAt = Date.now();
@@ -64,11 +63,11 @@ export class Tracker implements LiveSessionInfo {
   #seenAliveAt = 0;
   #seenBusyAt = 0;
   #unknownSince: number | undefined;
-  /** When the process counts as the agent, if it still runs then. */
+  /** If the process is still alive at this time, it's the agent itself. */
   #trustedAt = Infinity;
   #endedAt: number | undefined;
   #isReplaced = false;
-  /** The end after which a rewind was last looked for. That search is costly. */
+  /** The last `#endedAt` that was checked for a rewind, which is expensive. */
   #checkedEnd: number | undefined;
 
   /** @param readUntil see {@link LiveTranscript} */
@@ -97,7 +96,7 @@ export class Tracker implements LiveSessionInfo {
     return level === 'redacted' || level === 'full';
   }
 
-  /** Whether the session has ended. It is followed a little longer, for its last lines. */
+  /** An ended session is tracked a little longer, to pick up its last lines. */
   get hasEnded(): boolean {
     return this.#endedAt !== undefined;
   }
@@ -129,12 +128,11 @@ export class Tracker implements LiveSessionInfo {
     return ownString(this.#sources.findAdapter()?.read(payload, options).events[0]?.data, 'prompt');
   }
 
-  /** Returns whether the agent has gone, or no longer has its usual status. */
+  /** Returns whether the agent is gone, or has stopped publishing its status. */
   mayBeExiting({ state }: Observation): boolean {
     return state === 'gone' || (state === 'unknown' && this.signals.has('status'));
   }
 
-  /** Takes note of a hook call that was stored. */
   hookCalled(record: HookRecord): void {
     const { saved } = this;
     const { ceiling, ceilings, events } = record;
@@ -155,21 +153,20 @@ export class Tracker implements LiveSessionInfo {
     if (isStart(record) || !saved.isAgentProcess) this.#adoptProcess(record);
   }
 
-  /** Returns whether the transcript will say which turn takes a prompt that is queued now. */
+  /** Returns whether the transcript will show which turn picks up a prompt queued now. */
   readsQueue(observe: () => Observation): boolean {
     if (this.transcript?.showsQueue !== true) return false;
     if (this.transcript.isOpen) return true;
-    // If we can read the state of an agent, we will also find the transcript that it starts.
+    // If we can read the agent's status, we'll also find its transcript once it's created.
     const isStarting = Date.now() - (this.#firstRunAt ?? 0) < FIRST_LINES_MS;
     return isStarting && observe().state !== 'unknown';
   }
 
-  /** Notes that the end of the session is stored. */
   end(): void {
     this.#endedAt ??= Date.now();
   }
 
-  /** Follows an ended session again if its agent has only rewound it. Returns whether it has. */
+  /** Resumes tracking if the session was rewound rather than ended, and returns whether it was. */
   async resumeIfRewound(): Promise<boolean> {
     const { saved } = this;
     const endedAt = this.#endedAt;
@@ -189,13 +186,13 @@ export class Tracker implements LiveSessionInfo {
     return true;
   }
 
-  /** Notes that the process has left this session for a new one. */
+  /** Call this when the process has left this session for a new one. */
   replace(): void {
     this.#isReplaced = true;
     this.#seenAliveAt = Date.now();
   }
 
-  /** Looks at the sources now. Never throws. */
+  /** Reads the agent's current state. Never throws. */
   observe(isAsking = false): Observation {
     const { process, isAgentProcess } = this.saved;
     const isAlive = process === undefined ? undefined : isRunning(process);
@@ -219,7 +216,7 @@ export class Tracker implements LiveSessionInfo {
       this.signals.add('status');
       return observation;
     }
-    // A file that is half written is unknown only for a moment.
+    // Report how long the state has been unknown, since a half-written file is only a blip.
     this.#unknownSince = Math.min(this.#unknownSince ?? Infinity, Date.now());
     return { ...observation, since: this.#unknownSince };
   }
@@ -231,8 +228,9 @@ export class Tracker implements LiveSessionInfo {
   }
 
   /**
-   * A program between the agent and its hook ends after each call, and its end must not end the
-   * session. So a process counts if two calls name it, or if it outlives the first call.
+   * A wrapper between the agent and its hook exits after every call, which must not end the
+   * session. A process is therefore only trusted if two calls name it, or if it outlives the first
+   * call.
    */
   #adoptProcess(record: HookRecord): void {
     const { saved } = this;

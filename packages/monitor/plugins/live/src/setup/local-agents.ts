@@ -10,7 +10,7 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { hookFolders } from '../shared/hook-folders.js';
 
-/** The caller with the agent key. It cannot add to the sessions of hooks, or get their answers. */
+/** Whoever has the agent key. It can't write to the hooks' sessions or receive their decisions. */
 const LOCAL_AGENTS: Principal = Object.freeze({
   name: LOCAL_PROGRAMS,
   scopes: new Set(['emit'] as const),
@@ -18,8 +18,8 @@ const LOCAL_AGENTS: Principal = Object.freeze({
 });
 
 /**
- * Lets the programs of this user send Events and ask questions without a configured token. It
- * writes the key that `createLocalEmitter` of `@aepkit/emitter/local` reads.
+ * Lets this user's programs send Events and make requests without a configured token, by writing
+ * the key that `createLocalEmitter` from `@aepkit/emitter/local` reads.
  */
 export const localAgentsPlugin = definePlugin({
   name: 'local-agents',
@@ -30,7 +30,7 @@ export const localAgentsPlugin = definePlugin({
     const files: string[] = [];
 
     host.access.addTokens((given) => (hash('sha256', given) === digest ? LOCAL_AGENTS : undefined));
-    // This needs no token: a proof does not help to guess 256 random bits.
+    // Open to anyone, since a proof is no help in guessing 256 random bits.
     host.route(PROOF_PATH, ['GET'], 'open', (c) => {
       const proof = createProof(token, c.req.query('nonce') ?? '');
       return json({ proof }, 200, { 'cache-control': 'no-store' });

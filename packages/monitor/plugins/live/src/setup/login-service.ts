@@ -15,7 +15,7 @@ export const loginServicePlugin = definePlugin({
   setup(_host, _values, { api, program, settings: { sources } }) {
     const service = new Service();
     const describe = () => ({ installed: service.isInstalled, file: service.file });
-    // The service gets no flags, so with these it would start another collector than this one.
+    // The service runs without flags, so it would start a different collector than this one.
     const installation =
       (sources.flags?.data ?? sources.config) === undefined ? program?.installation : undefined;
 

@@ -4,12 +4,12 @@ import { defineService } from '@aepkit/plugin';
 
 /** The program that runs the collector. */
 export interface Program {
-  /** File with the whole hook command, for `installHooks` in `@aepkit/agents/hooks`. */
+  /** The bundled hook command, for `installHooks` in `@aepkit/agents/hooks`. */
   readonly hookCommand: string;
   readonly installation: Installation;
-  /** Returns program and arguments with which hooks start the collector. */
+  /** Returns the command line that hooks use to start the collector. */
   readonly startCommand: () => Promise<CommandSettings['start']>;
 }
 
-/** Without a {@link Program}, the page cannot connect agents, and hooks start no collector. */
+/** Without this service, the page can't connect agents and hooks can't start the collector. */
 export const PROGRAM = defineService<Program>('@aepkit/plugin-live/program');

@@ -25,11 +25,10 @@ import { RouteError } from '@aepkit/utils/http';
 import { mapHookError } from '../shared/errors.js';
 import { PROGRAM, type Program } from './program.js';
 
-/** What the routes of this file need. */
 interface SetupDeps {
   readonly api: AddRoute;
   readonly data: string;
-  /** Without it, the settings of agents can't be changed. */
+  /** Required for changing agents' settings. */
   readonly program: Program | undefined;
 }
 
@@ -125,12 +124,11 @@ function requireProgram({ program }: SetupDeps): Program {
 }
 
 interface HookRequest {
-  /** Name of the agent. A request never names a file. */
+  /** The agent's name. Callers never get to name a file. */
   readonly agent: string;
   readonly action: 'connect' | 'disconnect';
-  /** New wait for an answer, in seconds. 0 turns it off. Default: the installed one stays. */
+  /** Seconds to wait for a decision, or 0 for none. If omitted, the installed value is kept. */
   readonly holdS?: number | undefined;
-  /** Only says how the settings of the agent would change. */
   readonly dryRun: boolean;
 }
 

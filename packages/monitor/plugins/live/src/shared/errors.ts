@@ -4,12 +4,12 @@ import { ConfigError } from '@aepkit/config';
 import { InstallationError } from '@aepkit/installation';
 import { RouteError } from '@aepkit/plugin';
 
-/** Returns the error response for an error of an adapter, of installed hooks, or of settings. */
+/** Maps adapter, hook installation and settings errors to HTTP responses. */
 export function mapHookError(error: unknown): RouteError | undefined {
   if (error instanceof AdapterError) {
     return new RouteError(400, error.code, error.message, {}, { path: error.path });
   }
-  // Only routes of the owner change settings and hooks, so their errors may name files.
+  // Only the owner's routes change settings and hooks, so these errors may include paths.
   if (
     error instanceof HookError ||
     error instanceof ConfigError ||

@@ -6,8 +6,8 @@ import { hookFolder } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 
 /**
- * Returns the hook folders of a collector: that of its data folder, and the default one if it has
- * the default port. That is where people's agents and commands look for a collector.
+ * Returns the hook folder in the data folder. A collector on the default port also serves the
+ * default hook folder, which is where agents and commands look for it.
  */
 export function hookFolders(data: string, url: string): readonly string[] {
   const isDefault = new URL(url).port === String(endpointSettings.port.default);

@@ -1,9 +1,9 @@
 import type { HookRecord } from '@aepkit/adapter-kit';
 
-/** An agent, and its own id of a session. */
+/** Identifies a session by its agent and the agent's own id for it. */
 export type SessionName = Pick<HookRecord, 'agent' | 'session'>;
 
-/** Returns the key of a session in a map. The name of an agent has no space. */
+/** Returns a map key, which is unambiguous because agent names contain no spaces. */
 export function toSessionKey({ agent, session }: SessionName): string {
   return `${agent} ${session}`;
 }

@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Settings } from '@aepkit/config';
 
 /**
- * Throws if one of `settings` is set together with `store`. One process has to number all hook
- * calls of a session, so collectors that share a database follow no agents, and the setting would
- * silently do nothing. Turning a feature off is always allowed.
+ * Throws if one of `settings` is set together with `store`, where it would silently do nothing. A
+ * session's hook calls must be numbered by a single process, so collectors that share a database
+ * don't follow agents. Turning a feature off is always allowed.
  */
 export function checkSharedStore(
   settings: Settings,

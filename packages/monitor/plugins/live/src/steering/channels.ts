@@ -7,7 +7,7 @@ import type { LiveSession } from '../session/live-session.js';
 import type { FindTerminal } from '../terminal/index.js';
 import { findStopChannel, type StopChannel } from './stop-channel.js';
 
-/** The hook name that stands for the pause point of a plugin. */
+/** The hook name that stands for a plugin's pause point. */
 const PLUGIN_HOOK = '';
 
 export interface ChannelsDeps {
@@ -16,17 +16,16 @@ export interface ChannelsDeps {
   readonly findTerminal: FindTerminal;
 }
 
-/** The channels through which one session is stopped and paused. */
 export class Channels {
   readonly #deps: ChannelsDeps;
-  /** The process that no person attends. A person can resume the session in another one. */
+  /** The process that runs unattended. The user may later resume the session in another one. */
   #unattended: { readonly process: string | undefined } | undefined;
 
   constructor(deps: ChannelsDeps) {
     this.#deps = deps;
   }
 
-  /** Returns the pause point at a hook. Undefined if the agent does not wait there. */
+  /** Returns undefined if the agent can't wait at this hook. */
   findPausePoint(hook: string): PausePoint | undefined {
     const { plugin, pausePoints = {} } = this.#deps.agent?.steering ?? {};
     if (hook === PLUGIN_HOOK) return plugin === true ? { pauses: true } : undefined;
@@ -45,27 +44,25 @@ export class Channels {
     return this.#hasPlugin() || pausePoints.some(({ pauses }) => pauses === true);
   }
 
-  /** Returns whether a call that waits can be denied without ending the turn. */
+  /** Returns whether a held call can be denied without ending the turn. */
   canDeny(): boolean {
     const { plugin = false, pausePoints = {} } = this.#deps.agent?.steering ?? {};
     return plugin || Object.values(pausePoints).some(({ deny }) => deny !== undefined);
   }
 
-  /** Notes that no person attends the session. Only its hook can tell, at an armed pause point. */
+  /** Only a hook at an armed pause point can tell us that the session is unattended. */
   markAsUnattended(): void {
     this.#unattended = { process: this.#deps.session.running?.process };
   }
 
-  /**
-   * Tells a plugin to wait at its pause point. A hook learns that from the response to its call.
-   */
+  /** Tells a plugin to wait at its pause point. Hooks are told in the response to their call. */
   async armPausePoint(): Promise<void> {
     if (!this.#hasPlugin()) return;
     const { name, plugin } = this.#deps.session;
     await plugin.send({ type: 'gate', ticket: formatTicket({ ...name, hook: PLUGIN_HOOK }) });
   }
 
-  /** Shows a text in the terminal, if the agent has a plugin that can. */
+  /** Shows a message in the terminal, if the agent has our plugin. */
   async showNotice(text: string): Promise<void> {
     if (this.#hasPlugin()) await this.#deps.session.plugin.send({ type: 'notice', text });
   }

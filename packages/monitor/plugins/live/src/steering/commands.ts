@@ -1,4 +1,4 @@
-// Decides the commands of AEP-0004 §5. An ack only says that the collector is going to try.
+// Handles the commands of AEP-0004 §5. An ack only means that the collector is going to try.
 import { type Agent, findAbilities } from '@aepkit/agents';
 import { checkAnswer, RESPOND } from '@aepkit/client/control';
 
@@ -11,7 +11,7 @@ import {
 import type { Cause } from './steered-turn.js';
 import type { Steerer } from './steerer.js';
 
-/** Types of the commands, by their word in the API. */
+/** Maps the API's command names to Event types. */
 export const COMMAND_TYPES = {
   stop: 'control.cancel',
   pause: 'control.pause',
@@ -24,7 +24,7 @@ interface TurnCommand extends ReceivedCommand {
   readonly cause: Cause;
 }
 
-/** Takes cancel, pause and resume, and the answer to a pause that asks. */
+/** Handles cancel, pause and resume, as well as decisions on pause requests. */
 export function steeringCommands(agents: ReadonlyMap<string, Agent>): PartCommands<Steerer> {
   return {
     accepts(name) {
@@ -76,7 +76,7 @@ function pause(steerer: Steerer, received: TurnCommand): CommandVerdict {
 
 async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandVerdict> {
   const { command, run, cause } = received;
-  // Look at the turn after the wait: its time may run out meanwhile.
+  // Check the phase after this await, since the request may expire in the meantime.
   const channel = await steerer.channels.findStop();
   if (steerer.turn?.phase !== 'paused') {
     return rejectCommand(received, 'invalid', 'this request is no longer open');
@@ -90,11 +90,14 @@ async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandV
   }
   if (option === 'go-on') return accept(received, () => steerer.resume(run, cause));
   if (option === 'deny') return accept(received, () => steerer.deny(run, cause, text));
-  // If the stop channel has gone away since the request, denying the call is all that is left.
+  // If the stop channel has disappeared since the request, this just denies the call.
   return accept(received, () => steerer.stop(run, channel, cause));
 }
 
-/** A late command must not hit the next turn. No hook can end a session, so that means its turn. */
+/**
+ * A late command must not hit the next turn. Hooks can't end a session, so the `session` scope
+ * means its open turn.
+ */
 function isForRun({ command: { type, run, data } }: ReceivedCommand, open: string): boolean {
   if (type !== COMMAND_TYPES.stop) return run === undefined || run === open;
   return data?.scope === 'session' || (data?.scope === 'run' && run === open);

@@ -1,4 +1,4 @@
-// To follow a stop, start in `commands.ts`.
+// To follow a stop through the code, start in `commands.ts`.
 import { AGENTS } from '@aepkit/agents';
 import { definePlugin, defineService } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
@@ -15,26 +15,26 @@ import { Steerer } from './steerer.js';
 
 export type { PauseRequest } from './steered-turn.js';
 
-/** Lets a plugin pause an agent, and ask a person about it. */
+/** Lets a plugin pause an agent and ask the user whether to continue. */
 export interface Pauses {
-  /** Returns whether a session could wait now, and is not yet asked to stop or pause. */
+  /** Returns whether a session can be paused, and isn't already stopping or pausing. */
   canAsk(name: SessionName): boolean;
   /**
-   * Pauses the agent before its next call of this run, and then asks whether to continue. Does
-   * nothing if the session can't wait. During another pause, the request comes after that. If the
-   * run ends first, nobody is asked.
+   * Pauses the agent before its next call in this run, and asks whether to continue. If the agent
+   * is already paused, the request is queued. Nothing is asked if the session can't be paused, or
+   * if the run ends first.
    */
   ask(name: SessionName, run: string, request: PauseRequest): void;
-  /** Returns why a session is paused, for its terminal. Undefined if it isn't. */
+  /** Returns why a session is paused, for display in its terminal, or undefined if it isn't. */
   describe(name: SessionName): string | undefined;
 }
 
-/** See {@link Pauses}. Collectors that share a database can't ask. */
+/** Pauses agents on this machine. It has no effect if collectors share a database. */
 export const PAUSES = defineService<Pauses>('@aepkit/plugin-live/pauses');
 
 /**
- * Takes `control.cancel`, `control.pause` and `control.resume` for the agents of the owner, and
- * adds the routes at `/api/sessions/{sessionId}/commands`.
+ * Handles `control.cancel`, `control.pause` and `control.resume` for the owner's agents, and serves
+ * `/api/sessions/{sessionId}/commands`.
  */
 export const steeringPlugin = definePlugin({
   name: 'steering',

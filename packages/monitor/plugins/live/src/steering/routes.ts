@@ -1,5 +1,4 @@
-// The commands for the page, which has no WebSocket. They follow the same path as any other
-// command.
+// Commands over HTTP, since the page has no WebSocket. They go through the hub like any other.
 import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
 import { type Abilities, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
@@ -14,11 +13,10 @@ import type { SessionName } from '../shared/session-name.js';
 import type { Channels } from './channels.js';
 import { COMMAND_TYPES } from './commands.js';
 
-/** Dependencies of {@link commandRoutes}. */
 export interface RouteDeps {
   readonly history: HistoryReader;
   readonly hub: Hub;
-  /** Identity of this collector. */
+  /** This collector's id. */
   readonly instance: string;
   readonly findChannels: (name: SessionName) => Channels | undefined;
 }
@@ -66,13 +64,13 @@ async function findAbilities(
   principal: Principal,
   { hub, instance, findChannels }: RouteDeps,
 ): Promise<Abilities> {
-  // Only a caller who can send commands makes the collector look at terminals and servers.
+  // Don't probe terminals and servers for a caller who can't send commands anyway.
   if (!principal.scopes.has('control')) return { stop: null, pause: false };
   const connection = hub.connect({ sink: callbackSink(() => undefined), principal });
   const entry = connection.roster()?.find((each) => each.session === session);
   connection.close();
 
-  // For hooks, the roster has what the agent allows. Less may be possible in this session.
+  // For hooks, the roster lists what the agent supports in general. This session may offer less.
   if (entry?.instance === instance && sender === OWNER) {
     const channels = findChannels({ agent, session });
     if (channels === undefined) return { stop: null, pause: false };

@@ -1,4 +1,4 @@
-// The state of a turn that is asked to stop or pause, and the Events that report it.
+// The state of a turn that's being stopped or paused, and the Events that report it.
 import { nameGuardrailOption, type PhaseName, readGuardrailReason } from '@aepkit/activity';
 import { type HookAdapter, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
@@ -9,15 +9,15 @@ import type { SessionName } from '../shared/session-name.js';
 
 /** Asks whether to continue while an agent is paused. */
 export interface PauseRequest {
-  /** The `subject` of its request. */
+  /** The `subject` of the `attention.requested` Event. */
   readonly subject: string;
-  /** It is stored at every capture level, so it must have no content. */
+  /** Stored at every capture level, so it must not include any session content. */
   readonly prompt: string;
-  /** Further members of the payload, also without content. */
+  /** Extra payload fields, which must not include content either. */
   readonly data: JsonObject;
-  /** The content that explains it. This stays in memory, for those who may answer. */
+  /** Content that explains the request. It stays in memory, for those who may decide. */
   readonly preview?: Preview | undefined;
-  /** Time for an answer in milliseconds. After it, the turn is stopped. */
+  /** How long to wait for a decision before stopping the turn, in milliseconds. */
   readonly waitMs: number;
   /** Called if a person lets the agent continue. */
   readonly onContinue: () => void;
@@ -25,50 +25,49 @@ export interface PauseRequest {
   readonly onNote?: (() => void) | undefined;
 }
 
-/** What becomes of a call that waits. After `deny`, the turn goes on without it. */
+/** What happens to a held call. After `deny`, the turn continues without it. */
 export type PauseVerdict = 'go' | 'deny' | 'stop';
 
-/** The command that has changed a phase. */
+/** The command that caused a change of phase. */
 export interface Cause {
   readonly id: string;
-  /** Name of its sender. */
+  /** The sender's name. */
   readonly by: string;
 }
 
-/** An agent that waits at a pause point. */
+/** A call that's held at a pause point. */
 export interface Waiter {
-  /** Whether the verdict `stop` ends its turn, and not only its call. */
+  /** Whether a `stop` verdict ends the whole turn, rather than just this call. */
   readonly canEndTurn: boolean;
   readonly release: (verdict: PauseVerdict) => void;
 }
 
-/** A turn that is asked to stop or pause. With the phase `working`, that has ended. */
+/** A turn that's being stopped or paused. Its phase returns to `working` when that's over. */
 export interface SteeredTurn {
   readonly name: SessionName;
-  /** A stop moves on to a turn that the agent starts by itself. */
+  /** Changes when a stop carries over to a turn that the agent starts by itself. */
   run: string;
-  /** Whether `run` has ended, while the agent is still busy. */
+  /** Whether `run` has ended even though the agent is still busy. */
   isOver: boolean;
   phase: PhaseName | 'working';
   cause: Cause | undefined;
   readonly waiters: Set<Waiter>;
-  /** End of the pause, in milliseconds since 1970. */
+  /** When the pause expires, in milliseconds since 1970. */
   expiresAt: number;
   cancelTimer: () => void;
   /** When the agent was last interrupted, in milliseconds since 1970. */
   interruptedAt: number;
   readonly request: PauseRequest | undefined;
-  /** Requests that came during this pause. The agent also waits for their answers. */
+  /** Requests that arrived during this pause, and are asked next. */
   readonly later: PauseRequest[];
   /** Event id of `request`, once it has been emitted. */
   requestId: string | undefined;
-  /** The option that was chosen, or `timeout`. Undefined if the request has just gone away. */
+  /** The chosen option or `timeout`. Undefined if the request simply went away. */
   answer: string | undefined;
   /** What the person wrote with `deny`. */
   note?: string | undefined;
 }
 
-/** Creates a turn that is not steered yet. */
 export function createTurn(name: SessionName, run: string, request?: PauseRequest): SteeredTurn {
   return {
     name: { agent: name.agent, session: name.session },
@@ -93,13 +92,13 @@ export function describePause({ name, request }: Readonly<SteeredTurn>): string 
   return `Paused by aepkit: ${request.prompt} Run: aep inbox`;
 }
 
-/** Returns what the model reads about a call that was denied. */
+/** Returns the message that the model gets for a denied call. */
 export function describeDenial({ request, note }: Readonly<SteeredTurn>): string {
   const parts = ['Denied from aepkit.', request?.prompt, note && `The user says: ${note}`];
   return parts.filter(Boolean).join(' ');
 }
 
-/** Returns the Event with the phase of a turn, unless that has ended. */
+/** Returns an Event with the turn's phase, unless the turn has ended. */
 export function reportPhase(adapter: HookAdapter, turn: SteeredTurn): WireEvent[] {
   const { name, run, phase, cause } = turn;
   if (adapter.openRun(name.session) !== run) return [];

@@ -3,7 +3,7 @@
 //     working → pausing → paused → working
 //     any of these → cancelling → the end of the turn
 //
-// The phases live in memory. So if the collector ends, every agent continues.
+// Phases are only kept in memory, so every agent continues if the collector exits.
 import { addAbortListener } from 'node:events';
 
 import { OWNER } from '@aepkit/access';
@@ -36,15 +36,15 @@ import {
 } from './steered-turn.js';
 import type { StopChannel } from './stop-channel.js';
 
-/** Maximum number of calls of one turn that wait. Further ones are denied. */
+/** A turn can have this many held calls. Any more are denied. */
 const MAX_WAITERS = 64;
-/** A pause ends this long before its hook would, in milliseconds. That leaves time to stop. */
+/** A pause expires this long before its hook times out, which leaves time to stop the turn. */
 const STOP_MARGIN_MS = 15_000;
-/** Time in which an agent that has taken a stop can report the end itself, in milliseconds. */
+/** How long a stopped agent gets to report the end of its turn itself. */
 const OWN_END_MS = 1500;
-/** Wait before the next attempt to stop, in milliseconds. A quicker Esc would be a double press. */
+/** Sending Esc again any sooner would count as a double press. */
 const RETRY_STOP_MS = 2000;
-/** How long a stop outlasts its turn at most, and how often it checks the agent meanwhile. */
+/** How long a stop can stay in effect after its turn has ended. */
 const MAX_OUTLAST_MS = 600_000;
 const BUSY_POLL_MS = 250;
 
@@ -69,7 +69,7 @@ export class Steerer implements SessionPart, PausePoints {
     this.#deps = deps;
   }
 
-  /** The turn that is asked to stop or pause. */
+  /** The turn that's being stopped or paused. */
   get turn(): Readonly<SteeredTurn> | undefined {
     return this.#turn;
   }
@@ -78,7 +78,7 @@ export class Steerer implements SessionPart, PausePoints {
     return this.#turn !== undefined;
   }
 
-  /** Lets the agent wait before its next call. A turn that stops stays so. */
+  /** Makes the agent wait before its next call. This can't override a stop. */
   pause(run: string, cause?: Cause, request?: PauseRequest): void {
     if (this.#session.isClosed) return;
     const turn = this.#steer(run, request);
@@ -88,13 +88,13 @@ export class Steerer implements SessionPart, PausePoints {
     void this.#report(turn);
   }
 
-  /** Pauses with a request. During another pause, it's asked once that has ended. */
+  /** Pauses with a request, or queues the request if the turn is already being steered. */
   ask(run: string, request: PauseRequest): void {
     if (this.#turn?.run !== run) this.pause(run, undefined, request);
     else if (this.#turn.later.length < MAX_WAITERS) this.#turn.later.push(request);
   }
 
-  /** Ends a pause. A turn that stops stays so. */
+  /** Ends a pause. This can't override a stop. */
   resume(run: string, cause: Cause): void {
     const turn = this.#steer(run);
     if (turn.phase === 'cancelling') return;
@@ -105,7 +105,7 @@ export class Steerer implements SessionPart, PausePoints {
     for (const request of turn.later) this.ask(run, request);
   }
 
-  /** Ends a pause by denying the calls that wait. The agent reads the note, and continues. */
+  /** Ends a pause by denying the held calls. The agent reads the note and continues. */
   deny(run: string, cause?: Cause, note?: string): void {
     const turn = this.#steer(run);
     if (turn.phase === 'cancelling') return;
@@ -116,7 +116,7 @@ export class Steerer implements SessionPart, PausePoints {
     void this.#finish(turn, 'deny');
   }
 
-  /** Ends a turn. Without a channel, it can only deny the calls that wait. */
+  /** Ends a turn. Without a channel, it can only deny the held calls. */
   stop(run: string, channel: StopChannel | undefined, cause?: Cause): void {
     if (channel === undefined) {
       this.deny(run, cause);
@@ -128,7 +128,7 @@ export class Steerer implements SessionPart, PausePoints {
     turn.phase = 'cancelling';
     turn.cancelTimer();
     void this.#report(turn);
-    // A second stop starts over only once all attempts of the first have failed.
+    // A repeated stop only starts over once the previous attempts have timed out.
     if (Date.now() - turn.interruptedAt >= CONFIRM_WITHIN_MS) void this.#interrupt(turn, channel);
   }
 
@@ -179,8 +179,8 @@ export class Steerer implements SessionPart, PausePoints {
   }
 
   /**
-   * Reports that the agent continues, if a collector crashed while steering it. The hook that was
-   * waiting has ended with its connection.
+   * If the collector crashed while steering, the held hook was released when its connection
+   * dropped. Report that the agent is working again.
    */
   async recover(): Promise<void> {
     const { name } = this.#session;
@@ -198,7 +198,7 @@ export class Steerer implements SessionPart, PausePoints {
     });
   }
 
-  /** Lets the agent continue. Resolves when that is stored. */
+  /** Releases the agent, and waits until that's stored. */
   async close(): Promise<void> {
     if (this.#turn !== undefined) await this.#finish(this.#turn, 'go');
   }
@@ -217,7 +217,7 @@ export class Steerer implements SessionPart, PausePoints {
     arrival: PausePointArrival,
   ): Promise<PauseVerdict> {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
-      // The agent has just shown that it can wait. So this is not its hook, and the pause stays.
+      // The agent has just shown that it can wait, so this isn't its hook. Stay paused.
       if (turn.phase === 'paused') return 'stop';
       this.channels.markAsUnattended();
       void this.#finish(turn, 'go');
@@ -229,7 +229,7 @@ export class Steerer implements SessionPart, PausePoints {
     const waiter: Waiter = { canEndTurn: pausePoint.stop !== undefined, release: resolve };
     turn.waiters.add(waiter);
     if (turn.phase === 'pausing') this.#startPause(turn, arrival.waitMs - STOP_MARGIN_MS);
-    // The agent has ended its hook, after Esc or a timeout. So nothing holds it back any more.
+    // After Esc or a timeout the agent kills its hook, and nothing is holding it back anymore.
     using _listener = addAbortListener(arrival.signal, () => {
       resolve('go');
       const isLast = turn.waiters.delete(waiter) && turn.waiters.size === 0;
@@ -247,7 +247,7 @@ export class Steerer implements SessionPart, PausePoints {
     void this.#report(turn);
   }
 
-  /** Nobody has allowed the call that waits. So stop the turn, or at least deny that call. */
+  /** No one allowed the held call in time, so stop the turn or at least deny the call. */
   async #expire(turn: SteeredTurn): Promise<void> {
     const channel = await this.channels.findStop();
     if (turn.phase !== 'paused') return;
@@ -255,7 +255,7 @@ export class Steerer implements SessionPart, PausePoints {
     this.stop(turn.run, channel);
   }
 
-  /** Makes one attempt after another, until the agent's Events show that the turn has ended. */
+  /** Keeps trying until the agent's Events show that the turn has ended. */
   async #interrupt(turn: SteeredTurn, { attempts }: StopChannel): Promise<void> {
     const { channels, log } = this.#deps;
     const isOpen = (): boolean => turn.phase === 'cancelling';
@@ -263,7 +263,7 @@ export class Steerer implements SessionPart, PausePoints {
       log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
     const left = [...attempts];
     turn.interruptedAt = Date.now();
-    // If an output ends the turn, a key would come too late.
+    // If a hook's output is about to end the turn, a keystroke would arrive too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
       await channels.armPausePoint();
       await left.shift()?.(turn.run, isOpen).catch(warn);
@@ -277,7 +277,7 @@ export class Steerer implements SessionPart, PausePoints {
     }
   }
 
-  /** Keeps a stop in force after its turn, while a subagent works on in the background. */
+  /** Keeps a stop in effect after its turn, while a subagent is still working in the background. */
   async #outlast(turn: SteeredTurn): Promise<void> {
     const { run } = turn;
     const deadline = Date.now() + MAX_OUTLAST_MS;
@@ -290,7 +290,7 @@ export class Steerer implements SessionPart, PausePoints {
     }
   }
 
-  /** The agent answers a stopped subagent with a turn of its own. Any other turn lifts the stop. */
+  /** The agent reacts to a stopped subagent by starting a turn. Any other turn lifts the stop. */
   #followStop(turn: SteeredTurn, run: string | undefined, trigger: unknown): void {
     if (run === undefined || trigger !== 'agent') {
       void this.#finish(turn, 'stop');
@@ -307,8 +307,8 @@ export class Steerer implements SessionPart, PausePoints {
   }
 
   /**
-   * No hook reports a turn that an output has ended. If no other source shows the agent either, the
-   * hook that has taken the output is all the confirmation that there is.
+   * No hook fires when a hook's output ends the turn. If the agent has no other signals either,
+   * delivering that output is the only confirmation we'll get.
    */
   #assumeEnd({ name, run }: SteeredTurn): void {
     const observation = { state: 'idle', since: Date.now() } as const;
@@ -332,7 +332,7 @@ export class Steerer implements SessionPart, PausePoints {
     return this.#report(turn);
   }
 
-  /** Stores the state that a turn has at the time of the commit. So the last Event is right. */
+  /** Reads the turn's state at commit time, so that the last Event is always current. */
   #report(turn: SteeredTurn): Promise<void> {
     return this.#store(async (adapter: HookAdapter) => {
       const asks = turn.phase === 'paused' && turn.request !== undefined;

@@ -4,7 +4,7 @@ import type { Agent } from '@aepkit/agents';
 import { findServer } from '../session/agent-server.js';
 import type { SessionPane } from '../terminal/index.js';
 
-/** Attempts with a plugin or a server, before the next mechanism gets its turn. */
+/** How often a plugin or server is tried before moving on to the next mechanism. */
 const MESSAGE_ATTEMPTS = 2;
 /** Enough to leave a view or two, stop subagents, and stop the turn that reports their end. */
 const KEY_ATTEMPTS = 8;
@@ -16,20 +16,18 @@ const KEY_ATTEMPTS = 8;
  */
 type Interrupt = (run: string, isOpen: () => boolean) => Promise<unknown>;
 
-/** How a turn can be ended. */
 export interface StopChannel {
-  /** `after-call`: at the next pause point. The call that runs now ends first. */
+  /** `after-call` means at the next pause point, once the current call has finished. */
   readonly when: 'now' | 'after-call';
   /** What to try, one after another, until the turn has ended. */
   readonly attempts: readonly Interrupt[];
 }
 
-/** What a session offers to {@link findStopChannel}. */
 export interface StopTarget {
   readonly agent: Agent;
   /** The agent's id for the session. */
   readonly session: string;
-  /** Tells the agent's plugin to stop. Undefined if none listens. */
+  /** Tells the agent's plugin to stop. Undefined if no plugin is listening. */
   readonly stopPlugin: (() => Promise<unknown>) | undefined;
   readonly findPane: () => Promise<SessionPane | undefined>;
 }
@@ -65,7 +63,7 @@ async function throughKeys({ agent, findPane }: StopTarget): Promise<Interrupt[]
   if (stopKeys === undefined || (await findReady())?.readState() === undefined) return [];
 
   return Array.from({ length: KEY_ATTEMPTS }, (_, attempt) => async (_run, isOpen) => {
-    // By now, the pane may run something else. And in an idle agent, a key can open a menu.
+    // Recheck, since the pane may now run something else, and keys open menus in an idle agent.
     const pane = await findReady();
     if (pane === undefined) return;
     const keys = stopKeys(await pane.read(), attempt);

@@ -1,10 +1,10 @@
-// Asks the system about the terminal of a process.
+// Queries the operating system about a process's terminal.
 import { runProgram } from '@aepkit/installation/programs';
 import { readPidNamespace, readProcessEnvironment } from '@aepkit/utils/proc';
 
 import type { ForegroundAgent } from './pane.js';
 
-/** Timeout for `ps` and for each request to a terminal, in milliseconds. */
+/** Applies to `ps` and to each request to a terminal. */
 export const TIMEOUT_MS = 5000;
 
 /** Runs a program without a shell, and returns its output. Rejects if it fails or hangs. */
@@ -13,8 +13,8 @@ export function run(program: string, args: readonly string[], input?: string): P
 }
 
 /**
- * Returns a reader for the environment that a process started with. Undefined for a process in a
- * sandbox. If it has ended, the result is undefined on Linux, and a rejection elsewhere.
+ * Returns a reader for a process's initial environment, or undefined if it's sandboxed. If the
+ * process has exited, this returns undefined on Linux and rejects elsewhere.
  */
 export async function readVariables(pid: number): Promise<ForegroundAgent['variable'] | undefined> {
   if (process.platform !== 'linux') {
@@ -23,7 +23,7 @@ export async function readVariables(pid: number): Promise<ForegroundAgent['varia
     const withEnvironment = await list('-wwE');
     return (name) => findVariableInPs(name, command, withEnvironment);
   }
-  // A tmux server can make its client run commands. So a process in a sandbox must not choose one.
+  // A tmux server can make its clients run commands, so a sandboxed process must not choose one.
   const namespace = readPidNamespace(pid);
   if (namespace === undefined || namespace !== readPidNamespace()) return undefined;
   const environment = readProcessEnvironment(pid);
@@ -31,8 +31,8 @@ export async function readVariables(pid: number): Promise<ForegroundAgent['varia
 }
 
 /**
- * Returns a variable from the output of `ps -E`, which puts the environment after the command line.
- * A prompt in that line, or the value of another variable, can look like `NAME=…`, too.
+ * Extracts a variable from the output of `ps -E`, which appends the environment to the command
+ * line. A prompt in the arguments, or another variable's value, can also look like `NAME=…`.
  */
 export function findVariableInPs(
   name: string,
@@ -50,8 +50,8 @@ export function findVariableInPs(
 }
 
 /**
- * Returns the device of the terminal whose keys go to a process, such as `/dev/pts/3`. Undefined
- * for a background service, and after Ctrl-Z. Rejects if the process has ended.
+ * Returns the terminal device that has this process in the foreground, such as `/dev/pts/3`.
+ * Returns undefined for a background service or after Ctrl-Z, and rejects if the process is gone.
  */
 export async function findForegroundDevice(pid: number): Promise<string | undefined> {
   const output = await run('ps', ['-o', 'stat=', '-o', 'tty=', '-p', String(pid)]);
@@ -66,8 +66,8 @@ export async function askPs(...args: string[]): Promise<number[]> {
 }
 
 /**
- * Returns whether the program on a device reads single keys. One that doesn't, such as a script,
- * would leave them to the shell. Never rejects.
+ * Returns whether a terminal is in raw mode. A program that doesn't read single keys, such as a
+ * script, would leave our input for the shell to run. Never rejects.
  */
 export async function readsKeys(device: string): Promise<boolean> {
   const args = [process.platform === 'linux' ? '-F' : '-f', device, '-a'];

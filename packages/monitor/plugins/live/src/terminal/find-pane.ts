@@ -10,12 +10,11 @@ import { findZellijPane } from './zellij.js';
 const FINDERS: readonly PaneFinder[] = [findTmuxPane, findZellijPane, findKittyWindow];
 
 /**
- * Returns the pane whose keys go to a process now. Undefined if there is none. Never rejects.
+ * Returns the pane that currently has a process in the foreground, if any. Never rejects.
  *
- * Variables such as `TMUX_PANE` wouldn't do: a background service or an editor inherits them, and
- * keeps them after another program has taken the pane.
- *
- * @param agentProcess result of `findAgentProcess` in `@aepkit/agents/process`
+ * Variables such as `TMUX_PANE` aren't reliable: background services and editors inherit them, and
+ * keep them after another program has taken over the pane.
+ * @param agentProcess from `findAgentProcess` in `@aepkit/agents/process`
  */
 export function findPane(agentProcess: string): Promise<Pane | undefined> {
   return search(agentProcess).catch(() => undefined);

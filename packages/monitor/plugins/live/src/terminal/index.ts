@@ -15,12 +15,12 @@ import { findPrivateTerminal } from './private-terminal.js';
 export type { Pane, SessionPane, Snapshot } from './pane.js';
 
 /**
- * Returns the pane of a live session, if the keys of that pane go to its agent now. Each call
- * checks that anew, so call it right before you use the pane. It never rejects.
+ * Returns a live session's pane, if its agent is in the foreground there. That can change at any
+ * time, so call this right before you use the pane. Never rejects.
  */
 export type FindTerminal = (name: SessionName) => Promise<SessionPane | undefined>;
 
-/** See {@link FindTerminal}. */
+/** Finds a session's pane in tmux, Zellij or kitty. */
 export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/plugin-live/terminal');
 
 /**
@@ -39,10 +39,10 @@ export const terminalPlugin = definePlugin({
     host.provide(FIND_TERMINAL, findTerminal);
 
     const findOwnTerminal = async (summary: SessionSummary): Promise<Pane | undefined> => {
-      // Another sender could use the id of a session of the owner.
+      // Another sender could reuse one of the owner's session ids.
       if (summary.sender !== OWNER) return undefined;
-      // If a background service runs the session, only our own note leads to its terminal. That's
-      // enough to show it, but not to type into it.
+      // If a background service runs the session, only our own record links it to a terminal.
+      // That's good enough for showing the terminal, but not for typing into it.
       const own = await findPrivateTerminal(data, summary);
       if (own === undefined) return await findTerminal(summary);
       return { ...own.pane, attachCommand: `aep resume ${summary.sessionId}` };
@@ -52,7 +52,7 @@ export const terminalPlugin = definePlugin({
       ROUTES['GET /api/sessions/{sessionId}/terminal'],
       async ({ sessionId }, caller) => {
         const summary = await findSession(history, sessionId, caller);
-        // Only a caller who can go there learns of the terminal, and starts programs.
+        // Only reveal the terminal, and spawn processes to find it, for callers who can use it.
         const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
         const terminal = pane?.terminal ?? null;
         return { terminal, resumeCommand: (await findResumeCommand(summary)) ?? null };

@@ -1,5 +1,5 @@
-// Speaks kitty's remote control protocol, if the user has turned it on. Going straight to the
-// socket means that no program of ours obeys whatever listens there, and `ps` never shows a reply.
+// Speaks kitty's remote control protocol, if the user has enabled it. We use the socket directly,
+// so that no client program obeys whatever is listening there, and replies never show up in `ps`.
 import { connect } from 'node:net';
 
 import { elementsOf, own, ownString, tryParseJson } from '@aepkit/utils';
@@ -10,12 +10,12 @@ import { parseLines } from './screen.js';
 
 const START = '\x1bP@kitty-cmd';
 const END = '\x1b\\';
-/** kitty rejects a client that is newer than itself. This is the oldest that we have tested. */
+/** kitty rejects clients newer than itself, so claim the oldest version that we've tested. */
 const VERSION = [0, 26, 0];
 const MAX_RESPONSE_CHARS = 4_194_304;
 /** A path, or a Linux abstract socket. An agent must not point the collector at a TCP address. */
 const SOCKET = /^unix:([/@].+)$/;
-/** Follows the text: whether the cursor is visible, its row and column from 1, and its shape. */
+/** Comes after the text, with the cursor's visibility, 1-based row and column, and shape. */
 const CURSOR = /\x1b\[\?25[hl]\x1b\[(\d+);(\d+)H[^\r\n]*$/;
 
 /** Returns the kitty window whose first process is on the agent's device. */
@@ -29,7 +29,7 @@ export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | un
     .find((each) => onDevice.some((pid) => pid === own(each, 'pid')));
   if (window === undefined) return undefined;
 
-  // Not by window id: a fake socket could name any window, and then link to the real socket.
+  // Don't match by window id: a fake socket could name any window, then link to the real socket.
   const match = `pid:${Number(own(window, 'pid'))}`;
   const name = `window ${Number(own(window, 'id'))}`;
   return {

@@ -2,13 +2,13 @@
 import type { Keystroke, Screen } from '@aepkit/adapter-kit';
 import type { Terminal } from '@aepkit/api';
 
-/** A pane in which an agent was in the foreground a moment ago. Don't keep it. */
+/** A pane where an agent was in the foreground a moment ago. Don't cache it. */
 export interface Pane {
   /** How the API describes it. */
   readonly terminal: Terminal;
-  /** Shell command that attaches a terminal to it. Null if there is no such thing. */
+  /** The shell command that attaches to it, or null if the terminal has none. */
   readonly attachCommand: string | null;
-  /** Returns what it shows. Rejects if it can't be read, and then must not be typed into. */
+  /** Captures the screen. If this rejects, don't type into the pane. */
   read(): Promise<Snapshot>;
   /**
    * Sends each piece as a bracketed paste. Returns false if nothing was sent, because the pane has
@@ -21,22 +21,22 @@ export interface Pane {
   acceptsKeys(): Promise<boolean>;
   /** Presses keys. Check {@link Pane.acceptsKeys} first. Rejects if the terminal fails. */
   press(keys: readonly Keystroke[]): Promise<void>;
-  /** Brings it to the front. Returns false if no terminal shows it. Rejects if that fails. */
+  /** Brings the pane to the front. Returns false if no client is attached. May reject. */
   focus(): Promise<boolean>;
 }
 
 /** The pane of a session, in tmux, Zellij or kitty. */
 export interface SessionPane extends Pane {
   /**
-   * Looks at the agent now. Undefined if its state is unknown: the pane may then show another
-   * session, and must get no key and no text. Never throws.
+   * Reads the agent's current state. If it's undefined, the pane may be showing a different
+   * session, so don't send it any input. Never throws.
    */
   readonly readState: () => 'idle' | 'active' | undefined;
 }
 
 /** A pane's screen at one moment. */
 export interface Snapshot extends Screen {
-  /** An opaque value that changes when the cursor moves. Empty if the terminal doesn't tell. */
+  /** An opaque value that changes when the cursor moves, or empty if the cursor isn't reported. */
   readonly cursor: string;
 }
 

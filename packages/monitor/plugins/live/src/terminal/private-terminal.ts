@@ -1,5 +1,6 @@
-// The terminals that aepkit starts. Each is a tmux server of its own, with one pane. So it has the
-// environment of whoever started it, can't show another session, and ends with its agent.
+// The terminals that aepkit starts. Each is a separate tmux server with a single pane, so it
+// inherits the environment of whoever started it, can't show another session, and exits with its
+// agent.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -23,7 +24,7 @@ const NAME = /^[\da-f]{8}$/;
 /** The first version with extended keys. */
 const OLDEST_TMUX = '3.2';
 const MAX_TERMINALS = 200;
-/** A socket that doesn't answer may still be starting for this long, in milliseconds. */
+/** Until it's this old, an unresponsive socket may belong to a server that's still starting. */
 const STARTING_MS = 60_000;
 /** Node has no constant for it. Linux only. */
 const O_PATH = 0o10_000_000;
@@ -34,7 +35,7 @@ const SETUP = Object.entries({
   status: 'off',
   prefix: 'None',
   prefix2: 'None',
-  // Off means that tmux takes no clicks itself. An agent that asks for them still gets them.
+  // tmux ignores clicks itself, but still forwards them to an agent that asks for them.
   mouse: 'off',
   'escape-time': '10',
   'extended-keys': 'always',
@@ -51,13 +52,13 @@ const SETUP = Object.entries({
 }).map(([name, value]) => ['set-option', '-gq', name, value]);
 
 /**
- * Runs the agent. `$0` is tmux.
- * - tmux would expand `#()` in a folder's name, and fall back to the home folder if it's gone. And
- *   by now, a link may have replaced the folder that was checked.
- * - `TMUX` has to name the socket's lasting path: see {@link startHidden}.
- * - After Ctrl-Z, there's no prompt at which to type `fg`.
- * - The screen of an agent that has failed stays for a moment, so that we can report it. With
- *   `remain-on-exit`, tmux would wait for a SIGCHLD that it sometimes misses, and never exit.
+ * The script that runs the agent, with tmux as `$0`.
+ * - It changes folder itself, because tmux would expand `#()` in the name and fall back to the home
+ *   folder. It also checks that no symlink has replaced the validated folder.
+ * - `TMUX` must name the socket's permanent path: see {@link startHidden}.
+ * - It resumes the agent after Ctrl-Z, since there's no prompt to type `fg` at.
+ * - After a failure, the screen stays up briefly so that we can report it. With `remain-on-exit`,
+ *   tmux sometimes misses a SIGCHLD and never exits.
  */
 const RUN_AGENT = String.raw`TMUX="$AEPKIT_SOCKET,$PPID,0"
 set -m
@@ -79,23 +80,23 @@ const FORMAT = [
 /** What a terminal was started for. */
 export interface TerminalPurpose {
   readonly agent: string;
-  /** Absolute, and without links. */
+  /** An absolute path without symlinks. */
   readonly folder: string;
-  /** Whether the collector has started it for a caller. */
+  /** Whether the collector started it on behalf of an API caller. */
   readonly isRemote: boolean;
-  /** The principal of the paired phone, or other remote browser, that has asked for it. */
+  /** The principal name of the paired phone or other remote browser that requested it. */
   readonly startedBy?: string | undefined;
-  /** Number of the session that hands off to it. */
+  /** The number of the session that's being handed off to it. */
   readonly continues?: number | undefined;
 }
 
-/** A private terminal at one moment. Times are in milliseconds since 1970. */
+/** A snapshot of a private terminal. Times are in milliseconds since 1970. */
 export interface PrivateTerminal extends TerminalPurpose {
   readonly socket: string;
-  /** Of its tmux server. */
+  /** The tmux server's process id. */
   readonly pid: number;
   readonly pane: Pane;
-  /** The agent's id of the session that it shows, once that's known. */
+  /** The agent's id for the session, once it's known. */
   readonly session: string | undefined;
   /** Whether the collector has seen that session live. */
   readonly isReported: boolean;
@@ -115,7 +116,7 @@ interface OpenOptions extends TerminalPurpose {
   readonly env: Environment;
 }
 
-/** Returns how to get a tmux that's new enough, or undefined if there is one. Never rejects. */
+/** Returns installation advice if tmux is missing or too old. Never rejects. */
 export async function checkTmux(): Promise<string | undefined> {
   if (process.platform === 'win32') return 'Starting agents needs tmux, so use aepkit in WSL.';
   const command = process.platform === 'darwin' ? 'brew install tmux' : 'sudo apt install tmux';
@@ -125,7 +126,10 @@ export async function checkTmux(): Promise<string | undefined> {
   return version.localeCompare(OLDEST_TMUX, 'en', { numeric: true }) < 0 ? advice : undefined;
 }
 
-/** Starts a command in a new terminal, and returns its socket. Rejects with ProgramError. */
+/**
+ * Starts a command in a new terminal, and returns its socket.
+ * @throws {@link ProgramError} if tmux fails.
+ */
 export async function openPrivateTerminal(
   data: string,
   { command, session = '', env, ...purpose }: OpenOptions,
@@ -160,7 +164,7 @@ export async function openPrivateTerminal(
   return socket;
 }
 
-/** tmux takes a `;` at the end of any word for the end of the command. */
+/** tmux treats a trailing `;` on any word as the end of the command. */
 function endCommand(words: readonly string[]): readonly string[] {
   return [...words.map((word) => word.replace(/;$/, '\\;')), ';'];
 }
@@ -251,11 +255,7 @@ function parsePurpose(encoded: string): TerminalPurpose | undefined {
   return { agent, folder, continues, startedBy, isRemote: own(purpose, 'isRemote') === true };
 }
 
-/**
- * Returns the terminals whose agents run, and removes stale sockets. Rejects if tmux hangs.
- *
- * @param isSkipped takes a socket
- */
+/** Returns the terminals with a running agent, and removes stale sockets. Rejects if tmux hangs. */
 export async function listPrivateTerminals(
   data: string,
   isSkipped?: (socket: string) => boolean,
@@ -304,19 +304,19 @@ export async function findPrivateTerminal(
   return terminals.find((each) => each.agent === agent && each.session === session);
 }
 
-/** Returns the id of the process that runs in a terminal. Rejects if that has ended. */
+/** Returns the id of a terminal's foreground process. Rejects if the terminal has closed. */
 export async function findForegroundPid(socket: string): Promise<number | undefined> {
   const shell = await tmux(socket, 'display-message', '-p', '-t', '%0', '#{pane_pid}');
   // Without a terminal, `ps` prints -1 or 0.
   return (await askPs('-o', 'tpgid=', '-p', shell.trim())).find((pid) => pid > 1);
 }
 
-/** Notes that aepkit is typing a prompt, so that the next new session belongs to this terminal. */
+/** Records that aepkit is typing a prompt, so the next new session is matched to this terminal. */
 export async function noteTyping(socket: string): Promise<void> {
   await tmux(socket, 'set-option', '-g', '@typed', String(Date.now()));
 }
 
-/** Notes which session a terminal shows. The id must be plain: see `isPlainId`. */
+/** Records which session a terminal shows. The id must pass `isPlainId`. */
 export async function noteSession(socket: string, session: string): Promise<void> {
   const changes = [
     ['-g', '@session', session],

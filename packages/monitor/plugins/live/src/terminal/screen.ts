@@ -6,7 +6,7 @@ const TOKEN = /\x1b\[([\d;:]*)m|\x1b\][^\x1b]*\x1b\\|(.)/gsu;
 /** One attribute of an SGR sequence. A colour has several numbers, which kitty joins with `:`. */
 const ATTRIBUTE = /[345]8;(?:5;\d+|2;\d+;\d+;\d+)|[\d:]+/g;
 const FOREGROUND = /^(?:3[0-7]|9[0-7]|38\D.*)$/;
-/** The grey of 16 colours, those of 256 colours, and any with equal red, green and blue. */
+/** Matches grey in the 16-colour and 256-colour palettes, and in RGB. */
 const GREY = /^(?:37|90|38;5;(?:8|102|145|23[2-9]|24\d)|38;2;(\d+);\1;\1)$/;
 
 interface Style {
@@ -24,7 +24,7 @@ const CHANGES: Readonly<Record<string, Style>> = {
   39: { colour: undefined },
 };
 
-/** Returns the characters of each line. A style lasts beyond the end of its line. */
+/** Returns each line's cells. Styles carry over from one line to the next. */
 export function parseLines(captured: string): Cell[][] {
   let style: Style = {};
   return captured.split('\n').map((line) => {

@@ -1,6 +1,6 @@
-// On Linux, a private terminal's socket is a link to a descriptor that an idle client holds. Once
-// that client has ended, a sandboxed process can get its id, and a tmux server can make whoever
-// connects to it run commands. So a file beside the link says which process is meant.
+// On Linux, a private terminal's socket is a symlink to a descriptor held by an idle client. After
+// that client exits, a sandboxed process could reuse its pid and pose as a tmux server, which can
+// make its clients run commands. A file next to the link therefore identifies the real holder.
 import { readlinkSync } from 'node:fs';
 import { readFile, rm, symlink, writeFile } from 'node:fs/promises';
 
@@ -13,7 +13,7 @@ export async function createLink(link: string, pid: number): Promise<void> {
   await symlink(`/proc/${pid}/fd/3`, link);
 }
 
-/** Returns whether a socket is such a link, and its holder has ended. Never rejects. */
+/** Returns whether a socket is a link whose holder has exited. Never rejects. */
 export async function isStaleLink(socket: string): Promise<boolean> {
   if (ignoreErrors(() => readlinkSync(socket))?.startsWith('/proc/') !== true) return false;
   return isRunning(await readFile(`${socket}.holder`, 'utf8').catch(() => '')) !== true;

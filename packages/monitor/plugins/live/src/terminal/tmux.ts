@@ -7,7 +7,7 @@ import type { ForegroundAgent, Pane, Snapshot } from './pane.js';
 import { parseLines } from './screen.js';
 import { isStaleLink } from './socket-link.js';
 
-/** `TMUX` has the socket of the server, its process id and the number of a session. */
+/** `TMUX` holds the server's socket, its process id and a session number. */
 const SOCKET = /^(\/.+),\d+,\d+$/;
 const PANE_FORMAT = '#{pane_dead} #{pane_tty} #{pane_id} #{session_id} #S:#I.#P';
 const LIVING_PANE = /^0 (\S+) (%\d+) (\$\d+) (.*)$/gm;
@@ -19,11 +19,11 @@ interface Address {
   readonly device: string;
   /** Such as `%3`. */
   readonly id: string;
-  /** Id of its tmux session, such as `$1`. */
+  /** The tmux session, such as `$1`. */
   readonly sessionId: string;
 }
 
-/** Returns the tmux pane that has the agent's device. */
+/** Returns the tmux pane that owns the agent's device. */
 export async function findTmuxPane(agent: ForegroundAgent): Promise<Pane | undefined> {
   const socket = SOCKET.exec(agent.variable('TMUX') ?? '')?.[1];
   if (socket === undefined) return undefined;
@@ -49,7 +49,7 @@ export function createPane(address: Address, name: string): Pane {
       return answer.trim() === '0' && (await readsKeys(device));
     },
     async press(keys) {
-      // While a person scrolls, tmux itself would take the key. Before 3.2, it lacks this flag.
+      // Leave copy mode, which would swallow the keys. This flag requires tmux 3.2.
       await tmux(socket, 'copy-mode', '-q', '-t', id).catch(() => undefined);
       await tmux(socket, 'send-keys', '-t', id, ...keys);
     },
@@ -63,7 +63,7 @@ export function tmux(socket: string, ...words: string[]): Promise<string> {
 
 async function runClient(socket: string, words: readonly string[], input?: string) {
   if (await isStaleLink(socket)) throw new Error('the terminal has ended');
-  // Without `-u`, tmux replaces other characters than ASCII if the collector has no locale.
+  // Without `-u`, tmux replaces non-ASCII characters if the collector has no locale.
   return await run('tmux', ['-u', '-S', socket, ...words], input);
 }
 
@@ -103,7 +103,7 @@ async function paste(
   return output.trim() === 'pasted';
 }
 
-/** If no terminal shows the pane's tmux session, the one that was used last switches to it. */
+/** If no client is showing the pane's session, switches the most recently used client to it. */
 async function focus({ socket, id, sessionId }: Address): Promise<boolean> {
   await tmux(socket, 'select-window', '-t', id, ';', 'select-pane', '-t', id);
 

@@ -13,16 +13,15 @@ import { askPs, readsKeys, readVariables, TIMEOUT_MS } from './agent-terminal.js
 import { type ForegroundAgent, type Pane, type Snapshot, typeAsBytes } from './pane.js';
 import { parseLines } from './screen.js';
 
-/** Up to 0.43, the folder of the socket is named after the version. */
+/** Up to 0.43, the socket's folder is named after the version. */
 const OLD_VERSION = /^0\.\d+\.\d+$/;
-/** Zellij sets the mode of its socket right after creating it. A later change is a rename. */
+/** Zellij sets its socket's mode right after creating it, so a later ctime means a rename. */
 const SETUP_MS = 2000;
-/** Tabs times panes that are tried before "Go to terminal" gives up. */
+/** How many panes and tabs "Go to terminal" cycles through before giving up. */
 const MAX_FOCUS_STEPS = 64;
 /** Larger than any screen. */
 const DUMP_BYTES = 262_144;
 
-/** A pane, and the session that has it. */
 interface Address {
   readonly serverPid: number;
   readonly socket: string;
@@ -162,8 +161,8 @@ async function readMetadata({ serverPid, socket }: Address): Promise<string> {
 }
 
 /**
- * The server crashes, with all its panes, if it can't write the dump. So the file goes into a
- * folder that the server is known to see, and is first filled to prove that there is room.
+ * If the server can't write the dump, it crashes along with all its panes. So use a folder that
+ * it's known to see, and fill the file first to make sure there's enough space.
  */
 async function dumpScreen(address: Address): Promise<string> {
   const file = join(dirname(dirname(address.socket)), `aepkit-${randomUUID()}`);

@@ -1,33 +1,30 @@
-// Most transcripts that change have only grown. A checkpoint shows which of their lines are stored.
+// Most changed transcripts have only grown. A checkpoint marks the lines that are already stored.
 import { crc32 } from 'node:zlib';
 
 import type { Ceilings } from '@aepkit/adapter-kit';
 import { type Transcript, transcriptLines } from '@aepkit/agents/transcripts';
 
-/** Raise this when readers find more in the same files. All files then count as new. */
+/** Bump this when readers extract more from the same files, so that every file is read again. */
 export const READER_VERSION = 5;
 
-/** The first lines of a transcript. */
+/** Identifies the first lines of a transcript. */
 export interface Checkpoint {
-  /** Their number. */
   readonly lines: number;
-  /** CRC-32 of their text, and of all else that decides which Events they give. */
+  /** A CRC-32 of those lines, and of everything else that affects their Events. */
   readonly checksum: number;
 }
 
-/** Returns the checkpoint before the first line. */
 export function createCheckpoint(levels: Ceilings): Checkpoint {
   return { lines: 0, checksum: crc32(JSON.stringify([READER_VERSION, levels])) };
 }
 
-/** Returns the checkpoint after one more line. */
 export function advanceCheckpoint({ lines, checksum }: Checkpoint, line: string): Checkpoint {
   return { lines: lines + 1, checksum: crc32(line, checksum) };
 }
 
 /**
- * Returns whether a transcript still begins with the lines of a checkpoint, and these were read at
- * the same capture levels. False if it is unreadable before their end.
+ * Returns whether a transcript still begins with a checkpoint's lines, and the capture levels
+ * haven't changed. Returns false if those lines can't be read.
  */
 export async function matchesCheckpoint(
   file: Transcript,
@@ -43,7 +40,7 @@ export async function matchesCheckpoint(
       }
     }
   } catch {
-    // The reading that follows gets the same error, and stores what comes before it.
+    // The import will hit the same error, and store whatever precedes it.
   }
   return false;
 }

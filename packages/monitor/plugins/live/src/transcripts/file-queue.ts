@@ -1,7 +1,8 @@
-// Transcripts are read newest first, except that a subagent's waits for those of its session.
+// Transcripts are read newest first, except that a subagent's file waits for its session's files.
 //
-// A session can span several files, and only their content says which. But a file that was last
-// written before a turn began can't hold a later turn, so the wait ends when only those remain.
+// A session can span several files, and only their content reveals which. However, a file last
+// written before a turn began can't contain a later turn, so the wait ends when only such files
+// remain.
 import type { Transcript } from '@aepkit/agents/transcripts';
 
 /** What a subagent's file depends on. */
@@ -47,7 +48,7 @@ export class FileQueue {
     this.#deferred.set(file, dependency);
   }
 
-  /** Retries the files that found no turn at all in these sessions, which now have more. */
+  /** Retries the subagent files that were waiting for any turn from these sessions. */
   retrySubagents(sessions: ReadonlySet<string>): void {
     this.#release((_file, { session, since }) => since === -Infinity && sessions.has(session));
   }

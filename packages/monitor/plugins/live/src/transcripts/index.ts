@@ -83,7 +83,7 @@ function importRoutes(api: AddRoute, imports: Imports): void {
   });
 }
 
-/** The contract cannot list the agents, because each adapter says whether it reads transcripts. */
+/** The route's contract can't validate `from`, because the list depends on the adapters. */
 function toImportQuery({ from, since, project, capture }: TranscriptSelection): ImportQuery {
   if (from?.length === 0 || from?.some((agent) => !IMPORTABLE.includes(agent)) === true) {
     throw invalidParameter(`from must be a list of agents: ${IMPORTABLE.join(', ')}`);

@@ -5,16 +5,15 @@ import type { Batch, FileRequest } from './read-file.js';
 import type { ReadTasks } from './read-tasks.js';
 
 /**
- * The thread that reads transcripts keeps little between batches. A hostile file ends only it.
- * But inside `JSON.parse` the limit would end the process, so `transcriptLines` bounds each text.
- * Without the limit for the young generation, its garbage would add about 140 MB to a collector.
+ * The reader keeps little between batches, and these limits make a hostile file crash only its
+ * thread. Hitting them inside `JSON.parse` would kill the process, so `transcriptLines` also bounds
+ * each line. Without the young generation limit, garbage would add about 140 MB to the collector.
  */
 const READER_MEMORY = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 512 };
 
-/** The thread that reads transcripts. */
 export type ReadThread = Pick<Thread<ReadTasks>, 'call' | 'stop'>;
 
-/** Creates a {@link ReadThread}, which starts with its first call. */
+/** The thread starts lazily, on its first call. */
 export function createReadThread(): Thread<ReadTasks> {
   return new Thread(threadUrl('transcript-thread', import.meta.url), {
     name: 'aepkit transcripts',
@@ -22,7 +21,7 @@ export function createReadThread(): Thread<ReadTasks> {
   });
 }
 
-/** The thread cannot read a file to its end. Its `cause` says why. */
+/** The thread couldn't read a file to the end, for the reason in `cause`. */
 export class UnreadableError extends Error {
   override readonly name = 'UnreadableError';
 }
@@ -30,8 +29,8 @@ export class UnreadableError extends Error {
 let lastId = 0;
 
 /**
- * A transcript that the thread reads. The thread is one batch ahead: it works while this thread
- * stores, and it waits if storing is slow.
+ * A transcript that's open in the reader thread. The reader stays one batch ahead, so it works
+ * while this thread stores, and waits if storing is slow.
  */
 export class OpenFile {
   readonly #thread: ReadThread;
@@ -54,15 +53,13 @@ export class OpenFile {
     return batch;
   }
 
-  /** Lets the thread close the file. Never rejects. */
+  /** Never rejects, even if the thread has died. */
   async close(): Promise<void> {
     await this.#thread.call('close', this.#id).catch(() => undefined);
   }
 }
 
-/**
- * Nobody may ever ask for a batch that was read ahead, so its error must not count as unhandled.
- */
+/** A prefetched batch may never be awaited, so its rejection must not count as unhandled. */
 function readAhead(batch: Promise<Batch>): Promise<Batch> {
   batch.catch(() => undefined);
   return batch;

@@ -1,4 +1,4 @@
-// The work of an import that needs no history. It runs in a thread, so that hook calls do not wait.
+// The import tasks that don't need the history. They run in a worker, so as not to block hooks.
 import {
   findTranscripts,
   type SkipListener,
@@ -9,16 +9,15 @@ import { createRedactor, type Redactor, type RedactorOptions } from '@aepkit/red
 
 import { type Batch, type FileRequest, readBatches } from './read-file.js';
 
-/** The transcripts of some agents, the newest first. */
+/** Transcripts, newest first. */
 export interface Scan {
   readonly files: readonly Transcript[];
-  /** Places that may have more of them. */
+  /** Paths that were skipped, but may contain more transcripts. */
   readonly skipped: readonly { readonly path: string; readonly reason: SkipReason }[];
 }
 
-/** Tasks of the thread. The caller numbers the files that it reads. */
+/** The caller assigns an `id` to each file that it opens. */
 export interface ReadTasks {
-  /** @param since see `ImportQuery` */
   scan(agents: readonly string[], since?: number): Promise<Scan>;
   /** Opens a file, and returns its first batch. Rejects as `next` does. */
   open(id: number, request: FileRequest, redaction: RedactorOptions): Promise<Batch>;
@@ -27,12 +26,11 @@ export interface ReadTasks {
   close(id: number): Promise<void>;
 }
 
-/** Creates {@link ReadTasks}. */
 export function createReadTasks(): ReadTasks {
   const files = new Map<number, AsyncGenerator<Batch, void>>();
   let latest: { readonly options: string; readonly redactor: Redactor } | undefined;
 
-  /** The patterns of a new redactor are compiled again, which takes longer than most files. */
+  /** Cached, because compiling a redactor's patterns takes longer than reading most files. */
   function findRedactor(redaction: RedactorOptions): Redactor {
     const options = JSON.stringify(redaction);
     if (latest?.options !== options) latest = { options, redactor: createRedactor(redaction) };
@@ -60,7 +58,7 @@ export function createReadTasks(): ReadTasks {
   };
 }
 
-/** See {@link ReadTasks.scan}. */
+/** Lists the transcripts modified at or after `since`, in milliseconds since 1970. */
 export async function scan(agents: readonly string[], since = 0): Promise<Scan> {
   const skipped: Scan['skipped'][number][] = [];
   const onSkipped: SkipListener = (path, reason) => void skipped.push({ path, reason });

@@ -1,4 +1,4 @@
-// Entry of the thread that finds and reads transcripts for imports.
+// The worker thread that finds and reads transcripts for imports.
 import { serveTasks } from '@aepkit/utils/threads';
 
 import { createReadTasks } from './read-tasks.js';

@@ -12,7 +12,6 @@ import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/
 
 import { checkArrival } from './check-arrival.js';
 
-/** Longest wait for the collector, in milliseconds. */
 const TIMEOUT_MS = 10_000;
 
 /** Checks the hooks of each agent on this machine, including those of the current project. */
@@ -62,7 +61,7 @@ function isWorking({ hooks, problems }: HookStatus): boolean {
 
 function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
   const { title, file, holdS, outdated, problems, notes } = status;
-  // Installing without --hold would turn off the wait that the user has chosen.
+  // Reinstalling without --hold would discard the user's choice.
   const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
   for (const found of problems) {
     const text = found.message.includes(title) ? found.message : `${title}: ${found.message}`;

@@ -4,7 +4,7 @@ import type { HookState } from '@aepkit/api';
 import type { Client } from '@aepkit/api/client';
 import { type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 
-/** Installed hooks of an agent that have no known problem. */
+/** An agent's installed hooks, which have no known problems. */
 export interface WorkingHooks {
   readonly agent: string;
   readonly status: HookStatus;
@@ -14,8 +14,8 @@ export interface WorkingHooks {
 }
 
 /**
- * Checks that calls arrive: makes one real hook call, and says when the agent made its last. Finds
- * nothing if the collector does not answer, or takes no hook calls.
+ * Sends a test call through the hooks, and reports when the agent last made one. Yields nothing if
+ * the collector is unreachable or doesn't accept hook calls.
  */
 export async function* checkArrival(
   api: Pick<Client, 'call'> | undefined,
@@ -55,7 +55,7 @@ export async function* checkArrival(
   yield* checkSignals(title, state);
 }
 
-/** Hooks do not report Esc, "No" or a crash. Says which other signals of an agent show them. */
+/** Checks the signals that detect Esc, "No" and crashes, which hooks don't report. */
 function* checkSignals(title: string, { signals }: HookState): Generator<Finding> {
   const listSignals = (works: boolean): string =>
     signals
@@ -78,7 +78,7 @@ function* checkSignals(title: string, { signals }: HookState): Generator<Finding
 }
 
 async function readState(api: Pick<Client, 'call'>, agent: string): Promise<HookState | undefined> {
-  // The check of the collector reports why it does not answer.
+  // A separate check reports why the collector is unreachable.
   const known = await api.call('GET /api/agents').catch(() => undefined);
   return known?.agents.find((each) => each.agent === agent)?.hooks;
 }

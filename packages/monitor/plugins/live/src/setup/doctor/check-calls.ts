@@ -5,7 +5,7 @@ import { findSpools, readSpoolStats } from '@aepkit/hook-client';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';
 
-/** Checks whether hook calls wait on disk, or were lost. */
+/** Reports hook calls that are still spooled, or were lost. */
 export async function* checkCalls(data = dataFolder()): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(data));
   const fillGaps =

@@ -16,7 +16,7 @@ export function* checkStart(
     yield warning('nothing starts aepkit when you log in', 'Run: aep collector autostart on');
     return;
   }
-  // The command that starts the collector begins with two files: Node and aep.
+  // The start command begins with two paths: Node and aep.
   const missing = readCommandSettings(hookFolder(data))
     .start?.slice(0, 2)
     .find((file) => !existsSync(file));
