@@ -2,15 +2,14 @@
 const REPLACEMENT_LEAD = 0xef;
 
 /**
- * Throws `TypeError` if a value is not a `Uint8Array`. Without this check, an `ArrayBuffer` would
- * look empty, and a string would look like invalid data of the peer. It accepts arrays of other
- * realms, such as an iframe or `node:vm`.
+ * Without this check, an `ArrayBuffer` would look empty, and a string would be reported as invalid
+ * data from the peer.
  */
 export function checkBytes(value: unknown): asserts value is Uint8Array {
   if (!isBytes(value)) throw new TypeError('the data must be a Uint8Array');
 }
 
-/** Returns whether a value is a `Uint8Array` of any realm. `instanceof` only knows our own. */
+/** Unlike `instanceof`, also accepts arrays from other realms, such as an iframe or `node:vm`. */
 export function isBytes(value: unknown): value is Uint8Array {
   return (
     value instanceof Uint8Array ||
@@ -20,8 +19,8 @@ export function isBytes(value: unknown): value is Uint8Array {
 
 /** Returns the index of the first invalid character in bytes that are not valid UTF-8. */
 export function invalidUtf8At(bytes: Uint8Array): number {
-  // Decoding replaces the invalid character with U+FFFD. So the first difference is within the
-  // three bytes of that U+FFFD.
+  // Decoding replaces the invalid character with U+FFFD, so the first difference falls within that
+  // replacement's three bytes.
   const repaired = new TextEncoder().encode(
     new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes),
   );
@@ -55,10 +54,7 @@ export function readText(bytes: Uint8Array, from: number, to: number): string | 
   }
 }
 
-/**
- * Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. Builds it from parts
- * of eight bytes.
- */
+/** Decodes `bytes[from..to)` eight bytes at a time, or returns `undefined` if it isn't ASCII. */
 function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
   let text = '';
   for (let at = from; at < to; at += 8) {
@@ -70,9 +66,8 @@ function shortAscii(bytes: Uint8Array, from: number, to: number): string | undef
 }
 
 /**
- * Returns the string of the first `left` bytes from `at`, but at most eight. Returns `undefined` if
- * one is above 0x7f, and so not ASCII. Each length has its own call, because a loop makes decoding
- * a header 10 % slower.
+ * Decodes `min(left, 8)` bytes starting at `at`, or returns `undefined` if they aren't ASCII.
+ * Unrolled because a loop makes header decoding 10% slower.
  */
 // eslint-disable-next-line complexity -- an unrolled hot loop
 function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {

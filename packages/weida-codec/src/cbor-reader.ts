@@ -1,17 +1,13 @@
-// Headers are CBOR (RFC 8949), a binary relative of JSON. Each item starts with a head. In its
-// first byte, the high three bits are the major type, and the low five bits are the "info". The
-// head has one number, the argument: the value of an integer, or the length of anything else. An
-// info below 24 is that argument. An info of 24, 25, 26 or 27 means that the argument follows in 1,
-// 2, 4 or 8 bytes.
-//
-// Each error names the rule that the data breaks, such as W-121 of spec/clauses/weida.tsv, or
-// OPEN-1 of spec/weida-wire-v0.md.
+// Headers are CBOR (RFC 8949). Each item starts with a head, whose first byte holds the major type
+// (high three bits) and the additional info (low five bits). The head encodes one argument: an
+// integer's value, or the length of anything else. An info below 24 is the argument itself, while
+// 24 to 27 mean that it follows in 1, 2, 4 or 8 bytes.
 import { invalidUtf8At, readText } from './bytes.js';
 import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
 import { MAX_LIST_ITEMS } from './limits.js';
 
-/** Maximum nesting of containers with content in a skipped value (weida §5 D3). */
+/** Maximum nesting of non-empty containers in a skipped value (weida §5 D3). */
 const MAX_DEPTH = 8;
 
 /**
@@ -34,7 +30,7 @@ const MAX_INFO = 27;
 const INDEFINITE = 31;
 const NOTHING = new Uint8Array(0);
 
-/** Reads one header, item by item. It accepts only the part of CBOR that weida §5 allows. */
+/** Reads a header item by item, accepting only the CBOR subset that weida §5 allows. */
 export class CborReader {
   #bytes: Uint8Array = NOTHING;
   #at = 0;
@@ -42,9 +38,7 @@ export class CborReader {
   /** Position in the stream of the byte at index 0. */
   #base = 0;
 
-  /**
-   * Starts to read `bytes[start..end)`. `offset` is the position of its first byte in the stream.
-   */
+  /** Starts reading `bytes[start..end)`, which begins at `offset` in the stream. */
   open(bytes: Uint8Array, start: number, end: number, offset: number): void {
     this.#bytes = bytes;
     this.#at = start;
@@ -52,7 +46,7 @@ export class CborReader {
     this.#base = offset - start;
   }
 
-  /** Releases the bytes, so that a reader that is reused does not keep them in memory. */
+  /** Drops the input, so that a reused reader doesn't retain it. */
   close(): void {
     this.#bytes = NOTHING;
   }
@@ -62,7 +56,6 @@ export class CborReader {
     return this.#at;
   }
 
-  /** Throws an error for the item at `at`. */
   failAt(at: number, code: WeidaDecodeErrorCode, clause: string, detail: string): never {
     throw new WeidaDecodeError(code, this.#base + at, clause, detail);
   }
@@ -77,15 +70,12 @@ export class CborReader {
     return this.failAt(this.#at, 'not-a-map', 'W-121', 'the header is not a map');
   }
 
-  /**
-   * Reads the head of a map, and returns its number of entries. Each entry has two items, its key
-   * and its value.
-   */
+  /** Reads a map's head and returns its entry count. */
   map(): number {
     const at = this.#at;
     const entries = Number(this.#head(MAJOR.map, 'a map'));
-    // A head of one byte announces at most 23 entries, so it needs no check that they fit. Reading
-    // the entries finds the exact place of an error.
+    // A one-byte head announces at most 23 entries, so skip the size check: reading them locates an
+    // error more precisely.
     if (this.#at > at + 1) this.#checkItems(at, 2 * entries);
     return entries;
   }
@@ -103,7 +93,6 @@ export class CborReader {
     return this.failAt(at, 'key-order', 'W-161', `key ${key} after key ${previous}`);
   }
 
-  /** Reads an unsigned integer. */
   uint(): Uint {
     return this.#head(MAJOR.uint, 'an unsigned integer');
   }
@@ -152,7 +141,6 @@ export class CborReader {
     return Uint8Array.from(this.#bytes.subarray(from, this.#at));
   }
 
-  /** Reads a list of unsigned integers. */
   uints(max: number = MAX_LIST_ITEMS, clause = 'W-173'): readonly Uint[] {
     const at = this.#at;
     const count = this.#head(MAJOR.array, 'an array');
@@ -228,10 +216,7 @@ export class CborReader {
       : this.#unexpected('wrong-type', 'W-125', `the value must be ${expected}`);
   }
 
-  /**
-   * Moves past a head of one byte, which contains its value. Nearly all heads do, and this is
-   * faster than `#argument`.
-   */
+  /** Fast path for one-byte heads, which are by far the most common. */
   #short(value: number): number {
     this.#at++;
     return value;
@@ -246,10 +231,7 @@ export class CborReader {
     return this.#at > this.#end ? this.#truncated(at) : from;
   }
 
-  /**
-   * Returns the announced number of items of the container at `at`. Throws if they cannot fit,
-   * because each takes at least one byte.
-   */
+  /** Throws if the announced items can't fit in the rest of the header, at one byte each. */
   #checkItems(at: number, items: number): number {
     return items > this.#end - this.#at ? this.#truncated(at) : items;
   }

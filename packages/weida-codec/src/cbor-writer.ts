@@ -1,26 +1,17 @@
-// Headers are CBOR (RFC 8949). Each item starts with a head: its major type, and an argument that
-// is its value or its length. An argument below 24 fits into the first byte. Otherwise, that byte
-// has 24, 25, 26 or 27, and the argument follows in 1, 2, 4 or 8 bytes.
+// Headers are CBOR (RFC 8949). cbor-reader.ts explains how an item's head is laid out.
 import { invalidField, WeidaEncodeError } from './errors.js';
 import { MAGIC } from './frames.js';
 import { isUint, type Uint } from './integers.js';
 import { MAX_LIST_ITEMS, MAX_TEXT_BYTES } from './limits.js';
 
 /**
- * Larger than any header, because all strings and lists are limited. A HELLO frame has three lists
- * of up to 64 integers and two guarantee sets. They take less than 2 KiB, as do all strings of a
- * DATA frame.
+ * Fits any header, because every string and list is bounded: the largest HELLO and the strings of
+ * the largest DATA frame each take less than 2 KiB.
  */
 const BUFFER_BYTES = 4096;
-/**
- * Index of the header in the buffer. Before it is space for the preamble: `MAGIC`, the frame kind,
- * and a length of up to two bytes.
- */
+/** Leaves room for the preamble: `MAGIC`, the frame kind and a length of up to two bytes. */
 const HEADER_START = 4;
-/**
- * The major types that we write, as the high three bits of a byte. The reader has its own table,
- * because an imported one is slower.
- */
+/** Duplicates the reader's table of major types, because an imported one is slower. */
 const MAJOR = { uint: 0x00, bytes: 0x40, text: 0x60, array: 0x80, map: 0xa0 } as const;
 
 /** The rule in spec/clauses/weida.tsv for each string field. */
@@ -35,9 +26,8 @@ const TEXT_CLAUSE = {
 };
 
 /**
- * Writes a header as a CBOR map. Each method adds an entry under a numeric `key`, which must ascend
- * and be below 24. For an invalid value, it throws a {@link WeidaEncodeError} that names the
- * `field`.
+ * Writes a header as a CBOR map. Each method appends one entry, and keys must be ascending and
+ * below 24. Invalid values throw a {@link WeidaEncodeError} that names the `field`.
  */
 export class CborWriter {
   readonly #bytes = new Uint8Array(BUFFER_BYTES);
@@ -60,8 +50,8 @@ export class CborWriter {
    */
   finish(kind?: number): Uint8Array {
     if (kind === undefined) return this.#bytes.slice(HEADER_START, this.#at);
-    // Bytes 2 and 3 get the length, and 0x4000 marks it as two bytes long. A length below 64 needs
-    // only byte 3. The preamble then starts at byte 1, so the kind overwrites byte 2 and its mark.
+    // Write the length as a two-byte varint (0x4000). If it fits in one byte, the preamble starts a
+    // byte later, so that the kind overwrites the varint's high byte.
     const start = this.length < 64 ? 1 : 0;
     this.#view.setUint16(2, 0x4000 | this.length);
     this.#view.setUint16(start, (MAGIC << 8) | kind);
@@ -131,8 +121,8 @@ export class CborWriter {
   }
 
   /**
-   * Writes a string without the slower encoder. Returns false if it is not ASCII. The next write
-   * then overwrites its bytes.
+   * Fast path that avoids `TextEncoder`. Returns false for non-ASCII text, leaving scratch bytes
+   * for the next write to overwrite.
    */
   #tryAscii(key: number, value: string): boolean {
     const { length } = value;
@@ -149,7 +139,7 @@ export class CborWriter {
     return true;
   }
 
-  /** Counts an entry in the head of the map. Then writes its key and the head of its value. */
+  /** Increments the map's entry count, then writes the key and the value's head. */
   #entry(key: number, major: number, argument: Uint): void {
     // The count always fits into this byte, because no header has more than 13 entries.
     this.#bytes[HEADER_START] = this.#view.getUint8(HEADER_START) + 1;

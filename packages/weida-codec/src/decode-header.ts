@@ -1,6 +1,4 @@
-// A header is a CBOR map with small numbers as keys. This file turns it into a frame with named
-// members, which frames.ts describes. Each error names a rule: W-122 is in spec/clauses/weida.tsv,
-// and OPEN-4 is an open question in spec/weida-wire-v0.md.
+// Turns a header, which is a CBOR map with integer keys, into one of the frames in frames.ts.
 import { checkBytes, utf8Length } from './bytes.js';
 import { CborReader } from './cbor-reader.js';
 import {
@@ -17,15 +15,12 @@ import { type CompletionLevel, isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
 /**
- * One reader for all headers, which saves an allocation for each. Reading is synchronous and runs
- * no code of the caller.
+ * Shared to save an allocation per header. That's safe because decoding is synchronous and never
+ * calls user code.
  */
 const reader = new CborReader();
 
-/**
- * A member of a frame and the function that reads its value. Its index in a list of fields is its
- * key.
- */
+/** A field's index in its list is its CBOR key. */
 interface Field {
   readonly name: string;
   readonly read: () => unknown;
@@ -62,12 +57,11 @@ const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => ({
 }));
 
 /**
- * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes of the header. The
- * result doesn't keep a reference to them.
- * @param offset position of the header in the stream, for {@link WeidaDecodeError.offset}. Default:
- *   0
- * @throws {@link WeidaDecodeError} for an invalid header; `TypeError` if an argument has the wrong
- *   type
+ * Decodes a frame's CBOR header, without the preamble. The result doesn't reference the input.
+ *
+ * @param offset the header's position in the stream, for {@link WeidaDecodeError.offset}
+ * @throws {@link WeidaDecodeError} if the header is invalid
+ * @throws TypeError if an argument has the wrong type
  */
 export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): Frame {
   checkBytes(header);
@@ -119,7 +113,7 @@ function readEntries(
   return values;
 }
 
-/** Reads a whole header. Throws if a field is missing that is not optional. */
+/** Reads a whole header, and throws if a required field is missing. */
 function readFields(
   kind: FrameKind,
   fields: readonly Field[],
@@ -135,9 +129,8 @@ function readFields(
 }
 
 function readHello(): HelloFrame {
-  // A HELLO without `guaranteesRequired` requires the default guarantees, so it can still require
-  // too much. That error points to the start of the header. If the member exists, `readFields`
-  // overwrites this offset.
+  // Omitting `guaranteesRequired` requires the defaults, which can still exceed the offer. The
+  // error then points at the start of the header; otherwise `readFields` overwrites this offset.
   const offsets = { guaranteesRequired: reader.at };
   const frame = readFields('HELLO', HELLO, offsets) as HelloFrame;
   const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
@@ -191,7 +184,7 @@ function readFilter(): string {
   const filter = reader.text(MAX_TEXT_BYTES.filter);
   const issue = filterIssue(filter);
   if (issue === undefined) return filter;
-  // The reader is at the end of the filter, so count back to the wrong character.
+  // The reader is at the end of the filter, so count back to the offending character.
   return reader.failAt(
     reader.at - utf8Length(filter.slice(issue.index)),
     issue.code,
@@ -200,19 +193,17 @@ function readFilter(): string {
   );
 }
 
-/** A DATA frame that is being read. */
 type DataDraft = { -readonly [K in keyof DataFrame]: DataFrame[K] };
 
 function readData(): DataFrame {
   const frame: DataDraft = { kind: 'DATA' };
-  // Byte offset of `reportId` (key 9) or `report` (key 10), for errors. Each requires the other. 0
-  // means neither, because no value starts at byte 0.
+  // Offset of `reportId` or `report`, which must appear together. It stays 0 if both are absent.
   let reportAt = 0;
   let key: Uint = -1;
   for (let left = reader.headerMap(); left > 0; left--) {
     key = reader.key(key);
     if (key === 9 || key === 10) reportAt = reader.at;
-    // A function for this switch would make decoding a header 8 % slower.
+    // Extracting this switch into a function makes header decoding 8% slower.
     switch (key) {
       case 0:
         frame.endpoint = readEndpoint();
@@ -251,7 +242,7 @@ function readData(): DataFrame {
         frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
         break;
       case 12:
-        // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
+        // Attempts start at 1, so read 0 as the first delivery (OPEN-6).
         frame.deliveryAttempt = reader.uint() || 1;
         break;
       default:
@@ -268,7 +259,6 @@ function readData(): DataFrame {
   return frame;
 }
 
-/** Reads the levels of progress about which the sender wants a report. */
 function readReport(): readonly Uint[] {
   const at = reader.at;
   const report = reader.uints(MAX_REPORT_LEVELS, 'W-236');

@@ -1,5 +1,4 @@
-// A transfer is one message on a stream of its own. Its header names a path, and the receiver has
-// registered a pattern there. Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
+// Decides whether the pattern registered at a path accepts an incoming transfer (weida §9.4).
 import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE } from './errors.js';
 import type { DataFrame, ErrorFrame } from './frames.js';
 import { LEVEL } from './reports.js';
@@ -26,12 +25,17 @@ export type TransferKind = 'uni' | 'bidi' | 'local';
  */
 export type Authorization = 'allowed' | 'rejected' | 'hidden';
 
-/** Options of {@link dispatch}. */
 export interface DispatchOptions {
-  /** Whether the queue is full. Default: false. */
+  /**
+   * Whether the queue is full.
+   *
+   * @defaultValue false
+   */
   readonly queueFull?: boolean | undefined;
   /**
-   * The application's decision, based on the verified identity and the path. Default: `allowed`.
+   * The application's decision, based on the verified identity and the path.
+   *
+   * @defaultValue `allowed`
    */
   readonly authorization?: Authorization | undefined;
 }
@@ -58,7 +62,6 @@ type Rejection = 'rejected' | 'unsupported' | 'unknownEndpoint';
 
 const TRANSFERS: readonly TransferKind[] = ['uni', 'bidi', 'local'];
 
-/** Transfers that each registration accepts. */
 const SERVES: Readonly<Record<NonNullable<Registration>, readonly TransferKind[]>> = {
   puller: ['uni', 'local'],
   subscriber: ['uni', 'local'],
@@ -117,8 +120,8 @@ function reject(
   const code = APPLICATION_CODE[rejection];
   const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[rejection] };
   if (transfer === 'uni') return { action: 'reject', code, stop: code };
-  // weida §9.4 adds a stop for a wrong path or pattern. A request without permission or space gets
-  // only the ERROR.
+  // weida §9.4 adds a stop for a wrong path or pattern. An unauthorized request only gets the
+  // ERROR.
   if (transfer === 'bidi' && rejection !== 'rejected') {
     return { action: 'reject', code, stop: code, reply };
   }

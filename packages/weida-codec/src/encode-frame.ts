@@ -1,6 +1,4 @@
-// A header is a CBOR map. The number in each call of the writer is the key of that member (weida
-// §6). frames.ts describes the members. Each error names the rule that the frame would break, such
-// as W-090 of spec/clauses/weida.tsv.
+// The first argument of each writer call is the field's CBOR key (weida §6).
 import { isBytes } from './bytes.js';
 import { CborWriter } from './cbor-writer.js';
 import { forbiddenCombination, invalidField, WeidaEncodeError } from './errors.js';
@@ -28,27 +26,25 @@ import type { Agreed } from './negotiation.js';
 import { isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
-/** Options of {@link encodeFrame}. */
 export interface EncodeOptions {
   /**
-   * Result of {@link negotiate}: the maximum header size of the peer, and whether messages are
-   * numbered. Without it, the limit is 16,384 bytes, and `sequence` is not
-   * checked.
+   * The result of {@link negotiate}, used to enforce the peer's header limit and the negotiated
+   * guarantees. Without it, only the default limit of 16,384 bytes is enforced.
    */
   readonly agreed?: Agreed | undefined;
-  /** Where the frame will be written. Throws if it is not allowed there. Default: no check. */
+  /** If set, rejects frames that aren't allowed on this kind of stream. */
   readonly stream?: StreamRole | undefined;
 }
 
-/** Reused, so that a frame costs no new buffer. */
+/** Shared to avoid allocating a scratch buffer per frame. */
 const sharedWriter = new CborWriter();
 
 /**
- * Encodes the start of a stream: the kind of the frame, the length of its header, and the header
- * (weida §3, §5). After DATA, write the payload. After CURSOR, write the records. After all other
- * kinds, end the stream.
+ * Encodes a frame's preamble and header (weida §3, §5). Follow DATA with its payload and CURSOR
+ * with its records. After any other kind, end the stream.
  *
- * @throws {@link WeidaEncodeError} if the frame is not allowed
+ * @throws {@link WeidaEncodeError} if the frame is invalid
+ *
  * @example
  * ```ts
  * encodeFrame({ kind: 'DATA', endpoint: '/t' }); // 57 01 05 a1 00 62 2f 74
@@ -107,7 +103,6 @@ function writeFields(writer: CborWriter, frame: Frame): void {
   }
 }
 
-/** Writes SUBSCRIBE, UNSUBSCRIBE or CREDIT. */
 function writeSubscription(writer: CborWriter, frame: SubscriptionFrame | CreditFrame): void {
   const { endpoint, filter } = frame;
   writer.text(0, 'endpoint', endpoint);
@@ -136,8 +131,8 @@ function writeHello(writer: CborWriter, frame: HelloFrame): void {
 }
 
 /**
- * Writes and returns the guarantees that differ from their defaults. So a missing set and a set of
- * defaults have the same encoding.
+ * Writes and returns only the non-default guarantees, so that a set of defaults encodes the same as
+ * an absent one.
  */
 function writeGuarantees(
   writer: CborWriter,

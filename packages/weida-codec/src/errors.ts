@@ -1,6 +1,3 @@
-// The errors of this package, and the numbers with which peers report errors. "weida §3.2" and
-// OPEN-14 refer to spec/weida-wire-v0.md.
-
 /**
  * Why a peer's data or a topic filter is invalid. For a peer's data, close the connection with
  * `PROTOCOL_VIOLATION` (weida §3.2), except after `truncated-header`, which only affects its stream
@@ -84,8 +81,8 @@ export class WeidaDecodeError extends Error {
   /** Position of the problem in bytes, from the start of the stream or filter. */
   readonly offset: number;
   /**
-   * The violated rule, for example `W-161` of `spec/clauses/weida.tsv`, or `OPEN-1` if the
-   * specification leaves the answer open.
+   * The violated rule: a clause in `spec/clauses/weida.tsv`, such as `W-161`, or an implementation
+   * note in `spec/weida-wire-v0.md`, such as `OPEN-1`.
    */
   readonly clause: string;
   /** The explanation, without the position and rule that `message` adds. */
@@ -106,10 +103,9 @@ export class WeidaDecodeError extends Error {
 /**
  * Why a value cannot be encoded.
  *
- * - `invalid-field`: a member is missing or has an invalid type or value.
- * - `too-long`: a string or list exceeds its maximum length, or the header exceeds the limit of the
- *   peer.
- * - `forbidden-combination`: the members contradict each other or the negotiated guarantees.
+ * - `invalid-field`: a field is missing, or has an invalid type or value.
+ * - `too-long`: a string or list is too long, or the header exceeds the peer's limit.
+ * - `forbidden-combination`: fields contradict each other, the stream or the negotiated guarantees.
  */
 export type WeidaEncodeErrorCode = 'invalid-field' | 'too-long' | 'forbidden-combination';
 
@@ -130,15 +126,10 @@ export class WeidaEncodeError extends Error {
   }
 }
 
-/** Creates an error for a member that cannot be encoded. */
 export function invalidField(field: string, clause: string, detail: string): WeidaEncodeError {
   return new WeidaEncodeError('invalid-field', field, clause, detail);
 }
 
-/**
- * Creates an error for a member that contradicts another one, its stream, or the negotiated
- * guarantees.
- */
 export function forbiddenCombination(
   field: string,
   clause: string,
@@ -162,9 +153,8 @@ const APPLICATION_CODES = {
 } as const;
 
 /**
- * Why a side closes a connection, aborts its own payload (reset) or declines the other side's
- * (stop). See weida §7. QUIC calls these "application error codes". Their numbers differ from those
- * of {@link ERROR_CODE}.
+ * QUIC application error codes, sent when closing a connection or resetting or stopping a stream
+ * (weida §7). They're numbered differently from {@link ERROR_CODE}.
  */
 export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICATION_CODES);
 

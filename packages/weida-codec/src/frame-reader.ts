@@ -1,7 +1,6 @@
-// Each stream carries one frame. It starts with a preamble: the byte `MAGIC`, the frame kind, and
-// the length of the header as a varint, an integer of 1 to 8 bytes. Then comes the header. DATA
-// continues with its payload, and CURSOR with records of two varints each. Each error names a rule:
-// W-119 is in spec/clauses/weida.tsv, and OPEN-14 is an open question in spec/weida-wire-v0.md.
+// Each stream carries one frame: a preamble (`MAGIC`, the frame kind and the header length as a
+// varint) followed by the header. DATA continues with its payload, and CURSOR with records of two
+// varints each.
 import { checkBytes } from './bytes.js';
 import { readHeader } from './decode-header.js';
 import { WeidaDecodeError } from './errors.js';
@@ -18,24 +17,25 @@ import { type Uint, VarintReader } from './integers.js';
 import { DEFAULT_MAX_HEADER_BYTES, resolveLimit } from './limits.js';
 import { type CursorRecord, isLevel } from './reports.js';
 
-/** Result of a {@link FrameReader}. `at` is its position in the stream in bytes. */
+/** A decoded part of a stream. `at` is its byte offset. */
 export type FrameEvent =
   /** The header. `length` is its size in bytes. */
   | { readonly type: 'frame'; readonly frame: Frame; readonly at: number; readonly length: number }
-  /** Payload of DATA, as a view of the pushed chunk. */
+  /** Part of a DATA payload, as a view into the pushed chunk. */
   | { readonly type: 'payload'; readonly bytes: Uint8Array; readonly at: number }
-  /** A record of CURSOR. */
+  /** A CURSOR record. */
   | { readonly type: 'record'; readonly record: CursorRecord; readonly at: number };
 
-/** Options of {@link FrameReader}. */
 export interface FrameReaderOptions {
   /**
-   * Where the data comes from. This determines which frames are allowed and whether DATA needs an
-   * endpoint. Default: no check.
+   * The kind of stream being read, which determines the allowed frames and whether DATA needs an
+   * endpoint. If omitted, neither is checked.
    */
   readonly stream?: StreamRole | undefined;
   /**
-   * Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default: 16,384.
+   * Maximum header size in bytes, up to 2^30.
+   *
+   * @defaultValue 16_384
    */
   readonly maxHeaderBytes?: number | undefined;
 }
@@ -73,9 +73,12 @@ export class FrameReader {
   #level: Uint | undefined;
   #failure: Error | undefined;
 
-  /** @throws `TypeError` for an unknown `stream`; `RangeError` for an invalid `maxHeaderBytes` */
+  /**
+   * @throws TypeError if `stream` is unknown
+   * @throws RangeError if `maxHeaderBytes` is invalid
+   */
   constructor({ stream, maxHeaderBytes }: FrameReaderOptions = {}) {
-    // Called only so that an unknown role throws now, and not with the first bytes of a peer.
+    // Fail on an unknown role now, rather than when the peer's first bytes arrive.
     if (stream !== undefined) allowedFrames(stream);
     this.#role = stream;
     this.#maxHeaderBytes = resolveLimit('maxHeaderBytes', maxHeaderBytes, DEFAULT_MAX_HEADER_BYTES);
@@ -91,10 +94,10 @@ export class FrameReader {
   }
 
   /**
-   * Reads the next bytes.
+   * Decodes the next chunk.
    *
-   * @throws {@link WeidaDecodeError} for invalid data; `TypeError` if the chunk is not a
-   *   `Uint8Array`
+   * @throws {@link WeidaDecodeError} if the data is invalid
+   * @throws TypeError if the chunk is not a `Uint8Array`
    */
   push(chunk: Uint8Array): readonly FrameEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
@@ -149,8 +152,7 @@ export class FrameReader {
 
   #read(chunk: Uint8Array): readonly FrameEvent[] {
     const events: FrameEvent[] = [];
-    // Each part of the stream takes its bytes from index `i`, and leaves the others to the next
-    // part.
+    // Each stage consumes bytes from `i` and leaves the rest to the next one.
     let i = 0;
     for (; i < chunk.length && this.#headerAt === 0; i++) {
       this.#readPreamble(chunk[i] ?? 0, this.#position + i);
@@ -232,7 +234,7 @@ export class FrameReader {
     return end;
   }
 
-  /** Reads a byte of a record. Its first varint is the level, and its second one the offset. */
+  /** A record is two varints: the level, then the offset. */
   #readRecord(byte: number, at: number, events: FrameEvent[]): void {
     const level = this.#level;
     if (level === undefined && !this.#varint.partial) this.#recordAt = at;
@@ -270,17 +272,17 @@ function readKind(byte: number, role: StreamRole | undefined): FrameKind {
 /** A decoded stream. */
 export interface DecodedFrame {
   readonly frame: Frame;
-  /** Payload of DATA, as a view. Empty for all other kinds. */
+  /** A view of the DATA payload. Empty for other kinds. */
   readonly payload: Uint8Array;
-  /** Records of CURSOR. Empty for all other kinds. */
+  /** The CURSOR records. Empty for other kinds. */
   readonly records: readonly CursorRecord[];
 }
 
 /**
  * Decodes a complete stream.
  *
- * @throws {@link WeidaDecodeError} like {@link FrameReader}; `TypeError` if the argument is not a
- *   `Uint8Array`
+ * @throws {@link WeidaDecodeError} if the data is invalid or truncated
+ * @throws TypeError if `stream` is not a `Uint8Array`
  */
 export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): DecodedFrame {
   const reader = new FrameReader(options);
@@ -294,10 +296,9 @@ export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): D
 }
 
 /**
- * Reads a stream of chunks with a {@link FrameReader} and yields its events. Leaving the loop
- * closes the source.
+ * The async iterator form of {@link FrameReader}. Breaking out of the loop closes the source.
  *
- * @throws {@link WeidaDecodeError} like {@link FrameReader.push} and {@link FrameReader.end}
+ * @throws {@link WeidaDecodeError} if the data is invalid or truncated
  */
 export async function* readFrame(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,

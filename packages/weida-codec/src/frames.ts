@@ -1,5 +1,4 @@
-// A weida connection carries many streams, and each stream starts with one frame. "weida §4" refers
-// to spec/weida-wire-v0.md.
+// A weida connection carries many streams, each of which starts with one frame.
 import type { GuaranteeSet } from './guarantees.js';
 import type { Uint } from './integers.js';
 import type { CompletionLevel } from './reports.js';
@@ -52,9 +51,9 @@ export interface HelloFrame {
 }
 
 /**
- * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but every
- * message except a reply needs `endpoint`. {@link FrameReader} checks that if it has the option
- * `stream`. Decoded frames only have the members that were sent.
+ * DATA, kind 1: the header before a payload (weida §6.2). Every field is optional, except that
+ * messages other than replies need an `endpoint`, which {@link FrameReader} checks when given the
+ * `stream` option. A decoded frame only has the fields that were sent.
  */
 export interface DataFrame {
   readonly kind: 'DATA';
@@ -64,28 +63,23 @@ export interface DataFrame {
   readonly contentLen?: Uint | undefined;
   /** Media type of the payload, at most 256 bytes. */
   readonly contentType?: string | undefined;
-  /**
-   * W3C trace context, at most 128 bytes. It can be invalid, so read it with {@link traceContext}.
-   */
+  /** W3C `traceparent`, at most 128 bytes. Its format isn't validated. */
   readonly traceparent?: string | undefined;
-  /** Vendor data of the trace context, at most 512 bytes. */
+  /** W3C `tracestate`, at most 512 bytes. */
   readonly tracestate?: string | undefined;
   /**
    * The name that subscribers filter by, such as `px.eur`, at most 256 bytes. `*` and `#` are
    * ordinary characters here.
    */
   readonly topic?: string | undefined;
-  /** Number of the message, if the connection negotiated an order per producer. */
+  /** Sequence number, if the connection negotiated per-producer ordering. */
   readonly sequence?: Uint | undefined;
   /**
    * Hash that identifies the original sender, exactly 32 bytes. Only set if the peer forwards the
    * message.
    */
   readonly producer?: Uint8Array | undefined;
-  /**
-   * In a reply: how far the receiver got with the request, as a {@link LEVEL}. If it is missing,
-   * that is unknown.
-   */
+  /** In a reply, the {@link LEVEL} that the request reached. Absent means unknown. */
   readonly achieved?: CompletionLevel | undefined;
   /**
    * Asks the receiver for a progress report, which it sends as a CURSOR stream with this id. At
@@ -97,8 +91,8 @@ export interface DataFrame {
   /** 0 reports progress, 1 only the end. 0 is the default and never written. */
   readonly reportMode?: 0 | 1 | undefined;
   /**
-   * How often a queue has delivered the message, including this time. 1 is the default and never
-   * written.
+   * How many times a queue has delivered the message, including this time. A value above 1 means
+   * that it may be a duplicate. 1 is implied, and never written.
    */
   readonly deliveryAttempt?: Uint | undefined;
 }
@@ -155,12 +149,12 @@ export type Frame =
   | CursorFrame;
 
 /**
- * Where a frame arrives.
+ * The kind of stream that a frame arrives on.
  *
- * - On QUIC: a one-way stream (`uni`), or the `initiating` or `reply` half of a two-way stream.
- * - On a local transport: the `control` connection for HELLO, a `transfer` connection from the
- *   client, or a `reverse` connection. The client opens that one in advance, so that the server can
- *   start a stream on it. On the last two, the direction of the answer is `reply`.
+ * - QUIC: a one-way stream (`uni`), or the `initiating` or `reply` half of a two-way stream.
+ * - Local transports: the `control` connection for HELLO, a `transfer` connection from the client,
+ *   or a `reverse` connection, which the client opens in advance for the server to send on. The
+ *   return direction of the last two is `reply`.
  */
 export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer' | 'reverse';
 
@@ -198,7 +192,6 @@ export function allowedFrames(role: StreamRole): {
 /** W3C Trace Context of a transfer. Pass it on unchanged. */
 export interface TraceContext {
   readonly traceparent: string;
-  /** The received value, unchanged. */
   readonly tracestate?: string;
 }
 
@@ -209,10 +202,7 @@ export interface TraceContext {
 const TRACEPARENT =
   /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:$|-)/;
 
-/**
- * Returns the trace context of a frame, or `undefined` if it is missing or invalid (weida §6.2).
- * This package never creates one. To send a context, set the members of the DATA frame.
- */
+/** Returns a frame's trace context, or `undefined` if it's missing or invalid (weida §6.2). */
 export function traceContext(
   frame: Pick<DataFrame, 'traceparent' | 'tracestate'>,
 ): TraceContext | undefined {

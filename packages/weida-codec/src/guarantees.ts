@@ -1,6 +1,6 @@
-// When a connection starts, both sides offer and require guarantees, such as an order of messages.
-// Each kind of guarantee is a "dimension" with numbered levels. The specification calls the default
-// levels "core".
+// Both sides offer and require guarantees, such as message ordering, when a connection starts. Each
+// kind of guarantee is a "dimension" with numbered levels, and the default levels are called
+// "core".
 import { isUint, normalizeUint, type Uint } from './integers.js';
 import { LEVEL } from './reports.js';
 
@@ -32,11 +32,16 @@ export const BACKPRESSURE: {
  * encoders leave defaults out.
  */
 export interface GuaranteeSet {
-  /** Whether messages can be lost or repeated: one of {@link DELIVERY}. Default: `bestEffort`. */
+  /**
+   * Whether messages can be lost or repeated: one of {@link DELIVERY}.
+   *
+   * @defaultValue `bestEffort`
+   */
   readonly delivery?: 0 | 1 | 2 | undefined;
   /**
-   * How far a message must get before the receiver confirms it: one of {@link LEVEL}. Default:
-   * `transportReceipt`.
+   * How far a message must get before the receiver confirms it: one of {@link LEVEL}.
+   *
+   * @defaultValue `transportReceipt`
    */
   readonly acknowledgement?: 0 | 1 | 2 | 3 | 4 | 5 | undefined;
   /**
@@ -50,23 +55,39 @@ export interface GuaranteeSet {
   readonly replicas?: Uint | undefined;
   /**
    * One of {@link ORDERING}. "Detect" finds gaps in numbered messages, and "reassemble" also
-   * restores their order. Default: `none`.
+   * restores their order.
+   *
+   * @defaultValue `none`
    */
   readonly ordering?: 0 | 1 | 2 | 3 | 4 | undefined;
-  /** Whether the receiver drops duplicates: one of {@link DEDUPLICATION}. Default: `none`. */
+  /**
+   * Whether the receiver drops duplicates: one of {@link DEDUPLICATION}.
+   *
+   * @defaultValue `none`
+   */
   readonly deduplication?: 0 | 1 | 2 | undefined;
   /**
    * How long the receiver remembers a message, in milliseconds. Required with `bounded`
    * deduplication, and only allowed then.
    */
   readonly dedupWindowMs?: Uint | undefined;
-  /** What happens to a slow receiver: one of {@link BACKPRESSURE}. Default: `block`. */
+  /**
+   * What happens to a slow receiver: one of {@link BACKPRESSURE}.
+   *
+   * @defaultValue `block`
+   */
   readonly backpressure?: 0 | 1 | 2 | 3 | 4 | undefined;
   /**
-   * How senders are identified: 0 by the fingerprint of their key, 1 by a stable name. Default: 0.
+   * How senders are identified: 0 by the fingerprint of their key, 1 by a stable name.
+   *
+   * @defaultValue 0
    */
   readonly producerNaming?: 0 | 1 | undefined;
-  /** 1 means that large transfers cannot delay control traffic. Default: 0. */
+  /**
+   * 1 means that large transfers cannot delay control traffic.
+   *
+   * @defaultValue 0
+   */
   readonly controlIsolated?: 0 | 1 | undefined;
 }
 
@@ -97,11 +118,10 @@ export const DIMENSIONS: readonly Dimension[] = [
   { name: 'controlIsolated', max: 1, core: 0, clause: 'W-295' },
 ];
 
-/** A problem in a guarantee set. */
 export interface GuaranteeIssue {
   readonly dimension: GuaranteeDimension;
   readonly clause: string;
-  /** True if the value does not fit the other dimensions, and false if it is not defined at all. */
+  /** True if the value conflicts with another dimension, false if it's invalid in itself. */
   readonly isCombination: boolean;
   readonly detail: string;
 }
@@ -182,12 +202,11 @@ export function firstUnmet(
 ): GuaranteeDimension | undefined {
   return DIMENSIONS.find(({ name, core }) => {
     const wanted = required[name] ?? core;
-    // Durable deduplication has no window, which is better than any window. Other missing values
-    // reach no requirement: -1.
+    // Durable deduplication has no window, so it satisfies any. Every other missing value satisfies
+    // nothing.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
-    // `backpressure` and `producerNaming` have no weaker or stronger levels, so they must be equal.
-    // `durability` and `replicas` must be equal only between two offers. Here, a higher value meets
-    // a lower requirement (OPEN-10 in spec/weida-wire-v0.md).
+    // These two have no order, so they must match exactly. `durability` and `replicas` must only
+    // match between two offers: a higher value satisfies a lower requirement (OPEN-10).
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;
   })?.name;

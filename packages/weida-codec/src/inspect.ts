@@ -3,7 +3,7 @@ import { type FrameEvent, FrameReader, type FrameReaderOptions } from './frame-r
 import { type Frame, MAGIC } from './frames.js';
 import type { CursorRecord } from './reports.js';
 
-/** Bytes that are only counted. `ignored`: they follow a finished stream, and start no new one. */
+/** Trailing bytes that are only counted: a payload, or `ignored` data after a finished stream. */
 interface Rest {
   readonly type: 'payload' | 'ignored';
   readonly at: number;
@@ -23,9 +23,8 @@ export type InspectedPart =
   | { readonly type: 'error'; readonly at: number; readonly error: WeidaDecodeError };
 
 /**
- * Yields the parts of recorded streams with their offsets, up to the first error. Another stream
- * may follow a frame that has only a header, which is any frame but DATA and CURSOR. It is slow,
- * and meant for debugging.
+ * Yields the parts of recorded streams with their offsets, stopping at the first error. A new
+ * stream may follow any frame except DATA and CURSOR. Meant for debugging, not for speed.
  */
 export async function* inspectStreams(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -55,8 +54,7 @@ class Inspector {
   }
 
   *push(chunk: Uint8Array): Generator<InspectedPart> {
-    // One byte at a time. Given a larger piece with an error, the reader would throw without
-    // returning the frames before the error.
+    // Feed one byte at a time, because an error would discard earlier events from the same chunk.
     let index = 0;
     for (; index < chunk.length && this.#rest === undefined; index += 1) {
       yield* this.#pushByte(chunk.subarray(index, index + 1), this.#bytes + index);

@@ -7,7 +7,6 @@ export type Uint = number | bigint;
 /** The largest {@link Uint}: 2^64−1. */
 export const MAX_UINT = 0xffff_ffff_ffff_ffffn;
 
-/** Returns whether a value is an exact unsigned 64-bit integer. */
 export function isUint(value: unknown): value is Uint {
   if (typeof value === 'number') return Number.isSafeInteger(value) && value >= 0;
   return typeof value === 'bigint' && value >= 0n && value <= MAX_UINT;
@@ -33,14 +32,14 @@ export function joinUint(high: number, low: number): Uint {
 export const MAX_VARINT = 0x3fff_ffff_ffff_ffffn;
 
 /**
- * Reads a QUIC varint (RFC 9000 §16) byte by byte. That is an integer of 1, 2, 4 or 8 bytes, whose
- * two highest bits state the size. It can be longer than its value needs (weida §3).
+ * Reads a QUIC varint (RFC 9000 §16) byte by byte. Its top two bits give its size of 1, 2, 4 or 8
+ * bytes, and non-minimal encodings are allowed (weida §3).
  */
 export class VarintReader {
   /** The two 32-bit halves of the value so far. */
   #high = 0;
   #low = 0;
-  /** Number of missing bytes. */
+  /** Bytes still to read. */
   #left = 0;
 
   /** Whether a value has started but is not complete. */

@@ -1,9 +1,8 @@
-// The limits of spec/weida-wire-v0.md §10. This package enforces those for headers, subscriptions
-// and ordering. The others are for transports.
+// The default resource limits (weida §10).
 
 const CONNECTION = {
   maxHeaderBytes: 16_384,
-  /** Headers that are read at the same time. */
+  /** Headers being read concurrently. */
   maxHeaderStreams: 64,
   /** Time to receive one header. */
   headerTimeoutMs: 10_000,
@@ -11,19 +10,19 @@ const CONNECTION = {
   maxConcurrentUniStreams: 2048,
   /** Simultaneous requests. */
   maxConcurrentBidiStreams: 1024,
-  /** Unread payload of one stream. */
+  /** Unread payload per stream. */
   streamReceiveWindowBytes: 1_048_576,
-  /** Unread payload of all streams together. */
+  /** Unread payload across all streams. */
   connectionReceiveWindowBytes: 16_777_216,
-  /** Interval of keep-alive messages. Only for the side that opened the connection. */
+  /** Keep-alive interval. Only clients send keep-alives. */
   keepAliveMs: 10_000,
   /** Time without any traffic. */
   idleTimeoutMs: 30_000,
-  /** Time to receive HELLO, the first frame of the peer. */
+  /** Time to receive the peer's HELLO. */
   helloTimeoutMs: 10_000,
-  /** Filters on all paths. */
+  /** Filters across all paths. */
   maxSubscriptions: 256,
-  /** Payload bytes that wait for a subscriber. */
+  /** Payload buffered per subscriber. */
   subscriberBufferBytes: 8_388_608,
   /** Pairs of path and topic whose message numbers are remembered. */
   maxSequenceScopes: 1024,
@@ -34,8 +33,8 @@ const CONNECTION = {
   /** Simultaneous transfers on a local transport. */
   maxLocalStreams: 255,
   /**
-   * Local sockets that a subscriber opens in advance, each for one message from the server. 0
-   * disables subscriptions over sockets.
+   * Sockets that a subscriber opens in advance, each for one message from the server. 0 disables
+   * subscriptions over sockets.
    */
   maxParkedReverse: 8,
 };
@@ -51,20 +50,17 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze(CONNECT
 
 const RUNTIME = {
   maxConnections: 1024,
-  /**
-   * Connections of one peer, which is identified by the key that it has proved. Without such a key,
-   * only `maxConnections` applies.
-   */
+  /** Connections per authenticated key. Anonymous clients only count toward `maxConnections`. */
   maxConnectionsPerPeer: 64,
   /** QUIC handshakes in progress. */
   maxHandshakes: 256,
-  /** With more handshakes in progress, a new client must first prove its address (QUIC Retry). */
+  /** Above this many handshakes, a new client must first validate its address (QUIC Retry). */
   retryAboveHandshakes: 64,
-  /** Messages at one path that wait for the application. */
+  /** Messages queued for the application, per path. */
   endpointQueue: 256,
   /** Addresses to try for one host name. */
   maxResolvedAddresses: 8,
-  /** Time for each of those addresses except the last. */
+  /** Connect timeout for each of those addresses except the last. */
   connectAttemptTimeoutMs: 250,
   /** Time for open transfers to finish when a side closes. */
   shutdownTimeoutMs: 1000,
@@ -116,10 +112,7 @@ export const MAX_TEXT_BYTES = {
   message: 1024,
 } as const;
 
-/**
- * Maximum number of levels of progress that a sender can ask for in the header field `report`
- * (weida §6.2 R3).
- */
+/** Maximum number of levels in `report` (weida §6.2 R3). */
 export const MAX_REPORT_LEVELS = 16;
 
 /** Size of `producer` in bytes (weida §6.2). */

@@ -23,9 +23,10 @@ export type LocalPreamble =
 const ROLES = ['control', 'transfer', 'reverse'] as const;
 
 /**
- * Encodes a local preamble: `0x01`, or `0x02` or `0x03` and the token.
+ * Encodes a local preamble: `0x01`, or `0x02` or `0x03` followed by the token.
  *
- * @throws `RangeError` for a token that does not have 16 bytes; `TypeError` for an unknown role
+ * @throws RangeError if the token isn't 16 bytes long
+ * @throws TypeError if the role is unknown
  */
 export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
   if (preamble.role === 'control') return Uint8Array.of(1);
@@ -38,11 +39,11 @@ export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
 }
 
 /**
- * Decodes the start of a local connection, and returns views of its token and of the bytes after
- * the preamble. If the preamble is incomplete, it returns `undefined`. Call it again with all the
- * bytes received so far.
- * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte. Close the connection
- *   and ignore its data.
+ * Decodes the start of a local connection, returning views of the token and the remaining bytes. If
+ * the preamble is incomplete, returns `undefined`: call again with everything received so far.
+ *
+ * @throws {@link WeidaDecodeError} `local-preamble` if the first byte is unknown. Close the
+ * connection and ignore its data.
  */
 export function decodeLocalPreamble(
   bytes: Uint8Array,
@@ -65,10 +66,7 @@ export function decodeLocalPreamble(
     : { preamble: { role, token: bytes.subarray(1, end) }, rest: bytes.subarray(end) };
 }
 
-/**
- * What the operating system reports about the peer of a local connection. Not available for peers
- * in the same process.
- */
+/** The peer of a local connection, as reported by the operating system. */
 export interface LocalCredentials {
   /** User id, or the security identifier (SID) on Windows. */
   readonly user: string | number;
@@ -79,18 +77,17 @@ export interface LocalCredentials {
   readonly pid?: number | undefined;
 }
 
-/** A control connection, for checking further connections of the same peer. */
+/** What a client's further connections must match to join its control connection. */
 export interface LocalGroup {
   readonly token: Uint8Array;
   readonly credentials: LocalCredentials;
-  /** False after the control connection has ended (OPEN-20 in spec/weida-wire-v0.md). */
+  /** False once the control connection has ended (OPEN-20). */
   readonly live: boolean;
 }
 
 /**
- * Returns whether a transfer or reverse connection belongs to a group (weida §2.1). It must have
- * the token of an open control connection, and the same user and process id. Otherwise, ignore
- * everything it sends. Compares tokens in constant time.
+ * Whether a transfer or reverse connection has the token, user and process id of an open control
+ * connection (weida §2.1). Tokens are compared in constant time.
  */
 export function belongsToGroup(
   token: Uint8Array,
@@ -112,8 +109,8 @@ export function belongsToGroup(
 }
 
 /**
- * A chunk of a socket or named pipe. After the preamble, a stream is sent in chunks, so that its
- * end differs from a broken connection.
+ * A chunk on a socket or named pipe. Streams are chunked so that a clean end can be told apart from
+ * a broken connection.
  */
 export type PipeEvent =
   /** Bytes of the stream, as a view of the pushed data. Chunk boundaries have no meaning. */
@@ -130,10 +127,10 @@ export type PipeEvent =
 const CHUNK = { payload: 0, fin: 1, reset: 2 };
 
 /**
- * Encodes a complete chunk. FIN and RESET are only possible between payload chunks.
+ * Encodes a complete chunk. FIN and RESET may only be sent between payload chunks.
  *
- * @throws `RangeError` for a payload of 2^32 bytes or more, and for a code above 2^64−1;
- *   `TypeError` for an unknown chunk
+ * @throws RangeError if the payload is 2^32 bytes or longer, or the code exceeds 2^64−1
+ * @throws TypeError if the chunk type is unknown
  */
 export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   if (chunk.type === 'fin') return Uint8Array.of(CHUNK.fin);
@@ -171,10 +168,10 @@ export class PipeReader {
   #failure: WeidaDecodeError | undefined;
 
   /**
-   * Reads the next bytes. Ignores everything after a FIN or RESET.
+   * Decodes the next bytes, ignoring everything after a FIN or RESET.
    *
-   * @throws {@link WeidaDecodeError} `pipe-chunk` for an unknown kind of chunk, and at every later
-   *   call, because the next chunk cannot be found
+   * @throws {@link WeidaDecodeError} `pipe-chunk` if a chunk's kind is unknown. Framing is then
+   * lost, so every later call throws too.
    */
   push(input: Uint8Array): readonly PipeEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
@@ -197,7 +194,7 @@ export class PipeReader {
     return events;
   }
 
-  /** Reads a byte of the start of a chunk. Returns the chunk if it ends the stream. */
+  /** Consumes one byte of a chunk's head, and returns the chunk if it ends the stream. */
   #readHead(byte: number, at: number): Exclude<PipeEvent, { type: 'payload' }> | undefined {
     const length = this.#head.push(byte);
     const kind = this.#head[0] ?? 0;

@@ -1,6 +1,5 @@
-// A connection starts with a HELLO frame from each side. It lists versions, protocol extensions
-// ("capabilities") and guarantees. Each kind of guarantee is a "dimension", and its default level
-// is called "core". "weida §2.3" and OPEN-11 refer to spec/weida-wire-v0.md.
+// A connection starts with a HELLO from each side, listing its versions, protocol extensions
+// ("capabilities") and guarantees.
 import { APPLICATION_CODE } from './errors.js';
 import type { HelloFrame } from './frames.js';
 import {
@@ -15,23 +14,35 @@ import { ascending, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 import { LEVEL } from './reports.js';
 
-/** The wire version. */
 export const WIRE_VERSION = 0;
 
-/** The name of weida in the TLS handshake of QUIC. */
+/** The ALPN token for weida over QUIC. */
 export const ALPN = 'weida/0';
 
-/** Options of {@link hello}. */
 export interface HelloOptions {
-  /** Maximum size of an accepted header in bytes. Default: 16,384. */
+  /**
+   * Largest header that this side accepts, in bytes.
+   *
+   * @defaultValue 16_384
+   */
   readonly maxHeaderBytes?: Uint | undefined;
-  /** Suggested number of concurrent incoming transfers. Default: 1024. */
+  /**
+   * Suggested number of concurrent incoming transfers.
+   *
+   * @defaultValue 1024
+   */
   readonly maxTransfers?: Uint | undefined;
-  /** The strongest guarantees that this side can give. Default: the default of each dimension. */
+  /**
+   * The strongest guarantees that this side can give.
+   *
+   * @defaultValue each dimension's default
+   */
   readonly offered?: GuaranteeSet | undefined;
   /**
-   * The weakest guarantees that this side accepts. Default: the default of each dimension, or the
-   * offered value if that does not meet the default (OPEN-11).
+   * The weakest guarantees that this side accepts.
+   *
+   * @defaultValue each dimension's default, or the offered value if it doesn't satisfy that default
+   * (OPEN-11)
    */
   readonly required?: GuaranteeSet | undefined;
 }
@@ -40,8 +51,8 @@ export interface HelloOptions {
 export function hello(options: HelloOptions = {}): HelloFrame {
   const { offered } = options;
   const { acknowledgement, backpressure, producerNaming } = offered ?? {};
-  // A HELLO must offer all that it requires, and a missing requirement means the default. Only
-  // these offers can fail to meet a default.
+  // A HELLO must offer everything it requires, and an omitted requirement means the default. These
+  // are the only dimensions in which an offer can fall short of it.
   const least = withoutDefaults({
     acknowledgement: acknowledgement === LEVEL.none ? LEVEL.none : undefined,
     backpressure,
@@ -131,8 +142,8 @@ function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | Guara
   const effective: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     if (!applies(name, effective)) continue;
-    // If only one side has a value, that is `weaker`. It then counts for `dedupWindowMs`, but not
-    // for the unordered dimensions.
+    // A value that only one side declares ends up in `weaker`. It's adopted for `dedupWindowMs`,
+    // but not for the unordered dimensions.
     const [weaker, stronger] = [ours[name] ?? core, theirs[name] ?? core]
       .filter((value) => value !== undefined)
       .sort(ascending);

@@ -1,22 +1,14 @@
-// Each message has its own stream, so messages can overtake each other. If both sides agree, the
-// sender numbers them. It counts separately for each "scope", which is an endpoint with a topic.
-// "weida §6.2" and OPEN-15 refer to spec/weida-wire-v0.md.
+// Each message has its own stream, so messages can overtake each other. If ordering was negotiated,
+// the sender numbers them separately for each "scope": an endpoint and a topic (weida §6.2).
 import type { DataFrame } from './frames.js';
 import { ascending, MAX_UINT, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 
-/**
- * Returns the scope in which a producer numbers a message: its endpoint, and its topic if it has
- * one (weida §6.2).
- */
 export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 'topic'>): string {
   return JSON.stringify([endpoint, topic]);
 }
 
-/**
- * Stores a value as the newest of a map. If the map then has more than `max` values, removes and
- * returns the oldest (weida §10).
- */
+/** Inserts a value into an LRU map, and returns the evicted value, if any. */
 function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T | undefined {
   map.delete(key);
   map.set(key, value);
@@ -30,16 +22,14 @@ function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T
 }
 
 /**
- * Numbers the messages of each scope from 0 (OPEN-15). If a message goes to several subscribers,
- * all copies have the same number (weida §6.2). Beyond 1024 scopes, it forgets the least recently
- * used, which then starts at 0 again (weida §10).
+ * Numbers each scope's messages from 0 (OPEN-15). Beyond `MAX_SCOPES`, the least recently used
+ * scope is evicted and restarts at 0.
  */
 export class SequenceCounter {
   readonly #next = new Map<string, number>();
 
   /**
-   * Calls `start` with the next number of a scope, and returns its result. If it throws, the number
-   * is not used up.
+   * Calls `start` with the scope's next number, which is only consumed if `start` doesn't throw.
    */
   use<T>(scope: string, start: (sequence: number) => T): T {
     const sequence = this.#next.get(scope) ?? 0;
@@ -54,17 +44,15 @@ export interface Released<T> {
   readonly value: T;
   readonly scope: string;
   readonly sequence: Uint;
-  /**
-   * Number of messages of its scope that were skipped directly before it. They may still arrive.
-   */
+  /** How many messages in its scope were skipped just before this one. They may still arrive. */
   readonly missed: Uint;
 }
 
-/** Options of {@link ReorderBuffer}. */
 export interface ReorderBufferOptions {
   /**
-   * Maximum number of waiting messages in all scopes. With 0, it only detects gaps. `Infinity`
-   * turns the limit off. Default: 256.
+   * Maximum number of messages held back across all scopes. 0 only detects gaps.
+   *
+   * @defaultValue 256
    */
   readonly maxWaiting?: number | undefined;
 }
@@ -84,9 +72,9 @@ interface Scope<T> {
 }
 
 /**
- * Restores the order of messages in each scope (weida §9.5). Early messages wait for missing ones.
- * If there is no space, it releases the longest waiting message and reports the gap. Beyond 1024
- * scopes, it releases and forgets the least recently used.
+ * Restores message order within each scope by holding back early arrivals (weida §9.5). When the
+ * buffer is full, the oldest message is released with its gap. Beyond `MAX_SCOPES`, the least
+ * recently used scope is flushed and evicted.
  */
 export class ReorderBuffer<T> {
   readonly #maxWaiting: number;
@@ -107,8 +95,8 @@ export class ReorderBuffer<T> {
   }
 
   /**
-   * Adds a message and returns those that can now be delivered, in order. The first number of a
-   * scope is its start (OPEN-15). Late messages are released immediately.
+   * Adds a message and returns those that are now deliverable, in order. A scope starts at the
+   * first number seen (OPEN-15), and late messages are released immediately.
    */
   push(scope: string, sequence: Uint, value: T): Released<T>[] {
     const number = BigInt(sequence);
@@ -126,8 +114,8 @@ export class ReorderBuffer<T> {
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
 
     if (number === state.next) state.next++;
-    // The message is the expected one, or late. Only a new scope can fill `released`, and its first
-    // message always returns here.
+    // The message is on time or late. Only a new scope causes an eviction, and its first message
+    // always takes this branch, so `released` is never lost.
     if (number < state.next) {
       return [
         ...released,
@@ -178,10 +166,7 @@ export class ReorderBuffer<T> {
   }
 }
 
-/**
- * Finds duplicates among recent messages (weida §10). The caller chooses a string as the identity
- * of each message.
- */
+/** Detects duplicates among recent messages, by an id that you choose (weida §10). */
 export class DedupWindow {
   readonly #windowMs: number;
   readonly #maxEntries: number;
@@ -189,9 +174,8 @@ export class DedupWindow {
   readonly #seen = new Map<string, number>();
 
   /**
-   * @param windowMs how long to remember an identity: the negotiated `dedupWindowMs`
-   * @param options `maxEntries` is the maximum number of identities. The oldest is dropped first.
-   *   `Infinity` turns the limit off. Default: 4096.
+   * @param windowMs how long to remember an id
+   * @throws RangeError if the window is negative or `maxEntries` is invalid
    */
   constructor(windowMs: number, options: { readonly maxEntries?: number | undefined } = {}) {
     if (!(windowMs >= 0)) throw new RangeError('windowMs must not be negative');

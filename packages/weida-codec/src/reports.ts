@@ -1,12 +1,11 @@
-// The sender of a message can ask for a report on its progress. The receiver then opens a CURSOR
-// stream, and writes records such as "the first 4096 bytes are stored". Each stage of progress is a
-// "level".
+// A sender can request a progress report for a message. The receiver then opens a CURSOR stream and
+// writes records such as "the first 4096 bytes are stored". Each stage is called a "level".
 import { invalidField } from './errors.js';
 import { encodeVarint, isUint, MAX_VARINT, normalizeUint, type Uint } from './integers.js';
 
 /**
- * The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes have
- * arrived.
+ * The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes arrived.
+ * Applications can define their own levels, starting at 16.
  */
 export const LEVEL: {
   readonly none: 0;
@@ -49,10 +48,10 @@ export interface CursorRecord {
 }
 
 /**
- * Encodes a record as two integers of 1 to 8 bytes each (QUIC varints).
+ * Encodes a record as two QUIC varints.
  *
- * @throws {@link WeidaEncodeError} `invalid-field` for a level from 6 to 15 and for values above
- *   2^62−1
+ * @throws {@link WeidaEncodeError} `invalid-field` if the level is reserved (6 to 15) or a value
+ * exceeds 2^62−1
  */
 export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
   if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) {

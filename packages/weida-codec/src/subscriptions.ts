@@ -1,15 +1,13 @@
-// A client subscribes with a path (`endpoint`) and a topic filter. If the path has a queue, the
-// client also grants "credit": the number of messages that it takes. A delivered message is
-// "unsettled" until the client has processed or returned it. Marks such as §6.6 and OPEN-17 refer
-// to spec/weida-wire-v0.md.
+// A client subscribes with a path (`endpoint`) and a topic filter. For a queue, it also grants
+// "credit": the number of messages it will accept. A delivery is "unsettled" until the client has
+// processed or released it.
 import { isUint, type Uint } from './integers.js';
 import { DEFAULT_BROKER_LIMITS, DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 import { TopicFilter, type TopicFilterEntry, TopicFilterIndex } from './topic-filter.js';
 
 /**
- * The credit of a subscription (weida §6.6): a total that can only increase, and at most 256
- * unsettled deliveries. A repeated, late or lower grant has no effect. It starts at 0, so nothing
- * is delivered.
+ * A subscription's credit (weida §6.6): a cumulative limit that starts at 0 and only increases, so
+ * repeated or reordered grants are harmless. Unsettled deliveries are capped separately.
  */
 export class Credit {
   #limit: Uint = 0;
@@ -26,10 +24,7 @@ export class Credit {
     return this.#delivered < this.#limit && this.#unsettled < DEFAULT_BROKER_LIMITS.maxUnsettled;
   }
 
-  /**
-   * Handles a CREDIT frame. Returns whether it raised the limit. Throws `RangeError` if the limit
-   * is not a {@link Uint}.
-   */
+  /** Handles a CREDIT frame. Returns whether it raised the limit. */
   grant(limit: Uint): boolean {
     if (!isUint(limit)) throw new RangeError('the limit must be an unsigned 64-bit integer');
     if (limit <= this.#limit) return false;
@@ -56,7 +51,6 @@ export class Credit {
   }
 }
 
-/** A filter of a connection at a path. */
 export interface StoredSubscription {
   readonly endpoint: string;
   readonly filter: TopicFilter;
@@ -64,9 +58,12 @@ export interface StoredSubscription {
   readonly credit: Credit;
 }
 
-/** Options of {@link SubscriptionTable}. */
 export interface SubscriptionTableOptions {
-  /** Maximum number of filters on all paths. `Infinity` turns the limit off. Default: 256. */
+  /**
+   * Maximum number of filters on all paths. `Infinity` turns the limit off.
+   *
+   * @defaultValue 256
+   */
   readonly maxSubscriptions?: number | undefined;
 }
 
@@ -74,9 +71,9 @@ const subscriptionKey = (endpoint: string, filter: string): string =>
   JSON.stringify([endpoint, filter]);
 
 /**
- * The subscriptions of a connection (weida §6.4, §6.6). They do not depend on what is registered at
- * a path, and end with the connection. A CREDIT that arrives before its SUBSCRIBE is kept, for up
- * to `maxSubscriptions` filters (OPEN-17).
+ * One connection's subscriptions (weida §6.4, §6.6), regardless of what's registered at their
+ * paths. A CREDIT that overtakes its SUBSCRIBE is kept, for up to `maxSubscriptions` filters
+ * (OPEN-17).
  */
 export class SubscriptionTable {
   readonly #max: number;

@@ -69,10 +69,10 @@ export class TopicFilter {
   }
 
   /**
-   * Parses a filter.
+   * Validates and compiles a filter.
    *
-   * @throws {@link WeidaDecodeError} `filter-wildcard`, `filter-rest`, `too-long` (more than 256
-   *   bytes) or `invalid-utf8`
+   * @throws {@link WeidaDecodeError} `filter-wildcard` or `filter-rest` if a wildcard is misplaced,
+   * `too-long` if the filter exceeds 256 bytes, or `invalid-utf8` if it has a lone surrogate
    */
   static parse(text: string): TopicFilter {
     if (!text.isWellFormed()) {
@@ -133,10 +133,7 @@ export class TopicFilter {
 const isSegmentEnd = (topic: string, at: number): boolean =>
   at === topic.length || topic.charCodeAt(at) === DOT;
 
-/**
- * A node in the tree of a {@link TopicFilterIndex}. Its path consists of the segments of a filter,
- * including `*` and `#`.
- */
+/** A trie node. The path to it spells out a filter's segments, including `*` and `#`. */
 interface Node<T> {
   readonly parent: Node<T> | undefined;
   readonly segment: string;
@@ -151,9 +148,8 @@ export interface TopicFilterEntry<T> {
 }
 
 /**
- * Finds matching topic filters without checking all of them, with a tree of segments. At each
- * segment, it follows both the name and `*`. It visits each node at most once, so the worst case
- * equals checking each filter.
+ * A trie of topic filters, for matching a topic against thousands of them. A lookup visits each
+ * node at most once, so it's never worse than checking every filter.
  */
 export class TopicFilterIndex<T> {
   readonly #root: Node<T> = {
@@ -184,7 +180,7 @@ export class TopicFilterIndex<T> {
   delete(entry: TopicFilterEntry<T>): boolean {
     let node = this.#nodes.get(entry);
     node?.entries.delete(entry);
-    // Remove the nodes that have become empty, towards the root.
+    // Prune empty nodes on the way up.
     for (; node?.entries.size === 0 && node.children.size === 0; node = node.parent) {
       node.parent?.children.delete(node.segment);
     }
@@ -199,7 +195,6 @@ export class TopicFilterIndex<T> {
   }
 }
 
-/** Returns a child of a node, and creates it if it is missing. */
 function ensureChild<T>(parent: Node<T>, segment: string): Node<T> {
   const child: Node<T> = parent.children.get(segment) ?? {
     parent,
@@ -212,13 +207,13 @@ function ensureChild<T>(parent: Node<T>, segment: string): Node<T> {
 }
 
 /**
- * Adds the values below a node that match a topic from the index `start`. The maximum length of a
- * filter limits the recursion.
+ * Collects the values under `node` that match the topic from index `start`. The maximum filter
+ * length bounds the recursion.
  */
 function collect<T>(node: Node<T> | undefined, topic: string, start: number, found: T[]): void {
   if (node === undefined) return;
-  // A start beyond the end means that all segments have matched. `#` matches all remaining
-  // segments, so its node gets such a start.
+  // `start` is past the end once every segment has matched. `#` consumes the rest, so it jumps
+  // there.
   if (start > topic.length) for (const { value } of node.entries) found.push(value);
   if (node.children.size === 0) return;
   collect(node.children.get('#'), topic, topic.length + 1, found);

@@ -1,7 +1,4 @@
-/**
- * A stored message counts as this many bytes more than it has, so that tiny ones cannot fill the
- * memory (weida §10).
- */
+/** Charged per stored message, so that a flood of tiny ones can't exhaust memory (weida §10). */
 export const MESSAGE_OVERHEAD_BYTES = 1024;
 
 /** Limits the bytes that a queue or a subscriber keeps in memory. */
@@ -13,7 +10,7 @@ export class ByteBudget {
     this.#maxBytes = maxBytes;
   }
 
-  /** Counts the bytes if they fit. Returns whether they did. */
+  /** Reserves the bytes, or returns false if they don't fit. */
   tryTake(bytes: number): boolean {
     if (this.usedBytes + bytes > this.#maxBytes) return false;
     this.usedBytes += bytes;

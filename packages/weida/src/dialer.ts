@@ -9,17 +9,11 @@ import type { Stream } from './transport/stream.js';
 import type { Cancellation } from './waiting.js';
 
 const BACKOFF = { minMs: 100, maxMs: 5000 };
-/** A connection that has lasted this long resets the delay between attempts, in milliseconds. */
+/** A connection that lasts this long resets the backoff. */
 const STABLE_MS = 1000;
-/**
- * Delay before the next try to open a stream, in milliseconds. If the link is gone, `BACKOFF` adds
- * to it.
- */
+/** Delay before retrying to open a stream, on top of any reconnect backoff. */
 const OPEN_RETRY_MS = 20;
-/**
- * Errors after which another attempt can succeed. `rejected` is one, because a restarted server
- * rejects the token of the old link.
- */
+/** Includes `rejected`, because a restarted server rejects the old link's token. */
 const TEMPORARY: readonly WeidaErrorCode[] = [
   'unreachable',
   'connection-lost',
@@ -31,9 +25,8 @@ const TEMPORARY: readonly WeidaErrorCode[] = [
 ];
 
 /**
- * Keeps a client connected for one path. Each path has a connection of its own (weida §2.5), called
- * a link. A session speaks the protocol on a link. The dialer connects on demand, with growing
- * delays after failures.
+ * Maintains a client's connection for one path (weida §2.5). It connects on demand, and backs off
+ * after failures.
  */
 export class Dialer {
   /** Why there is no connection. */
@@ -49,8 +42,7 @@ export class Dialer {
   #failures = 0;
 
   /**
-   * @param onTransfer called with each message that the server sends for this path. Default: reject
-   *   them
+   * @param onTransfer receives the server's messages for this path, which are otherwise rejected
    */
   constructor(connector: Connector, path: string, onTransfer?: (transfer: Transfer) => void) {
     this.#connector = connector;
@@ -62,10 +54,7 @@ export class Dialer {
     return this.#closed.signal.aborted;
   }
 
-  /**
-   * Returns whether to try again after an error. The cause `timeout` means that the server sent no
-   * HELLO in time. It may only be full.
-   */
+  /** A HELLO timeout (cause `timeout`) is retried too, because the server may simply be full. */
   shouldRetry(error: WeidaError): boolean {
     return (
       !this.isClosed &&
@@ -74,16 +63,17 @@ export class Dialer {
     );
   }
 
-  /** Returns the session, after one attempt to connect if there is none. */
+  /** Returns the current session, making one connection attempt if there is none. */
   session(): Promise<Session> {
     this.#attempt ??= this.#connect();
     return this.#attempt;
   }
 
   /**
-   * Opens a stream. Tries until the call is canceled, which is safe because nothing was sent yet.
+   * Opens a stream, retrying until the call is canceled. That's safe because nothing has been sent
+   * yet.
    *
-   * @param prepare runs first on each connection that is tried
+   * @param prepare runs before each attempt to open the stream
    */
   async open(
     cancellation: Cancellation,
@@ -103,8 +93,8 @@ export class Dialer {
   }
 
   /**
-   * Stops connecting, and closes when the open streams have ended or the time has passed. Resolves
-   * to false if it aborted a stream.
+   * Stops reconnecting, and closes once open streams finish or the timeout expires. Resolves to
+   * false if a stream was aborted.
    */
   async drain(timeoutMs: number): Promise<boolean> {
     this.#closed.abort();
@@ -115,12 +105,10 @@ export class Dialer {
   async #connect(): Promise<Session> {
     const { options } = this.#connector.settings;
     try {
-      // If the server said that it restarts, skip the delay. Do so only once, so that it cannot
-      // cause a busy loop.
+      // Skip the backoff if the server announced a restart, but only once, to avoid a busy loop.
       const freeFailures = this.lastError?.code === 'restarting' ? 1 : 0;
       const mustWait = this.#failures > freeFailures && options.reconnect !== false;
-      // This timer keeps the process alive, which a subscriber needs while its server is not
-      // running.
+      // This timer deliberately keeps a subscriber's process alive while the server is down.
       if (mustWait) {
         await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
       }
@@ -159,8 +147,7 @@ export class Dialer {
     const session = new Session(link, { onTransfer });
     if (this.isClosed) link.close(new WeidaError('shutdown'));
     await session.ready;
-    // The server also checks the ordering that we require, but it can only close the socket without
-    // a reason.
+    // The server checks this too, but on a socket it can only hang up without giving a reason.
     if (session.agreed?.guarantees.ordering !== link.settings.guarantees.required?.ordering) {
       link.close(
         new WeidaError(

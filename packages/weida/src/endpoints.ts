@@ -1,4 +1,3 @@
-// Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
 import {
   type Authorization,
   type CreditFrame,
@@ -20,10 +19,7 @@ import type { PeerIdentity } from './transport/link.js';
 /** Only QUIC says whether a message is a request. On other streams, the path decides. */
 const QUIC_KINDS: Partial<Record<StreamRole, TransferKind>> = { uni: 'uni', initiating: 'bidi' };
 
-/**
- * The handler at a path of a server. Its pattern says what it does: reply to requests, pull
- * messages, publish, or act as a queue.
- */
+/** The handler for one server path: a replier, puller, publisher or queue. */
 export interface Endpoint {
   readonly pattern: NonNullable<Registration>;
   /** A message for this path has started to arrive. */
@@ -38,16 +34,13 @@ export interface Endpoint {
 export interface Client {
   readonly session: Session;
   readonly subscriptions: SubscriptionTable;
-  /** Counts the bytes of publications that this client has not taken yet. */
+  /** Bounds the publications buffered for this client. */
   readonly buffer: ByteBudget;
-  /** Paths at which it has a subscription. */
+  /** The paths it's subscribed to. */
   readonly paths: Set<string>;
 }
 
-/**
- * The paths of a server and their subscribers. Passes each frame to its endpoint (weida §6.4,
- * §9.4).
- */
+/** A server's routing table: its paths and their subscribers (weida §6.4, §9.4). */
 export class Endpoints implements SessionHandler {
   readonly settings: Settings;
   readonly #endpoints = new Map<string, Endpoint>();
@@ -104,8 +97,8 @@ export class Endpoints implements SessionHandler {
     }
 
     respond(transfer, decision.reply, decision.code);
-    // Without a reply, the sender may not learn of the error. A socket cannot carry it (OPEN-27),
-    // and QUIC may have acknowledged the message (weida §9.2). So report the loss on this side.
+    // Report the loss locally, because the sender may never hear of it: a socket can't carry the
+    // error (OPEN-27), and QUIC may already have acknowledged the message (weida §9.2).
     if (decision.reply === undefined) {
       const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
       this.settings.options.onError?.(fromWire('application', decision.code, message));
@@ -114,8 +107,7 @@ export class Endpoints implements SessionHandler {
 
   onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
     const { endpoint: path, filter } = frame;
-    // These frames have no reply, so a client without permission is not told. It just gets no
-    // messages.
+    // These frames have no reply, so an unauthorized client simply receives nothing.
     if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
     const client = this.#clients.get(session) ?? {
       session,
@@ -166,8 +158,8 @@ export class Endpoints implements SessionHandler {
   }
 
   /**
-   * If `authorize` throws or returns an unknown value, access is rejected. It gets only what is
-   * proved: no process id and no IP address, because those are reused (weida §9.4).
+   * Fails closed if `authorize` throws or returns an unknown value. It only sees the authenticated
+   * identity, never a process id or IP address, which can be reused (weida §9.4).
    */
   #authorization({ link: { identity } }: Session, path: string): Authorization {
     const { authorize } = this.settings.options;

@@ -8,7 +8,7 @@ import {
 } from '@aepkit/weida-codec';
 
 /**
- * Why an operation failed. The README explains each code. The first eleven are codes of the
+ * Why an operation failed. The README explains each code, and the first eleven come from the
  * protocol (weida §6.3, §7).
  */
 export type WeidaErrorCode = keyof typeof MESSAGES;
@@ -38,12 +38,12 @@ const MESSAGES = {
 };
 
 /**
- * The error of this package. A handler can throw `new WeidaError('rejected', reason)` to reject a
- * request.
+ * Thrown when a weida operation fails. To reject a request, throw
+ * `new WeidaError('rejected', reason)` from its handler.
  */
 export class WeidaError extends CodedError<WeidaErrorCode> {
   override readonly name = 'WeidaError';
-  /** The number that the other side sent for this error, if it sent one. */
+  /** The numeric code sent by the peer, if any. */
   readonly wireCode: Uint | undefined;
   /**
    * True if the message was sent but no complete reply came. The server may have processed it, so
@@ -63,39 +63,31 @@ export class WeidaError extends CodedError<WeidaErrorCode> {
 }
 
 /**
- * An error, or only its code. Streams store the code, because creating an error takes time and most
- * are never thrown.
+ * Streams store just a code where they can, because errors are costly to create and rarely thrown.
  */
 export type Failure = WeidaError | WeidaErrorCode;
 
-/** Returns the error of a failure. */
 export const toError = (failure: Failure): WeidaError =>
   typeof failure === 'string' ? new WeidaError(failure) : failure;
 
 /**
- * The protocol has two sets of numbers: `application` to abort a stream or a connection, and
- * `frame` for an ERROR in place of a reply.
+ * The protocol has two code spaces: `application` for aborting a stream or connection, and `frame`
+ * for ERROR frames.
  */
 const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<string, number>>>> = {
   application: APPLICATION_CODE,
   frame: ERROR_CODE,
 };
 
-/** Returns the name that the codec has for a code: `noReply` for `no-reply`. */
+/** `no-reply` → `noReply` */
 const codecName = (code: WeidaErrorCode): string =>
   code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/**
- * Returns the number to send when this error aborts a stream or a connection. Codes without a
- * number, such as `timeout`, become `canceled`.
- */
+/** Errors without a wire code, such as `timeout`, are sent as `canceled`. */
 export const toApplicationCode = (error: WeidaError): number =>
   WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
 
-/**
- * Creates the error for a number from the other side. An unknown number is a general failure (weida
- * §6.3).
- */
+/** Converts a code from the peer. Unknown codes become `internal` (weida §6.3). */
 export function fromWire(
   set: 'application' | 'frame',
   wireCode: Uint,
@@ -107,7 +99,7 @@ export function fromWire(
   return new WeidaError(code ?? 'internal', message, { wireCode });
 }
 
-/** Converts an error of the codec or the application. */
+/** Wraps a codec or application error. */
 export function toWeidaError(cause: unknown): WeidaError {
   if (cause instanceof WeidaError) return cause;
   if (cause instanceof WeidaEncodeError) {
@@ -133,5 +125,5 @@ export function asIndeterminate(error: unknown): WeidaError {
   return new WeidaError(code, message, { cause, wireCode, indeterminate: true });
 }
 
-/** Handles a rejection that is reported in another place. */
+/** For rejections that are reported elsewhere. */
 export const ignoreError = (): undefined => undefined;

@@ -14,8 +14,8 @@ export interface Messages<M = Message> extends AsyncIterableIterator<M, undefine
 }
 
 /**
- * Messages that wait for the application. The option `endpointQueue` limits their number. The
- * streams of further messages stay open, which slows their senders down (weida §10).
+ * Queues up to `endpointQueue` messages for the application. Beyond that, streams are left open,
+ * which applies backpressure to their senders (weida §10).
  */
 export class Inbox<M> implements Messages<M> {
   readonly #slots: Semaphore;
@@ -35,10 +35,7 @@ export class Inbox<M> implements Messages<M> {
     this.#onClose = onClose;
   }
 
-  /**
-   * Queues an incoming message as soon as there is space. Only its header has been read: the
-   * payload follows on its stream.
-   */
+  /** Queues a message as soon as there's room. Only its header has been read so far. */
   add(transfer: Transfer): void {
     const { stream, session } = transfer;
     if (this.#isClosed) {

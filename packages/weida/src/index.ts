@@ -1,6 +1,6 @@
-// In this package, "weida §3" and OPEN-1 refer to spec/weida-wire-v0.md. From the bottom up: a
-// transport makes links (connections), a link carries streams, and a session speaks the protocol on
-// a link. Each message has a stream of its own, and is then called a transfer.
+// In this package, "weida §3" and OPEN-1 refer to spec/weida-wire-v0.md. From the bottom up, a
+// transport creates links (connections), a link carries streams, and a session speaks the protocol
+// over a link. Each message travels on its own stream, as a "transfer".
 export { createIdentity, loadIdentity } from '@aepkit/quic';
 
 export { WeidaError } from './errors.js';

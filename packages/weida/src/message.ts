@@ -17,13 +17,17 @@ const DEFAULT_MAX_BYTES = 1_048_576;
 
 /** Options for reading a whole payload. */
 export interface ReadOptions {
-  /** A larger payload throws `too-large`. Default: 1 MiB. */
+  /**
+   * Maximum payload size in bytes.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly maxBytes?: number | undefined;
 }
 
 /**
- * An incoming message. Read its payload once: as a whole, or with `for await` in chunks. If the
- * sender aborts or dies before the end, reading throws a {@link WeidaError}.
+ * An incoming message. Its payload can be read once, either whole or in chunks with `for await`.
+ * Reading throws a {@link WeidaError} if the sender aborts or dies midway.
  */
 export class Message implements AsyncIterable<Uint8Array> {
   /** All header fields, such as `contentType`. The sender sets them, so don't trust them. */
@@ -33,8 +37,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   /** The sender's user and process, or its key over QUIC. `undefined` for `weida+inproc://`. */
   readonly peer: PeerIdentity | undefined;
   /**
-   * With the option `ordering`: the number of messages of this topic that were skipped directly
-   * before this one. Otherwise 0.
+   * How many messages on this topic were skipped just before this one. Always 0 without `ordering`.
    */
   readonly missed: number;
   protected readonly transfer: Transfer;
@@ -48,7 +51,7 @@ export class Message implements AsyncIterable<Uint8Array> {
     this.topic = transfer.header.topic ?? '';
     this.peer = transfer.session.link.identity;
     this.missed = transfer.missed ?? 0;
-    // A large payload that nobody reads would occupy its stream for ever.
+    // Otherwise, a large payload that nobody reads would hold its stream forever.
     if (!transfer.stream.isReadEnded) {
       const discardIfUnused = (): void => {
         if (!this.#hasReader) this.discard();
@@ -60,14 +63,19 @@ export class Message implements AsyncIterable<Uint8Array> {
   }
 
   /**
-   * The W3C trace context, if the sender gave a valid one. To pass it on, spread it into the
-   * options of a call.
+   * The W3C trace context, if the sender gave a valid one. Spread it into a call's options to
+   * propagate it.
    */
   get trace(): TraceContext | undefined {
     return traceContext(this.header);
   }
 
-  /** Returns the whole payload. It must arrive within `idleTimeoutMs`. */
+  /**
+   * Reads the whole payload.
+   *
+   * @throws {@link WeidaError} `too-large` if it exceeds `maxBytes`, or `timeout` if it doesn't
+   * arrive within `idleTimeoutMs`
+   */
   async bytes(options: ReadOptions = {}): Promise<Uint8Array> {
     const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);
     return await this.collect((length) => {
@@ -85,7 +93,11 @@ export class Message implements AsyncIterable<Uint8Array> {
     return Buffer.from(await this.bytes(options)).toString();
   }
 
-  /** Returns the whole payload, parsed as JSON. Throws `invalid-payload` if it is not JSON. */
+  /**
+   * Reads the whole payload and parses it as JSON.
+   *
+   * @throws {@link WeidaError} `invalid-payload` if it isn't JSON
+   */
   async json(options?: ReadOptions): Promise<unknown> {
     const text = await this.text(options);
     try {
@@ -101,22 +113,22 @@ export class Message implements AsyncIterable<Uint8Array> {
    */
   discard(): void {
     const { stream } = this.transfer;
-    // A requester that drops the reply gives up the whole call, including its upload (weida §9.3).
+    // Discarding a reply cancels the whole call, including its upload (weida §9.3).
     if (stream.role === 'reply') stream.cancel();
     // If the whole payload has arrived, the sender has nothing to stop.
     else stream.stop(stream.isReadEnded ? undefined : APPLICATION_CODE.rejected);
   }
 
   /**
-   * Tells the sender that the payload has reached a level, if it has asked for that level in
-   * `header.report` (weida §6.7).
+   * Tells the sender that the payload has reached a level. Does nothing unless the sender requested
+   * that level in `header.report` (weida §6.7).
    *
-   * @param offset number of bytes that have reached it. Default: those that you have read
-   * @throws {@link WeidaError} `invalid-argument` for a reserved level or an invalid offset
+   * @param offset how many bytes have reached the level, if not the number read so far
+   * @throws {@link WeidaError} `invalid-argument` if the level is reserved or the offset is invalid
    */
   report(level: Uint, offset: Uint = this.bytesRead): void {
     try {
-      // Reports are written later, when nobody could catch this error.
+      // Validate now, because the record is written later, when the caller can't catch the error.
       encodeRecord({ level, offset });
     } catch (error) {
       throw toWeidaError(error);
@@ -126,8 +138,8 @@ export class Message implements AsyncIterable<Uint8Array> {
   }
 
   /**
-   * Tells the sender that no more reports will come. For a request, this happens after its reply.
-   * Resolves to false if the sender has asked for no report, or the connection was lost.
+   * Ends the progress report, which happens automatically after replying to a request. Resolves to
+   * false if no report was requested or the connection was lost.
    */
   endReport(): Promise<boolean> {
     this.#reporter ??= new Reporter(this.transfer);
@@ -141,7 +153,7 @@ export class Message implements AsyncIterable<Uint8Array> {
     try {
       for (; chunk !== undefined; chunk = await this.#next()) yield chunk;
     } finally {
-      // The loop was left before the end.
+      // The consumer stopped early.
       if (chunk !== undefined) this.discard();
     }
   }
@@ -160,8 +172,7 @@ export class Message implements AsyncIterable<Uint8Array> {
       if (stream.isFullyRead) return payload;
       for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
         checkLength(this.bytesRead);
-        // One growing buffer, because a list of tiny chunks would take far more memory than their
-        // bytes.
+        // Grow a single buffer, because a list of tiny chunks has far more overhead than data.
         if (this.bytesRead > payload.length) {
           payload = Buffer.concat([payload], Math.max(this.bytesRead, 2 * payload.length));
         }
@@ -203,7 +214,7 @@ export class Message implements AsyncIterable<Uint8Array> {
       return chunk;
     } catch (cause) {
       const error = session.handleReadError(cause);
-      // If a reply breaks off, the server may still have processed the request.
+      // Even if the reply is cut short, the server may have processed the request.
       throw stream.role === 'reply' ? asIndeterminate(error) : error;
     }
   }

@@ -35,18 +35,20 @@ export type Limits = Pick<
   ConnectionLimit | QuicLimit | PatternLimit | keyof RuntimeLimits
 >;
 
-/** Options of both `serve` and `connect`. */
+/** Options shared by `serve` and `connect`. */
 export interface CommonOptions extends Partial<Limits> {
   /**
-   * Keeps the newest publication of each topic for a subscriber that cannot take it yet (weida
-   * §6.5). Both sides must set it. Default: false.
+   * Keeps only the latest publication per topic for a slow subscriber, instead of dropping it
+   * (weida §6.5). Both sides must enable this.
+   *
+   * @defaultValue false
    */
   readonly coalesce?: boolean | undefined;
-  /** Our key for `weida://`. A server needs one, and a client if the server asks for it. */
+  /** This side's key for `weida://`. Servers always need one, clients only if the server asks. */
   readonly identity?: Identity | undefined;
   /**
-   * Called for errors that no call can throw, such as a failed handler, a hostile peer or a lost
-   * push. It must not throw.
+   * Receives background errors, such as a failed handler, a hostile peer or a lost push. Must not
+   * throw.
    */
   readonly onError?: ((error: WeidaError) => void) | undefined;
 }
@@ -69,18 +71,26 @@ export type Caller =
  */
 export type Authorize = (caller: Caller | undefined, path: string) => Authorization;
 
-/** Options of `serve`. */
 export interface ServeOptions extends CommonOptions {
-  /** Default: every client that can connect may use every path. */
+  /**
+   * Per-path access control.
+   *
+   * @defaultValue any client that can connect may use every path
+   */
   readonly authorize?: Authorize | undefined;
   /**
-   * Who may connect to `weida://`: the keys with these fingerprints, `any-key`, or `anyone`, even
-   * without a key. A function decides for each handshake. Default: `anyone` on loopback. Other
-   * addresses have no default.
+   * Who may connect over `weida://`: a list of key fingerprints, a function that checks one,
+   * `any-key`, or `anyone`, which doesn't even require a key. Required except on loopback.
+   *
+   * @defaultValue `anyone` on loopback
    */
   readonly clients?:
     readonly string[] | ((fingerprint: string) => boolean) | 'any-key' | 'anyone' | undefined;
-  /** Permissions of the socket file. Default: `0o600`, so only its owner can connect. */
+  /**
+   * Permissions of the socket file.
+   *
+   * @defaultValue `0o600` (owner only)
+   */
   readonly socketMode?: number | undefined;
 }
 
@@ -92,28 +102,32 @@ export type Status =
   | { readonly type: 'connected'; readonly path: string }
   | { readonly type: 'disconnected'; readonly path: string; readonly error: WeidaError };
 
-/** Options of `connect`. */
 export interface ConnectOptions extends CommonOptions {
   /**
    * If false, calls fail instead of waiting for the server, and a subscription ends with its
-   * connection. Default: true.
+   * connection.
+   *
+   * @defaultValue true
    */
   readonly reconnect?: boolean | undefined;
   /**
-   * Numbers pushes and publications. `detect` sets `message.missed`. `reassemble` also restores
-   * their order. Default: no numbers.
+   * Adds sequence numbers to pushes and publications. `detect` sets `message.missed`, and
+   * `reassemble` also restores their order.
+   *
+   * @defaultValue unordered
    */
   readonly ordering?: 'detect' | 'reassemble' | undefined;
-  /** The user that the server of a Unix socket must run as. Default: any user. */
+  /**
+   * The user that a Unix socket's server must run as.
+   *
+   * @defaultValue any user
+   */
   readonly serverUid?: number | undefined;
   /** Called when a connection starts or ends. It must not throw. */
   readonly onStatus?: ((status: Status) => void) | undefined;
 }
 
-/**
- * Everything that a server or client was started with: its checked limits, its guarantees, and the
- * other options.
- */
+/** The validated configuration of a server or client. */
 export interface Settings extends Limits {
   /** The guarantees that this side announces when a connection starts. */
   readonly guarantees: Pick<HelloOptions, 'offered' | 'required'>;
@@ -126,13 +140,10 @@ const ORDERINGS = {
   reassemble: ORDERING.perProducerReassemble,
 };
 
-/** Default time for a call and for `drain`, in milliseconds. */
+/** For calls and `drain`. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
-/**
- * Returns the settings, with a default for each missing limit. Throws `RangeError` for an invalid
- * limit.
- */
+/** Applies defaults, and throws a `RangeError` if a limit is invalid. */
 export function resolveSettings(
   options: Settings['options'],
   guarantees: Settings['guarantees'],
@@ -143,8 +154,7 @@ export function resolveSettings(
   // `FrameReader` accepts at most 2^30. Without this check, a larger value would throw only when a
   // peer connects.
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
-  // The sockets that a subscriber opens in advance ("parks") count as streams. One stream must
-  // remain for SUBSCRIBE.
+  // Parked sockets count as streams, and one stream must stay free for SUBSCRIBE.
   const most = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
   const maxParkedReverse = checkInteger(
     'maxParkedReverse',

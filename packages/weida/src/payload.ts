@@ -22,7 +22,6 @@ export type Metadata = Partial<
   Record<'topic' | 'contentType' | 'traceparent' | 'tracestate', string | undefined>
 >;
 
-/** A header with its payload. */
 export interface Outgoing {
   readonly header: DataFrame;
   readonly body: Uint8Array | AsyncIterable<unknown>;
@@ -34,8 +33,8 @@ export function toOutgoing(
   payload: Payload,
   metadata: Metadata,
 ): Outgoing {
-  // Without a listener, an error before we start to read, such as a missing file, would end the
-  // process. The error is not lost: reading throws it.
+  // Without a listener, an early error such as a missing file would crash the process. It isn't
+  // lost: reading the stream rethrows it.
   if (payload instanceof Readable) payload.on('error', ignoreError);
   const raw = isStreamed(payload) ? payload : asBytes(payload);
   const body = raw ?? toJson(payload);
@@ -49,7 +48,6 @@ export function toOutgoing(
   };
 }
 
-/** Returns whether a payload is an async iterable. */
 export function isStreamed(payload: unknown): payload is AsyncIterable<unknown> {
   return typeof payload === 'object' && payload !== null && Symbol.asyncIterator in payload;
 }
@@ -76,8 +74,8 @@ function toJson(value: unknown): Uint8Array {
 }
 
 /**
- * Encodes a frame as the "head" of a stream: all bytes before the payload. Throws
- * `invalid-argument` if a field is invalid, or too large for the limit `agreed` with the peer.
+ * Encodes a stream's "head": everything before the payload. Throws `invalid-argument` if a field is
+ * invalid or the header exceeds the peer's limit.
  */
 export function encodeHead(frame: Frame, agreed?: Agreed): Uint8Array {
   try {
@@ -89,11 +87,10 @@ export function encodeHead(frame: Frame, agreed?: Agreed): Uint8Array {
 
 /** Throws `invalid-argument` unless a header can contain this path. */
 export function checkPath(path: string): void {
-  // Nothing is sent. All frames have the same rule for paths, so any of them can check it.
+  // Encode a throwaway frame to reuse the codec's validation.
   encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter: '' });
 }
 
-/** Yields a body in pieces of limited size. */
 export async function* splitIntoPieces(body: Outgoing['body']): AsyncGenerator<Uint8Array> {
   for await (const chunk of isStreamed(body) ? body : [body]) {
     const bytes = asBytes(chunk);
@@ -107,8 +104,8 @@ export async function* splitIntoPieces(body: Outgoing['body']): AsyncGenerator<U
 }
 
 /**
- * Writes a whole message and ends the stream. If that fails, it aborts the stream, so that a part
- * is never read as the whole.
+ * Writes a message and ends the stream. On failure the stream is aborted, so that a truncated
+ * payload never looks complete.
  */
 export async function writeTransfer(
   stream: Stream,
@@ -119,7 +116,7 @@ export async function writeTransfer(
     if (!isStreamed(body) && body.length <= PIECE_BYTES) {
       await stream.write([head, body], 'fin');
     } else {
-      // Also watch the stream, because it can fail while we wait for the next piece of the source.
+      // The stream can fail while we're waiting for the source.
       await Promise.race([
         writePieces(stream, head, body),
         stream.failed().then((error) => Promise.reject(error)),
@@ -128,8 +125,8 @@ export async function writeTransfer(
   } catch (cause) {
     const error = toWeidaError(cause);
     if (body instanceof Readable) body.destroy();
-    // `cancel` gives up both directions, `reset` only ours. If the other side has declined the
-    // payload (`failure` is set), its reply may still arrive.
+    // If the peer stopped the upload (`failure` is set), only reset our direction, because its
+    // reply may still arrive.
     if (stream.failure === undefined) stream.cancel(error);
     else stream.reset();
     throw error;

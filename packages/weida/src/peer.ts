@@ -27,35 +27,36 @@ import type { Connector, StreamKind } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Cancellation, Condition, onAbort } from './waiting.js';
 
-/** Maximum number of unfinished calls for one path. */
+/** Maximum number of calls in flight per path. */
 const MAX_CALLS = 16_384;
 
-/** Options of a request or push. */
+/** Options for a request or push. */
 export interface CallOptions extends Readonly<Metadata> {
-  /** Cancels the call, and also the reading of its reply. */
+  /** Cancels the call, including reading its reply. */
   readonly signal?: AbortSignal | undefined;
   /**
    * Timeout for the reply to start or the push to be sent, in milliseconds. It includes the wait
-   * for a connection. Default: 30,000, not counting the upload of an async iterable.
+   * for a connection.
+   *
+   * @defaultValue 30_000, not counting the upload of an async iterable
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * Asks the receiver to report the progress of the message. A push then lasts until the report
-   * ends, and `timeoutMs` includes that wait.
+   * Requests a progress report. A push then only resolves when the report ends, which counts toward
+   * `timeoutMs`.
    */
   readonly report?: ReportOptions | undefined;
 }
 
-/** The connection for the calls to one path. */
+/** The connection shared by all calls to one path. */
 interface Route {
   readonly dialer: Dialer;
-  /** The calls that wait for a stream, or whose stream is open. */
+  /** Calls in flight, including those still waiting for a stream. */
   readonly calls: Set<Cancellation>;
-  /** Closes the connection if it is not used. */
   readonly idleTimer: NodeJS.Timeout;
 }
 
-/** A call that has its stream. `upload` sends an encoded header with the payload. */
+/** A call with an open stream. `upload` sends the given head followed by the payload. */
 interface Call {
   readonly session: Session;
   readonly stream: Stream;
@@ -65,9 +66,10 @@ interface Call {
 }
 
 /**
- * Creates a client. It connects on the first call, so the server can start later.
- * @throws {@link WeidaError} `invalid-argument` or `unavailable` for the address; `RangeError` for
- *   an invalid option
+ * Creates a client. It connects lazily, so the server doesn't have to be running yet.
+ *
+ * @throws {@link WeidaError} `invalid-argument` or `unavailable` if the address can't be used
+ * @throws RangeError if an option is invalid
  */
 export function connect(address: string, options: ConnectOptions = {}): Peer {
   const guarantees = toGuarantees(options, options.ordering);
@@ -75,7 +77,7 @@ export function connect(address: string, options: ConnectOptions = {}): Peer {
   return new Peer(createConnector(address, settings));
 }
 
-/** A client of one server. It never sends a message twice. Its calls throw {@link WeidaError}. */
+/** A client for one server. It reconnects as needed, but never resends a message. */
 export class Peer implements AsyncDisposable {
   readonly #connector: Connector;
   readonly #routes = new Map<string, Route>();
@@ -88,8 +90,10 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Sends a request. Resolves when the reply starts, which can be before a streamed request has
-   * ended (weida §9.1).
+   * Sends a request and resolves when the reply starts, which may be before a streamed request has
+   * finished (weida §9.1).
+   *
+   * @throws {@link WeidaError} if the request fails, is rejected or times out
    */
   request(path: string, payload: Payload = '', options: CallOptions = {}): Promise<Message> {
     return this.#call(
@@ -113,9 +117,11 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Sends a one-way message. Resolves when the server's transport has all bytes, which does not
-   * mean that they were processed (weida §9.2). A later rejection goes to `onError`. Waits while
-   * the server is not reading.
+   * Sends a one-way message, subject to backpressure. Resolves once the server's transport has
+   * every byte, which doesn't mean that it was processed (weida §9.2). A later rejection goes to
+   * `onError`.
+   *
+   * @throws {@link WeidaError} if the message can't be sent
    */
   push(path: string, payload: Payload, options: CallOptions = {}): Promise<void> {
     return this.#call('uni', path, payload, options, async (call) => {
@@ -128,8 +134,10 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Subscribes to topics at a path. In a filter, `*` is one segment and a final `#` is the rest.
-   * Default: all topics.
+   * Subscribes to topics at a path. `*` matches one segment and a trailing `#` the rest. Without a
+   * filter, every topic matches.
+   *
+   * @throws {@link WeidaError} if the path or a filter is invalid, or the client is closed
    */
   subscribe(
     path: string,
@@ -144,9 +152,7 @@ export class Peer implements AsyncDisposable {
     });
   }
 
-  /**
-   * @internal Not private, because `consume` in broker/consume.ts subscribes with its own options.
-   */
+  /** @internal Also used by the broker's `consume`. */
   addSubscriber<M>(options: SubscriberOptions<M>): Subscription<M> {
     this.#checkOpen();
     const subscriber = new Subscriber(this.#connector, options);
@@ -156,11 +162,9 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Rejects new calls, waits until all requests have their replies and the server has taken all
-   * pushes, and closes. Subscriptions end after the messages that have arrived. Resolves to false
-   * if it had to abort a transfer.
-   *
-   * @param timeoutMs maximum wait. Default: 30,000
+   * Rejects new calls, waits up to `timeoutMs` (30 seconds if omitted) for those in flight, and
+   * closes. Subscriptions end after the messages already received. Resolves to false if a transfer
+   * had to be aborted.
    */
   async drain(timeoutMs: number = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     checkDuration('timeoutMs', timeoutMs, 0);
@@ -177,7 +181,7 @@ export class Peer implements AsyncDisposable {
           ),
         );
       }
-      // Our HELLO or a report may still be in flight, and the server handles no push without HELLO.
+      // Our HELLO or a report may still be in flight, and the server needs HELLO to handle a push.
       await dialer.drain(isDone ? Math.max(0, Math.ceil(deadline - performance.now())) : 0);
       return isDone;
     };
@@ -215,13 +219,13 @@ export class Peer implements AsyncDisposable {
     }
 
     const cancellation = new Cancellation();
-    // The default timeout does not count a streamed upload, and starts again after it.
+    // The default timeout is suspended during a streamed upload, and restarts afterwards.
     let isTimerPaused = false;
     const onTimeout = (): void => {
       if (isTimerPaused || timeoutMs === Infinity) return;
       cancellation.cancel(timeoutError(path, timeoutMs, dialer.lastError));
     };
-    // The timer also runs without a timeout: it keeps the process alive while the call waits.
+    // Even without a timeout, the timer keeps the process alive during the call.
     const timer = setTimeout(onTimeout, Math.min(timeoutMs, MAX_TIMER_MS));
 
     const stopListening = onAbort(options.signal, (error) => cancellation.cancel(error));
@@ -262,7 +266,7 @@ export class Peer implements AsyncDisposable {
   #addRoute(path: string): Route {
     checkPath(path);
     const closeIfUnused = (): void => {
-      // The end of each call starts this timer again.
+      // The timer restarts whenever a call ends.
       if (route.calls.size > 0) return;
       this.#routes.delete(path);
       void route.dialer.drain(0);
@@ -281,14 +285,14 @@ export class Peer implements AsyncDisposable {
   }
 }
 
-/** `cause` is the reason why there is no connection, if there is none. */
+/** `cause` is the last connection error, if the client is disconnected. */
 function timeoutError(path: string, timeoutMs: number, cause: WeidaError | undefined): WeidaError {
   const advice = cause?.message ?? 'check the server, or allow more time';
   const message = `the call to ${path} took more than ${timeoutMs} ms: ${advice}`;
   return new WeidaError('timeout', message, { cause });
 }
 
-/** Sends a one-way message, and waits until the transport of the server has it. */
+/** Resolves once the server's transport has the message. */
 async function sendOneWay({ session, stream, header, upload }: Call): Promise<void> {
   try {
     await upload(session.encodeNumbered(header));

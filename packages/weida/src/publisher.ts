@@ -20,9 +20,7 @@ import type { Next, Stream } from './transport/stream.js';
 import { Condition } from './waiting.js';
 
 const DEFAULT_READY_TIMEOUT_MS = 1000;
-/**
- * A streamed piece counts as at least this many bytes, so that tiny pieces cannot fill the memory.
- */
+/** The minimum charge per streamed piece, so that tiny pieces can't exhaust memory. */
 const MIN_PIECE_BYTES = 256;
 
 /** One subscriber's copy of a message. */
@@ -39,18 +37,17 @@ interface StreamedCopy {
   /** The encoded header. */
   readonly head: Uint8Array;
   readonly buffer: ByteBudget;
-  /** Runs the writes one after the other. */
+  /** Serializes the writes. */
   readonly inOrder: ReturnType<typeof serial>;
 }
 
-/** Returns the part of `subscriberBufferBytes` that an unsent copy takes. */
+/** What an unsent copy is charged against `subscriberBufferBytes`. */
 const unsentBytes = ({ head, body }: Copy): number =>
   MESSAGE_OVERHEAD_BYTES + head.length + body.length;
 
 /**
- * Sends each message to all subscribers whose filter matches. Each copy needs a free stream to its
- * subscriber, and room in that subscriber's buffer. Otherwise, that subscriber loses the copy
- * (weida §9.5).
+ * Sends each message to every matching subscriber. A subscriber without a free stream or enough
+ * buffer space misses the message (weida §9.5).
  */
 export class Publisher {
   readonly #endpoints: Endpoints;
@@ -78,17 +75,17 @@ export class Publisher {
     return this.#endpoints.subscribersOf(this.#path).size;
   }
 
-  /** Number of copies that subscribers have lost so far. */
+  /** Number of copies dropped so far. */
   get dropped(): number {
     return this.#dropped;
   }
 
   /**
-   * Publishes a message without waiting. Returns the number of subscribers that it is sent to, or
-   * kept for with `coalesce`.
+   * Publishes a message without waiting. Returns how many subscribers it was sent to or, with
+   * `coalesce`, kept for.
    *
-   * @throws {@link WeidaError} `too-large` above `subscriberBufferBytes`, `invalid-argument`, or
-   *   `shutdown` after `close`
+   * @throws {@link WeidaError} `too-large` if the payload exceeds `subscriberBufferBytes`,
+   * `invalid-argument` if the message is invalid, or `shutdown` if the publisher is closed
    */
   publish(topic: string, payload: Payload, metadata?: Omit<Metadata, 'topic'>): number {
     const { header, body } = toOutgoing(this.#path, payload, { ...metadata, topic });
@@ -105,7 +102,7 @@ export class Publisher {
         `the payload has more than ${max} bytes. Use stream(), or raise subscriberBufferBytes`,
       );
     }
-    // The caller may reuse its memory when we return.
+    // Copy the body, because the caller may reuse its buffer.
     const copies = this.#createCopies(header, Buffer.from(body));
     const taken = copies.filter((copy) => this.#send(copy) || this.#keep(copy, topic)).length;
     this.#dropped += copies.length - taken;
@@ -113,8 +110,8 @@ export class Publisher {
   }
 
   /**
-   * Publishes one message of any size as fast as its source yields. A subscriber that lags by
-   * `subscriberBufferBytes` loses it.
+   * Publishes a message of any size, as fast as the source yields it. A subscriber that falls
+   * `subscriberBufferBytes` behind misses it.
    */
   async stream(
     topic: string,
@@ -129,7 +126,7 @@ export class Publisher {
         const bytes = Buffer.from(piece);
         const size = Math.max(bytes.length, MIN_PIECE_BYTES);
         for (const copy of copies) queueWrite(copy, [bytes], 'more', size);
-        // Let the sockets work, even if the source never waits.
+        // Yield to I/O, in case the source never does.
         await setImmediate();
       }
       for (const copy of copies) queueWrite(copy, [], 'fin');
@@ -140,17 +137,15 @@ export class Publisher {
   }
 
   /**
-   * Resolves to true when every subscriber has a free stream for the next message. Await it before
-   * each `publish` of a burst.
-   *
-   * @param timeoutMs resolves to false after this time. Default: 1000
+   * Resolves to true once every subscriber has a free stream, or to false after `timeoutMs` (one
+   * second if omitted). In a burst, await it before each `publish`.
    */
   ready(timeoutMs: number = DEFAULT_READY_TIMEOUT_MS): Promise<boolean> {
     const isFull = (client: Client | undefined): boolean =>
       client?.paths.has(this.#path) === true && !client.session.link.canOpen;
     let full: Client[] = [];
-    // This runs at each change. To save time, it searches all subscribers only after each one in
-    // `full` has got a free stream.
+    // This runs on every change, so only rescan the subscribers once all known full ones have
+    // recovered.
     const isReady = (): boolean => {
       while (full.length > 0 && !isFull(full.at(-1))) full.pop();
       if (full.length === 0) full = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
@@ -174,8 +169,8 @@ export class Publisher {
     if (this.#isClosed) {
       throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
     }
-    // Each subscriber has chosen whether it wants sequence numbers. A dropped copy uses up its
-    // number too, so that the subscriber sees the gap.
+    // Sequence numbers are negotiated per subscriber. A dropped copy still consumes its number, so
+    // that the subscriber sees the gap.
     const plain = encodeHead(header);
     const numbered = this.#counter.use(sequenceScope(header), (sequence) =>
       encodeHead({ ...header, sequence }),
@@ -183,7 +178,7 @@ export class Publisher {
     const copies: Copy[] = [];
     for (const client of this.#endpoints.subscribersOf(this.#path)) {
       if (client.subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
-      // Send the kept messages first, so that an older one of this topic never follows the new one.
+      // Flush the backlog first, so that a stale message never follows this one.
       if (this.#unsent.has(client)) this.#sendUnsent(client);
       const head = client.session.isNumbered ? numbered : plain;
       if (fitsPeer(head, client.session)) copies.push({ client, head, body });
@@ -236,8 +231,7 @@ export class Publisher {
     const freedBytes = older === undefined ? 0 : unsentBytes(older);
     if (!client.buffer.tryTake(unsentBytes(copy) - freedBytes)) return false;
     if (older !== undefined) this.#dropped++;
-    // `set` keeps the place of the topic in the order of sending. Otherwise, a busy topic would
-    // move to the end again and again.
+    // `set` preserves the topic's position. Moving it to the back would starve a busy topic.
     this.#unsent.set(client, unsent.set(topic, copy));
     return true;
   }
@@ -259,7 +253,7 @@ export class Publisher {
   }
 }
 
-/** Queues a write, which takes `size` bytes of the subscriber's buffer until it is done. */
+/** Queues a write, charging `size` bytes to the subscriber's buffer until it completes. */
 function queueWrite(
   { stream, buffer, inOrder }: StreamedCopy,
   parts: Uint8Array[],
@@ -275,10 +269,9 @@ function queueWrite(
 }
 
 /**
- * Returns whether the header in `head` is within the size limit of a peer. Before the header come
- * the magic byte, the kind and the length of the header. These take 3 bytes for a header below 64
- * bytes, and 4 for a longer one. From 16 KiB on they take 6, so the result errs on the safe side by
- * 2 bytes.
+ * Whether the header in `head` is within the peer's size limit. The preamble takes 3 bytes for
+ * headers under 64 bytes and 4 otherwise. It would take 6 from 16 KiB, where this errs on the safe
+ * side.
  */
 function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
   const preambleBytes = head.length < 3 + 64 ? 3 : 4;

@@ -6,12 +6,9 @@ import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } fr
 import type { ReportOptions } from './reports.js';
 import { respond, type Transfer } from './session.js';
 
-/**
- * Maximum length of the reason for a rejection. Each UTF-16 unit takes up to 3 bytes in UTF-8, and
- * an ERROR frame allows 1024 bytes.
- */
+/** Fits an ERROR frame's 1024 bytes, at up to 3 UTF-8 bytes per UTF-16 code unit. */
 const MAX_REASON_LENGTH = 300;
-/** Errors that the requester has caused, so it learns the reason. */
+/** Errors caused by the requester, whose message is safe to send back. */
 const REJECTIONS: readonly WeidaErrorCode[] = ['rejected', 'too-large', 'invalid-payload'];
 
 /** Returns the reply to a request. If it returns `undefined`, the requester gets `no-reply`. */
@@ -29,7 +26,7 @@ export class IncomingRequest extends Message {
 
   /** Aborted when the requester gives up or dies. */
   get signal(): AbortSignal {
-    // Created on first use, so that handlers without it do not pay for it.
+    // Created lazily, since most handlers don't use it.
     if (this.#signal !== undefined) return this.#signal;
     const { stream } = this.transfer;
     const controller = new AbortController();
@@ -67,10 +64,7 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
   }
 }
 
-/**
- * Answers a request with the ERROR frame for a thrown value. The requester gets the message of a
- * rejection, but of no other error.
- */
+/** Responds with an ERROR frame, which only includes the error's message for a rejection. */
 export function respondWithError(transfer: Transfer, cause: unknown): void {
   const error = toWeidaError(cause);
   if (REJECTIONS.includes(error.code)) {

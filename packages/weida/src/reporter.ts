@@ -9,17 +9,15 @@ import type { Stream } from './transport/stream.js';
 const FINAL_ONLY = 1;
 
 /**
- * Writes the progress report that the sender of a message has requested (weida §6.7). Each record
- * says how many bytes of the payload (`offset`) have reached a level, such as accepted or
- * processed. All records share one stream, which starts with a CURSOR frame.
+ * Writes the progress report requested by a message's sender, on a single CURSOR stream (weida
+ * §6.7). Each record says how many payload bytes have reached a level, such as Accepted or
+ * Processed.
  */
 export class Reporter {
   readonly #transfer: Transfer;
   /** The largest unsent offset of each level. */
   readonly #unsent = new Map<Uint, Uint>();
-  /**
-   * Writes the unsent records. If a write is running, all calls until its end share the next write.
-   */
+  /** Calls made during a write are batched into the next one. */
   readonly #flush = coalesced(() => this.#write());
   #stream: Stream | undefined;
   #ending: Promise<boolean> | undefined;
@@ -37,7 +35,7 @@ export class Reporter {
     if (reportMode !== FINAL_ONLY) void this.#flush();
   }
 
-  /** Ends the report. Resolves to true if the other side has taken it. */
+  /** Ends the report, and resolves to whether the peer received it. */
   end(): Promise<boolean> {
     this.#ending ??= this.#flush();
     return this.#ending;
@@ -67,7 +65,7 @@ export class Reporter {
       else await this.#stream.write(parts, 'more');
       return true;
     } catch {
-      // Every cause has the same effect: the other side lacks the report. `end` tells the caller.
+      // Whatever the cause, the report is lost, and `end` tells the caller so.
       this.#hasFailed = true;
       this.#stream?.cancel();
       return false;

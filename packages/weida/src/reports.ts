@@ -1,10 +1,10 @@
-// The sender of a message can ask for a report on its progress (weida §6.7). The receiver writes it
-// on a stream of its own, which starts with a CURSOR frame.
+// A sender can request a progress report for a message, which the receiver writes on a separate
+// CURSOR stream (weida §6.7).
 //
-// On a Unix socket, a server may open a stream only for a DATA frame (weida §2.1). So our client
-// subscribes to `REPORT_TOPIC`, and our server then sends it each report as the payload of a
-// message with that topic. Other implementations see an ordinary subscription, and get no such
-// message.
+// On a Unix socket, a server can only open streams for DATA frames (weida §2.1). To work around
+// that, our client subscribes to `REPORT_TOPIC`, and our server wraps each report in a message with
+// that topic. Other implementations just see an ordinary subscription, and never receive such
+// messages.
 import { after, backgroundTimers } from '@aepkit/utils';
 import {
   APPLICATION_CODE,
@@ -34,20 +34,20 @@ export interface ReportOptions {
   readonly onEnd?: ((error?: WeidaError) => void) | undefined;
 }
 
-/** The fields of a DATA header that ask for a report. Its encoder checks them. */
+/** The DATA header fields that request a report. The encoder validates them. */
 export interface ReportFields {
   readonly reportId: number;
   readonly report: readonly Uint[];
 }
 
-/** Calls from the reports to their session. */
+/** What {@link Reports} needs from its session. */
 interface ReportHost {
   readonly link: Link;
   send(frame: { kind: 'SUBSCRIBE'; endpoint: string; filter: string }): Promise<void>;
   handleReadError(cause: unknown): WeidaError;
 }
 
-/** The reports of one connection. */
+/** Tracks the progress reports on one connection. */
 export class Reports {
   readonly #host: ReportHost;
   /** The open reports that this side has requested, by id. */
@@ -62,12 +62,11 @@ export class Reports {
     this.#host = host;
   }
 
-  /** Whether this side can send reports. */
   get canSend(): boolean {
     return !this.#host.link.wrapsReports || this.#isSubscribed;
   }
 
-  /** On a client: prepares for reports of the server. Await it before the first `request`. */
+  /** Prepares a client to receive the server's reports. Await it before the first `request`. */
   async expect(path: string): Promise<void> {
     if (this.#host.link.expectStreams === undefined) return;
     this.#subscribing ??= this.#subscribe(path);
@@ -83,8 +82,8 @@ export class Reports {
   }
 
   /**
-   * Like `request`, for a request or a reply. The other side need not report at all, so the report
-   * ends with `timeout` if it is still open `idleTimeoutMs` after the stream has closed.
+   * Like `request`, but for a request or reply. The peer isn't obliged to report, so the report
+   * times out `idleTimeoutMs` after the stream closes.
    */
   requestForExchange(options: ReportOptions, stream: Stream): ReportFields {
     let isEnded = false;
@@ -116,7 +115,7 @@ export class Reports {
     for (const reportId of this.#open.keys()) this.end(reportId, error);
   }
 
-  /** Returns the bytes that come before the CURSOR frame of our report on a message. */
+  /** Returns the DATA head that wraps a report, if this link needs one. */
   encodeWrapper({ endpoint }: DataFrame): Uint8Array[] {
     if (!this.#host.link.wrapsReports) return [];
     return [encodeHead({ kind: 'DATA', endpoint, topic: REPORT_TOPIC })];
@@ -135,7 +134,10 @@ export class Reports {
     return isOurs;
   }
 
-  /** Passes on the records of a report. Declines a report that this side has not requested. */
+  /**
+   * Forwards a report's records to its listener, or stops the stream if the report wasn't
+   * requested.
+   */
   async read(
     stream: Stream,
     reportId: Uint,
@@ -149,12 +151,11 @@ export class Reports {
     try {
       for (;;) {
         for (const event of events) {
-          // `cursor.record` returns false unless the level has progressed.
           if (event.type === 'record' && cursor.record(event.record)) {
             this.#open.get(reportId)?.options.onRecord(event.record);
           }
         }
-        // No timeout here: the other side may need any time to process the message.
+        // No timeout, because processing the message can take arbitrarily long.
         const chunk = await stream.read(Infinity);
         if (chunk === undefined) break;
         events = reader.push(chunk);

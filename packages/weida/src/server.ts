@@ -14,16 +14,17 @@ import { onAbort } from './waiting.js';
 
 /**
  * Starts a server at one or more addresses. Register its paths right away, before the next `await`.
- * @throws {@link WeidaError} `invalid-argument` or `unavailable` for an address; `RangeError` for
- *   an invalid limit
+ *
+ * @throws {@link WeidaError} `invalid-argument` or `unavailable` if an address can't be used
+ * @throws RangeError if a limit is invalid
  */
 export async function serve(
   addresses: string | readonly string[],
   options: ServeOptions = {},
 ): Promise<Server> {
-  // Offer the strongest ordering that we can. A connection uses the weaker of the two offers, so
-  // the client's offer decides. `detect` counts missed messages. `reassemble` also restores their
-  // order, so it would wait for the messages that `coalesce` drops.
+  // A connection uses the weaker of the two offers, so offer the strongest ordering and let the
+  // client decide. With `coalesce` that's `detect`, as `reassemble` would wait for dropped
+  // messages.
   const settings = resolveSettings(options, {
     offered: toGuarantees(options, options.coalesce ? 'detect' : 'reassemble'),
   });
@@ -57,8 +58,8 @@ export async function serve(
 }
 
 /**
- * The listening side. Each path does one thing: it replies, pulls, publishes or is a queue.
- * Registering a path twice throws `invalid-argument`.
+ * A weida server. Each path serves one pattern: reply, pull, publish or queue. Registering a path
+ * twice throws `invalid-argument`.
  */
 export class Server implements AsyncDisposable {
   /** @internal For the broker. */
@@ -74,8 +75,8 @@ export class Server implements AsyncDisposable {
   }
 
   /**
-   * The addresses for clients, in the order given to `serve`. One for `weida://` has the
-   * fingerprint of the server, and the port that the system chose for port 0.
+   * The addresses to give to clients, in the order passed to `serve`. A `weida://` address includes
+   * the server's fingerprint and actual port.
    */
   get addresses(): readonly string[] {
     return this.#listeners.map(({ address }) => address);
@@ -116,16 +117,14 @@ export class Server implements AsyncDisposable {
     return inbox;
   }
 
-  /** Creates the publisher of a path. */
+  /** Registers a publisher at a path. */
   publisher(path: string): Publisher {
     return new Publisher(this.endpoints, path);
   }
 
   /**
-   * Refuses new clients and requests, waits for the transfers in flight, and closes. Resolves to
-   * false if it had to abort a transfer.
-   *
-   * @param timeoutMs maximum wait. Default: 30,000
+   * Refuses new clients and requests, waits up to `timeoutMs` (30 seconds if omitted) for transfers
+   * in flight, and closes. Resolves to false if a transfer had to be aborted.
    */
   async drain(timeoutMs: number = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     checkDuration('timeoutMs', timeoutMs, 0);

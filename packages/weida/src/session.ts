@@ -1,7 +1,9 @@
-// Each stream starts with a frame. HELLO starts the connection, and both sides then agree on limits
-// and guarantees. DATA is a message. SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client
-// wants, and how many. CURSOR is a report: a series of records that say which "levels" a message
-// has reached at its receiver, such as accepted or processed.
+// Each stream starts with one frame:
+//
+// - HELLO opens the connection and negotiates limits and guarantees.
+// - DATA carries a message.
+// - SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client wants, and how many.
+// - CURSOR carries a progress report.
 import { after, systemTimers } from '@aepkit/utils';
 import {
   type Agreed,
@@ -40,10 +42,7 @@ import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Semaphore } from './waiting.js';
 
-/**
- * A message waits at most this long for missing earlier ones, in milliseconds. The limit is needed
- * because a dropped publication never arrives.
- */
+/** How long a message waits for its predecessors, which never arrive if they were dropped. */
 const REORDER_WAIT_MS = 1000;
 
 /** An incoming message whose header was read. Its payload follows on the stream. */
@@ -55,7 +54,6 @@ export interface Transfer {
   readonly missed?: number;
 }
 
-/** Events of a {@link Session}. */
 export interface SessionHandler {
   onTransfer(transfer: Transfer): void;
   onSubscription?(session: Session, frame: SubscriptionFrame | CreditFrame): void;
@@ -72,7 +70,7 @@ interface Head {
   readonly events: readonly FrameEvent[];
 }
 
-/** The protocol on one connection (link). Client and server use the same class. */
+/** Speaks the protocol over one link, for clients and servers alike. */
 export class Session {
   readonly link: Link;
   readonly reports: Reports = new Reports(this);
@@ -124,10 +122,7 @@ export class Session {
     return (this.agreed?.guarantees.ordering ?? ORDERING.none) !== ORDERING.none;
   }
 
-  /**
-   * Encodes the header of a one-way transfer that starts now, with the next number if that was
-   * negotiated.
-   */
+  /** Encodes a one-way header, consuming the next sequence number if ordering was negotiated. */
   encodeNumbered(header: DataFrame): Uint8Array {
     if (!this.isNumbered) return encodeHead(header, this.agreed);
     return this.#counter.use(sequenceScope(header), (sequence) =>
@@ -135,10 +130,7 @@ export class Session {
     );
   }
 
-  /**
-   * Sends a frame without payload. Resolves when the other side has closed the stream, so it has
-   * read the frame.
-   */
+  /** Sends a header-only frame, and resolves once the peer has received it. */
   async send(frame: SubscriptionFrame | CreditFrame): Promise<void> {
     const head = encodeHead(frame, this.agreed);
     const stream = await this.link.open();
@@ -162,7 +154,7 @@ export class Session {
       if (await stream.hasResponse()) await this.readReply(stream);
       else if (stream.failure !== undefined) throw toError(stream.failure);
     } finally {
-      // This drops a reply that nobody will read. It does nothing if the stream has closed.
+      // Discard any unread reply. This is a no-op on a closed stream.
       stream.cancel();
     }
   }
@@ -187,10 +179,7 @@ export class Session {
     return error;
   }
 
-  /**
-   * Reports an error that no call can throw. Skips the error that ended the link, because all its
-   * streams fail with that.
-   */
+  /** Reports a background error, except the one that ended the link, which every stream repeats. */
   warn(error: WeidaError): void {
     if (error !== this.link.endReason) this.link.settings.options.onError?.(error);
   }
@@ -207,15 +196,14 @@ export class Session {
       }
       if (frame.kind === 'HELLO') this.#negotiate(frame);
       else if (frame.kind === 'CURSOR') await this.reports.read(stream, frame.reportId, head);
-      // The reader allows ERROR only in a reply. This comparison only narrows the type.
+      // Only narrows the type: the reader rejects ERROR outside a reply.
       else if (frame.kind !== 'ERROR') this.#handleSubscription(frame);
       stream.stop();
       stream.endWriting();
     } catch (cause) {
       const error = this.handleReadError(cause);
       stream.abort(error);
-      // No warning if the sender has canceled its stream, which is allowed. None for a failed HELLO
-      // either: it ends the link, and that end is reported.
+      // Senders are free to cancel, and a failed HELLO is reported when it ends the link.
       if (error.code !== 'canceled' && stream.role !== 'control') this.warn(error);
     }
   }
@@ -225,10 +213,7 @@ export class Session {
     this.#handler.onSubscription?.(this, frame);
   }
 
-  /**
-   * Reads a header. All but HELLO wait until that has arrived (weida §2.2), and while
-   * `maxHeaderStreams` other headers are being read.
-   */
+  /** Reads a header once HELLO has arrived (weida §2.2) and a `maxHeaderStreams` slot is free. */
   async #readHeadWhenAllowed(stream: Stream): Promise<Head> {
     if (this.agreed === undefined) {
       if (await this.#carriesHello(stream)) return this.#readHello(stream);
@@ -245,7 +230,7 @@ export class Session {
     }
   }
 
-  /** A local transport has a `control` stream for HELLO. Over QUIC, the second byte tells. */
+  /** Local transports send HELLO on the `control` stream. Over QUIC, peek at the frame kind. */
   async #carriesHello(stream: Stream): Promise<boolean> {
     if (stream.role !== 'uni') return stream.role === 'control';
     let start: Uint8Array = new Uint8Array();
@@ -258,7 +243,7 @@ export class Session {
     return start[1] === FRAME_KINDS.indexOf('HELLO');
   }
 
-  /** Only one stream can pass the limit for headers in this way. */
+  /** HELLO bypasses `maxHeaderStreams`, so allow only one. */
   #readHello(stream: Stream): Promise<Head> {
     if (this.#hasHello) throw secondHello();
     this.#hasHello = true;
@@ -358,15 +343,14 @@ export function respond(
   frame?: DataFrame | ErrorFrame,
   stopCode?: number,
 ): void {
-  // A one-way stream of QUIC cannot carry a frame back, so a stop takes the place of an ERROR.
+  // A one-way QUIC stream can't carry a response, so send a stop instead of an ERROR.
   if (stream.role === 'uni') {
     stream.stop(stopCode ?? (frame?.kind === 'ERROR' ? APPLICATION_CODE.rejected : undefined));
     stream.endWriting();
     return;
   }
   stream.stop(stopCode);
-  // `async` turns an error of the encoder into a rejection. The frame can be too large for the
-  // other side.
+  // `async` turns encoding errors into rejections, as the frame may exceed the peer's limit.
   const write = async (reply: Frame): Promise<void> =>
     stream.write([encodeHead(reply, session.agreed)], 'fin');
   if (frame === undefined) stream.endWriting();

@@ -10,13 +10,12 @@ import { onAbort } from './waiting.js';
 /** The messages of a subscription. It resubscribes after each reconnect. */
 export interface Subscription<M = Message> extends Messages<M> {
   /**
-   * Resolves when the server has read the filters for the first time. Publications from then on are
-   * sent to this subscriber.
+   * Resolves once the server has first received the filters, so that later publications reach this
+   * subscriber.
    */
   readonly ready: Promise<void>;
 }
 
-/** Options of {@link Subscriber}. */
 export interface SubscriberOptions<M> {
   readonly path: string;
   readonly filters: readonly string[];
@@ -28,8 +27,8 @@ export interface SubscriberOptions<M> {
 }
 
 /**
- * A subscription with a connection of its own. So a slow one delays no other, and closing it needs
- * no UNSUBSCRIBE.
+ * Each subscription has its own connection, so a slow one doesn't delay the others, and closing it
+ * needs no UNSUBSCRIBE.
  */
 export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
   readonly #subscribed = Promise.withResolvers<undefined>();
@@ -62,7 +61,7 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
     while (this.dialer.shouldRetry(error)) {
       error = await this.#runConnection(options).catch(toWeidaError);
     }
-    // This does nothing if `ready` has resolved before.
+    // A no-op if `ready` has already resolved.
     this.#subscribed.reject(error);
     this.end(this.dialer.isClosed ? undefined : error);
   }

@@ -2,7 +2,7 @@ import { after, systemTimers } from '@aepkit/utils';
 
 import { WeidaError } from './errors.js';
 
-/** Limits parallel work. Waiting callers continue in order of arrival. */
+/** A counting semaphore that serves waiters in FIFO order. */
 export class Semaphore {
   readonly #waiting = new Set<() => void>();
   #free: number;
@@ -16,7 +16,7 @@ export class Semaphore {
   }
 
   /**
-   * Takes a slot and then calls back, immediately if one is free. Returns a function that stops the
+   * Calls back with a slot held, synchronously if one is free. Returns a function that cancels the
    * wait.
    */
   acquire(callback: () => void): () => void {
@@ -25,7 +25,7 @@ export class Semaphore {
     return () => this.#waiting.delete(callback);
   }
 
-  /** Resolves when it has taken a slot. Rejects if the call is canceled before. */
+  /** Resolves with a slot held, or rejects if the call is canceled first. */
   wait(cancellation?: Cancellation): Promise<void> {
     return new Promise((resolve, reject) => {
       const stopWaiting = this.acquire(resolve);
@@ -36,7 +36,6 @@ export class Semaphore {
     });
   }
 
-  /** Takes a slot if one is free. Returns whether it did. */
   tryAcquire(): boolean {
     if (!this.isFree) return false;
     this.#free--;
@@ -54,9 +53,9 @@ export class Semaphore {
   }
 }
 
-/** Lets callers wait until some state is reached. */
+/** A condition variable. */
 export class Condition {
-  /** One function for each waiting caller. It returns whether the caller still waits. */
+  /** One check per waiter, which returns whether to keep waiting. */
   #checks: (() => boolean)[] = [];
 
   /** Call this after the state has changed. */
@@ -65,8 +64,7 @@ export class Condition {
   }
 
   /**
-   * Resolves to true when the test passes, or to false after the time. The test runs now and at
-   * each `notify`. Default: no time limit.
+   * Resolves to true once `test` passes, or to false on timeout. It's rechecked on each `notify`.
    */
   until(test: () => boolean, timeoutMs?: number): Promise<boolean> {
     if (test() || timeoutMs === 0) return Promise.resolve(test());
@@ -87,8 +85,8 @@ export class Condition {
 }
 
 /**
- * Cancels a call that waits in several steps, one after the other. Unlike an `AbortSignal`, it has
- * one listener and costs almost nothing.
+ * A cheap alternative to `AbortSignal` for a call with sequential steps, which needs only one
+ * listener at a time.
  */
 export class Cancellation {
   #error: WeidaError | undefined;
@@ -99,10 +97,7 @@ export class Cancellation {
     this.#listener?.(this.#error);
   }
 
-  /**
-   * Sets the listener of the current step, in place of that of the previous step. If the call is
-   * already canceled, the listener runs immediately.
-   */
+  /** Replaces the previous step's listener. It runs immediately if the call is already canceled. */
   onCancel(listener: (error: WeidaError) => void): void {
     this.#listener = listener;
     if (this.#error !== undefined) listener(this.#error);

@@ -1,8 +1,6 @@
-// A producer sends a message to a queue, and the queue delivers it to one consumer that has
-// "credit", which means that it has asked for more. The consumer answers with a report of the
-// "levels" that the message reaches. When that report ends, the message is "settled": the queue
-// removes it if it has reached the level Processed, and otherwise delivers it again. A producer can
-// ask the queue for such a report too.
+// A queue delivers each message to one consumer that has credit. The consumer responds with a
+// progress report, and the message is settled when that report ends: it's removed if it reached the
+// Processed level, and redelivered otherwise. Producers can request a report from the queue, too.
 import { after, backgroundTimers, checkInteger, checkLimit, MAX_TIMER_MS } from '@aepkit/utils';
 import {
   APPLICATION_LEVEL_FLOOR,
@@ -24,38 +22,45 @@ import { respond, type Transfer } from '../session.js';
 
 const DEFAULT_REDELIVERY_DELAY_MS = 1000;
 
-/** Options of a queue. */
 export interface QueueOptions {
   /**
-   * Maximum size in bytes: payloads, topics, content types and 1024 bytes per message. Default: 8
-   * MiB.
+   * Maximum size in bytes: payloads, topics, content types and 1024 bytes per message.
+   *
+   * @defaultValue 8 MiB
    */
   readonly queueBytes?: number | undefined;
   /**
-   * Delay before a released or abandoned message is redelivered, in milliseconds. Default: 1000.
+   * Delay before a released or abandoned message is redelivered, in milliseconds.
+   *
+   * @defaultValue 1000
    */
   readonly redeliveryDelayMs?: number | undefined;
-  /** Maximum number of deliveries, after which a message moves to `deadLetters`. Default: none. */
+  /**
+   * Maximum number of deliveries before a message moves to `deadLetters`.
+   *
+   * @defaultValue unlimited
+   */
   readonly maxAttempts?: number | undefined;
   /**
-   * Path of another queue of this broker, which takes the messages that have reached `maxAttempts`.
-   * They count against our `queueBytes` until they are processed there.
+   * Path of another queue on this broker for messages that reach `maxAttempts`. They keep counting
+   * against this queue's `queueBytes` until they're processed there.
    */
   readonly deadLetters?: string | undefined;
 }
 
 /**
- * Queues in the memory of a server. They keep every accepted message until it is processed or the
- * server closes.
+ * In-memory queues on a server. An accepted message is kept until it's processed or the server
+ * closes.
  */
 export class Broker {
   readonly #queues: ReadonlyMap<string, Queue>;
 
   /**
-   * Creates a queue at each path. If it throws, it has created none.
+   * Creates a queue at each path, or none if it throws.
    *
-   * @throws {@link WeidaError} `invalid-argument` for more than 64 queues, a path in use or
-   *   invalid `deadLetters`; `RangeError` for an invalid number
+   * @throws {@link WeidaError} `invalid-argument` if there are more than 64 queues, a path is in
+   * use or `deadLetters` is invalid
+   * @throws RangeError if a numeric option is invalid
    */
   constructor({ endpoints }: Server, queues: Readonly<Record<string, QueueOptions>>) {
     const { maxQueues } = DEFAULT_BROKER_LIMITS;
@@ -82,42 +87,40 @@ export class Broker {
   }
 }
 
-/** The state of a queue. */
 export interface QueueStats {
   /** Messages waiting for a consumer, or for `redeliveryDelayMs` to pass. */
   readonly waiting: number;
   /** Messages delivered to a consumer but not yet settled. */
   readonly unsettled: number;
-  /** Used part of `queueBytes`. */
+  /** How much of `queueBytes` is in use. */
   readonly bytes: number;
 }
 
 /** A message in a queue. */
 interface Entry {
-  /** Its part of `budget`. */
+  /** The amount charged to `budget`. */
   readonly bytes: number;
-  /** Belongs to the queue that has accepted it, so a move to another queue needs no space. */
+  /**
+   * The budget of the queue that first accepted the message, so dead-lettering never runs out of
+   * space.
+   */
   readonly budget: ByteBudget;
   readonly header: DataFrame;
   readonly body: Uint8Array;
   /** The levels to request from a consumer. */
   readonly levels: readonly Uint[];
-  /** Reports to the producer, if it has asked. */
+  /** Set if the producer requested a report. */
   readonly reporter: Reporter | undefined;
   attempts: number;
 }
 
-/**
- * Maximum number of a producer's levels that we request from a consumer. A report has at most 16,
- * and Processed is one of them.
- */
+/** A report has at most 16 levels, and we need one of them for Processed. */
 const MAX_RELAYED_LEVELS = 15;
 
 const NO_SPACE = 'the queue has no space for this message. Try later, or raise queueBytes';
 
 /**
- * A queue in memory. It gives each message to one consumer, and keeps it until that consumer
- * reports Processed (weida §6.6).
+ * Delivers each message to one consumer, and keeps it until it's reported Processed (weida §6.6).
  */
 class Queue implements Endpoint {
   readonly pattern = 'queue';
@@ -130,7 +133,7 @@ class Queue implements Endpoint {
   readonly #maxAttempts: number;
   readonly #findDeadLetters: () => Queue | undefined;
   readonly #waiting = new Set<Entry>();
-  /** Cancels the timer of each message that waits for its redelivery. */
+  /** One timer cancellation per pending redelivery. */
   readonly #delayed = new Set<() => void>();
   #unsettled = 0;
   #nextConsumer = 0;
@@ -184,8 +187,8 @@ class Queue implements Endpoint {
     const { topic, contentType, report } = transfer.header;
     const reporter =
       report !== undefined && transfer.session.reports.canSend ? new Reporter(transfer) : undefined;
-    // A consumer's claim to have stored a message says nothing about this queue, so pass on only
-    // the levels that applications define.
+    // Only relay application-defined levels: a consumer's claim to have stored a message says
+    // nothing about this queue.
     const levels = reporter === undefined ? [] : (report ?? []);
     const relayed = levels.filter((level) => level >= APPLICATION_LEVEL_FLOOR);
     const entry: Entry = {
@@ -205,12 +208,12 @@ class Queue implements Endpoint {
     // Accepted means that the whole message is in the queue, so it must not be sent earlier.
     respond(transfer, { kind: 'DATA', achieved: LEVEL.accepted });
     reporter?.record({ level: LEVEL.accepted, offset: body.length });
-    // If the producer wants no level that a consumer reports, its report is complete.
+    // The report is complete unless the producer also wants levels from the consumer.
     if (report?.some((level) => level >= LEVEL.processed) === false) void reporter?.end();
     this.#enqueue(entry);
   }
 
-  /** Returns the payload in memory of its own, so that it keeps no larger buffer alive. */
+  /** Returns a copy of the payload, so that it doesn't retain a larger buffer. */
   async #read(upload: Message): Promise<Uint8Array> {
     let counted = 0;
     const count = (length: number): void => {
@@ -221,7 +224,7 @@ class Queue implements Endpoint {
     return new Uint8Array(body);
   }
 
-  /** Adds a message to the waiting ones, and offers it to the consumers in turn. */
+  /** Queues a message and offers it to the consumers round-robin. */
   #enqueue(entry: Entry): void {
     this.#waiting.add(entry);
     const clients = [...this.#endpoints.subscribersOf(this.#path)];
@@ -264,12 +267,11 @@ class Queue implements Endpoint {
       },
     });
 
-    // A consumer reads a large message only after it has processed the earlier ones, which can take
-    // any time.
+    // A consumer may take arbitrarily long with earlier messages before it reads a large one.
     stream.idleTimeoutMs = Infinity;
     const header = { ...entry.header, ...reportFields, deliveryAttempt: entry.attempts };
-    // `async` turns an error of the encoder into a rejection. The header was valid when the queue
-    // accepted it, so `invalid-argument` means too large for this consumer.
+    // `async` turns encoding errors into rejections. The header was valid when the queue accepted
+    // it, so `invalid-argument` means that it's too large for this consumer.
     const send = async (): Promise<void> =>
       writeTransfer(stream, session.encodeNumbered(header), entry.body);
     send().catch((cause: unknown) => {
@@ -288,7 +290,7 @@ class Queue implements Endpoint {
     });
   }
 
-  /** Removes a message that a consumer has processed, and otherwise delivers it again. */
+  /** Removes, dead-letters or requeues a delivered message. */
   #settle(entry: Entry, client: Client, isProcessed: boolean): void {
     const deadLetters = entry.attempts >= this.#maxAttempts ? this.#findDeadLetters() : undefined;
     if (isProcessed) {
@@ -301,8 +303,7 @@ class Queue implements Endpoint {
     } else if (this.#redeliveryDelayMs > 0) {
       this.#delay(entry);
     } else {
-      // The message is now the last in `#waiting`, so one that always fails does not block the
-      // queue.
+      // Requeue at the back, so that a poison message doesn't block the queue.
       this.#waiting.add(entry);
     }
     this.onChange(client);
@@ -320,7 +321,7 @@ class Queue implements Endpoint {
 }
 
 /**
- * A queue never discards a message that it has confirmed (weida §10), so a limit needs a target.
+ * A queue never discards a confirmed message (weida §10), so `maxAttempts` needs a target queue.
  */
 function checkDeadLetters(
   { maxAttempts, deadLetters }: QueueOptions,

@@ -9,13 +9,17 @@ import type { Subscription } from '../subscription.js';
 
 const DEFAULT_CREDIT = 32;
 
-/** Options of {@link consume}. */
 export interface ConsumeOptions {
-  /** Topic filter. Default: all messages. */
+  /**
+   * Topic filter.
+   *
+   * @defaultValue all messages
+   */
   readonly filter?: string | undefined;
   /**
-   * Maximum number of messages that this consumer has received but not yet processed or released,
-   * up to 256. Default: 32.
+   * Maximum number of unsettled deliveries, up to 256.
+   *
+   * @defaultValue 32
    */
   readonly credit?: number | undefined;
   /** Ends the loop. */
@@ -56,10 +60,7 @@ export class Delivery extends Message {
     await this.endReport();
   }
 
-  /**
-   * Ends our report to the queue. The queue removes the message only if that report has the level
-   * Processed.
-   */
+  /** Settles the delivery. The queue removes the message only if Processed was reported. */
   override endReport(): Promise<boolean> {
     this.#settling ??= this.#settle();
     return this.#settling;
@@ -71,8 +72,8 @@ export class Delivery extends Message {
     if (isTaken) {
       this.#onSettled();
     } else if (this.header.reportId !== undefined) {
-      // The queue would wait for the failed report for ever. Closing the connection returns the
-      // message to the queue.
+      // The queue would wait forever for the failed report. Closing the connection requeues the
+      // message.
       this.transfer.session.link.close(new WeidaError('connection-lost'));
     }
     return isTaken;
@@ -80,8 +81,11 @@ export class Delivery extends Message {
 }
 
 /**
- * Returns the messages of a queue. The queue only sends as many as we grant it ("credit", weida
- * §6.6). Each message that you process or release grants another one.
+ * Consumes messages from a queue. At most `credit` are in flight, and each one that you process or
+ * release makes room for another (weida §6.6).
+ *
+ * @throws {@link WeidaError} if the path or filter is invalid, or the peer is closed
+ * @throws RangeError if `credit` is out of range
  */
 export function consume(
   peer: Peer,
@@ -95,14 +99,12 @@ export function consume(
     1,
     DEFAULT_BROKER_LIMITS.maxUnsettled,
   );
-  // Credit starts again with each connection, so each session has its own `limit`, and its own
-  // function to raise it.
+  // Credit resets on reconnect, so each session tracks its own limit.
   const grantAnother = new WeakMap<Session, () => void>();
 
   function onSubscribed(session: Session): Promise<void> {
     let limit = credit;
-    // A CREDIT frame states the total so far. So we send one frame at a time, and the next one
-    // includes all grants made meanwhile.
+    // CREDIT is cumulative, so grants made while a frame is in flight can share the next one.
     const sendCredit = coalesced(() =>
       session.send({ kind: 'CREDIT', endpoint: path, filter, limit }),
     );

@@ -22,16 +22,16 @@ export function unixAddress(path: string): string {
 
 /**
  * Validates an address without opening anything.
- * @throws {@link WeidaError} `invalid-argument`, or `unavailable` if its transport is missing here
+ *
+ * @throws {@link WeidaError} `invalid-argument` if it's malformed, or `unavailable` if its
+ * transport isn't supported here
  */
 export function checkAddress(address: string): void {
   if (address.startsWith('weida://')) parseQuicAddress(address);
   else parseLocalAddress(address);
 }
 
-/**
- * Returns the way to connect to an address. It never falls back to another transport (weida §2.1).
- */
+/** The address alone selects the transport, with no fallback (weida §2.1). */
 export function createConnector(address: string, settings: Settings): Connector {
   if (address.startsWith('weida://')) return quicConnector(address, settings);
   const { scheme, name } = parseLocalAddress(address);
@@ -39,7 +39,6 @@ export function createConnector(address: string, settings: Settings): Connector 
   return { settings, connect: () => connect(name, settings) };
 }
 
-/** Listens at an address, and calls back with the link of each client. */
 export async function listenAt(
   address: string,
   settings: Settings,

@@ -4,7 +4,6 @@ import type { Cancellation } from '../waiting.js';
 import { Link, type LinkHandler, type StopListening } from './link.js';
 import { type Next, Stream } from './stream.js';
 
-/** A server in this thread. */
 interface MemoryServer {
   readonly name: string;
   readonly settings: Settings;
@@ -13,12 +12,11 @@ interface MemoryServer {
   links: number;
 }
 
-/** The servers of this thread by name. */
+/** This thread's servers, by name. */
 const servers = new Map<string, MemoryServer>();
 
 /**
- * Listens at `weida+inproc://name`. This transport carries the same bytes as a socket, and also the
- * reason for each abort.
+ * Listens at `weida+inproc://name`. Unlike a socket, this transport conveys every abort's reason.
  */
 export function listenInProcess(
   name: string,
@@ -39,8 +37,7 @@ export function listenInProcess(
 export function connectInProcess(name: string, settings: Settings): Promise<Link> {
   const server = servers.get(name);
   if (server === undefined) return Promise.reject(new WeidaError('unreachable'));
-  // `dialer.ts` tries again after `unreachable`, so the client waits for a free place, unless
-  // `reconnect` is off.
+  // The dialer retries on `unreachable`, so the client waits for a slot unless `reconnect` is off.
   if (server.links >= server.settings.maxConnections) {
     return Promise.reject(
       new WeidaError('unreachable', 'the server is full. Raise its maxConnections'),
@@ -53,12 +50,12 @@ export function connectInProcess(name: string, settings: Settings): Promise<Link
   return Promise.resolve(link);
 }
 
-/** One end of a connection. The end of the client creates the `other` one for the server. */
+/** One end of a connection. The client's end creates the server's. */
 class MemoryLink extends Link {
   readonly wrapsReports = false;
   readonly other: MemoryLink;
   readonly #server: MemoryServer;
-  /** Receives the HELLO of the other side. */
+  /** Receives the peer's HELLO. */
   readonly #control = new MemoryStream('control', Infinity);
 
   constructor(settings: Settings, server: MemoryServer, other?: MemoryLink) {
@@ -73,8 +70,7 @@ class MemoryLink extends Link {
 
   start(handler: LinkHandler, hello: Uint8Array): void {
     this.handler = handler;
-    // Each side only reads its own `#control`. So we write our HELLO into the opposite end of the
-    // other side's `#control`.
+    // Each side reads its own `#control`, so write our HELLO into the peer's.
     this.other.#control.createOpposite(Infinity).write([hello], 'fin').catch(ignoreError);
     if (this.endReason === undefined) handler.onStream(this.#control);
     else handler.onEnd(this.endReason);
@@ -87,8 +83,7 @@ class MemoryLink extends Link {
 
   open(cancellation?: Cancellation): Promise<Stream> {
     return this.openInSlot(() => {
-      // A server that has stopped listening rejects new streams, as with a socket whose file is
-      // gone.
+      // Like a socket whose file was removed, a server that stopped listening refuses new streams.
       if (servers.get(this.#server.name) !== this.#server) throw new WeidaError('unreachable');
       return this.#createPair();
     }, cancellation);
@@ -101,7 +96,7 @@ class MemoryLink extends Link {
     }
   }
 
-  /** Creates a stream. Passes one end to the other side, and returns ours. */
+  /** Creates a stream, hands one end to the peer and returns the other. */
   #createPair(): Stream {
     const theirs = new MemoryStream('transfer', this.other.settings.idleTimeoutMs);
     const ours = theirs.createOpposite(this.settings.idleTimeoutMs);
@@ -122,12 +117,9 @@ class MemoryStream extends Stream {
     return this.#other;
   }
 
-  /**
-   * `fin` marks the last write. If this returns false, the writer waits until `resume` of the other
-   * end calls `flushed`.
-   */
+  /** If this returns false, the writer waits until the reader's `resume` calls `flushed`. */
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
-    // A copy, because the sender may reuse its memory.
+    // Copy, because the sender may reuse its buffers.
     const bytes = Buffer.concat(parts);
     const hasSpace = this.#other.receive(bytes, bytes.length);
     if (next === 'fin') this.#other.receiveEnd('fin');
@@ -149,7 +141,7 @@ class MemoryStream extends Stream {
 
   protected release(): void {
     if (this.failure !== undefined) this.#other.fail(this.failure);
-    // Only the first end counts, so this does nothing after a regular one.
+    // A no-op if the stream already ended cleanly.
     this.#other.receiveEnd(this.failure ?? 'connection-lost');
   }
 }

@@ -3,7 +3,7 @@ import type { Settings } from '../options.js';
 import { type Cancellation, Condition, Semaphore } from '../waiting.js';
 import type { Stream } from './stream.js';
 
-/** weida §2.1 sets this for local transports. */
+/** Prescribed for local transports (weida §2.1). */
 const LOCAL_GRACE_MS = 10_000;
 
 /** The process at the other end of a Unix socket, as the kernel reports it. */
@@ -27,10 +27,10 @@ export interface QuicPeer {
 /** Who is at the other end of a link. An in-process link has no identity. */
 export type PeerIdentity = UnixPeer | QuicPeer;
 
-/** A way to connect to one address. */
+/** Opens links to one address. */
 export interface Connector {
   readonly settings: Settings;
-  /** Makes one attempt. The signal ends an attempt that takes time. */
+  /** Makes a single attempt, which the signal can abort. */
   connect(signal: AbortSignal): Promise<Link>;
 }
 
@@ -40,7 +40,6 @@ export interface Connector {
  */
 export type StopListening = () => Promise<void> | undefined;
 
-/** A server at one address. */
 export interface Listener {
   /** The address for clients. */
   readonly address: string;
@@ -50,7 +49,6 @@ export interface Listener {
 /** A request needs a `bidi` stream, and everything else a `uni` one. Only QUIC tells them apart. */
 export type StreamKind = 'uni' | 'bidi';
 
-/** The purpose of a new stream. */
 export interface StreamUse {
   readonly kind: StreamKind;
   /** `Infinity` for a streamed payload. */
@@ -60,7 +58,6 @@ export interface StreamUse {
 /** A stream for a frame without payload, such as SUBSCRIBE or CURSOR. */
 export const CONTROL_FRAME: StreamUse = { kind: 'uni', payloadBytes: 0 };
 
-/** Events of a {@link Link}. */
 export interface LinkHandler {
   onStream(stream: Stream): void;
   /** `canOpen` may have become true. */
@@ -74,7 +71,9 @@ export interface LinkHandler {
  */
 export abstract class Link {
   readonly identity: PeerIdentity | undefined;
-  /** Whether this side can open a stream only for a message. reports.ts explains what follows. */
+  /**
+   * Whether this side can only open DATA streams, and so must wrap its reports (see reports.ts).
+   */
   abstract readonly wrapsReports: boolean;
   /** Why the link has ended. Its last streams may still be open. */
   endReason: WeidaError | undefined;
@@ -96,23 +95,20 @@ export abstract class Link {
   /** Whether `tryOpen` would succeed. `open` may succeed even if this is false. */
   abstract readonly canOpen: boolean;
 
-  /**
-   * Sends our HELLO, the frame that starts a connection. The HELLO of the other side arrives as a
-   * stream.
-   */
+  /** Sends our HELLO. The peer's arrives through `onStream`. */
   abstract start(handler: LinkHandler, hello: Uint8Array): void;
 
-  /** On a server: opens a stream to the client, if that needs no wait. */
+  /** Server only: opens a stream to the client if one is available immediately. */
   tryOpen?(payloadBytes: number): Stream | undefined;
 
-  /** On a client of a Unix socket: prepares for streams that the server opens. */
+  /** Unix socket clients only: prepares for server-initiated streams. */
   expectStreams?(): Promise<void>;
 
   /** Opens a stream, and waits while too many are open. If it throws, nothing was sent. */
   abstract open(cancellation?: Cancellation, use?: StreamUse): Promise<Stream>;
 
   /**
-   * Closes when no stream is open or the time has passed. Resolves to false if it aborted a stream.
+   * Closes once all streams finish or the timeout expires. Resolves to false if one was aborted.
    */
   async drain(timeoutMs: number): Promise<boolean> {
     const isDone = await this.untilIdle(timeoutMs);
@@ -131,10 +127,10 @@ export abstract class Link {
     for (const stream of this.#streams) stream.abort(reason);
   }
 
-  /** Frees the resources of the link, except its streams. */
+  /** Releases everything but the link's streams. */
   protected abstract disconnect(reason: WeidaError): void;
 
-  /** Resolves to true when no stream is open, or to false after the time. */
+  /** Resolves to true once no stream is open, or to false on timeout. */
   protected untilIdle(timeoutMs: number): Promise<boolean> {
     return this.#changed.until(() => this.#streams.size === 0, timeoutMs);
   }
@@ -155,7 +151,7 @@ export abstract class Link {
     }
   }
 
-  /** Ends the link. Open streams get some time to finish. */
+  /** Ends the link, giving open streams `graceMs` to finish. */
   protected end(reason: WeidaError): void {
     if (this.endReason !== undefined) return;
     this.endReason = reason;

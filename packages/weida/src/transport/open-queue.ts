@@ -2,7 +2,7 @@ import { WeidaError } from '../errors.js';
 import type { Cancellation } from '../waiting.js';
 import type { Stream } from './stream.js';
 
-/** A peer that asks for reports and allows no stream for them must not fill the memory. */
+/** Bounds memory if a peer requests reports but never allows streams for them. */
 const MAX_WAITING = 16_384;
 
 interface Waiter {
@@ -11,7 +11,7 @@ interface Waiter {
   readonly tryOpen: () => Stream | undefined;
 }
 
-/** Callers that wait until the other side allows another stream. They continue in order. */
+/** A FIFO queue of callers waiting for the peer to allow another stream. */
 export class OpenQueue {
   readonly #waiting = new Set<Waiter>();
   #error: WeidaError | undefined;

@@ -1,18 +1,11 @@
-// Closing and opening sockets takes much longer than delivering a message. These functions let that
-// work wait for a better moment.
+// Opening and closing sockets costs far more than delivering a message, so these helpers defer it.
 import { after, systemTimers, Wakeup } from '@aepkit/utils';
 
-/** A burst has ended if no message has arrived for this long, in milliseconds. */
+/** A gap this long between messages ends a burst. */
 const PAUSE_MS = 5;
-/**
- * A burst also ends after this time, in milliseconds. Otherwise a series of new peers could keep
- * sockets open for ever.
- */
+/** Without a cap, a steady stream of new peers could keep sockets open forever. */
 const MAX_BURST_MS = 100;
-/**
- * A parked socket carries one stream, and the client then opens a new one. All subscriptions
- * together replace at most this many in one tick.
- */
+/** How many used reverse sockets are replaced per tick, across all subscriptions. */
 const REPLACEMENTS_PER_TICK = 32;
 
 const pause = new Wakeup();
@@ -20,10 +13,7 @@ const replacements: (() => void)[] = [];
 let cancelPause: (() => void) | undefined;
 let cancelLimit: (() => void) | undefined;
 
-/**
- * Call this for each message. Resolves when there was no further call for 5 ms, and after 100 ms at
- * the latest.
- */
+/** Call this for each message. Resolves when the current burst ends. */
 export function endOfBurst(): Promise<void> {
   cancelPause?.();
   cancelPause = after(systemTimers, PAUSE_MS, endBurst);

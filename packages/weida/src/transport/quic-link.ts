@@ -18,7 +18,7 @@ import { QuicLinkStream, type StreamContext } from './quic-stream.js';
 import { SendQueue } from './send-queue.js';
 import type { Stream } from './stream.js';
 
-/** Errors of QUIC that have a code of their own here. All others are `connection-lost`. */
+/** Any other QUIC error becomes `connection-lost`. */
 const CODES: Partial<Record<QuicErrorCode, WeidaErrorCode>> = {
   unavailable: 'unavailable',
   'invalid-identity': 'invalid-argument',
@@ -27,7 +27,6 @@ const CODES: Partial<Record<QuicErrorCode, WeidaErrorCode>> = {
   'wrong-alpn': 'negotiation-failed',
 };
 
-/** Converts an error of QUIC. */
 export function fromQuic(cause: QuicError): WeidaError {
   const { code, applicationCode, message } = cause;
   if (applicationCode === undefined) {
@@ -38,10 +37,10 @@ export function fromQuic(cause: QuicError): WeidaError {
   return fromWire('application', applicationCode);
 }
 
-/** A QUIC connection. Each message has a stream of QUIC, so both sides are alike. */
+/** A link over a QUIC connection. Clients and servers use the same class. */
 export class QuicLink extends Link {
   readonly wrapsReports = false;
-  /** If true, new requests are refused, because the server is draining. */
+  /** Set while the server is draining. */
   isRefusingRequests = false;
   /** Pushes that QUIC has acknowledged wait for their puller, however slow it is. */
   protected override readonly graceMs: number = Infinity;
@@ -54,11 +53,11 @@ export class QuicLink extends Link {
     bidi: this.settings.maxConcurrentBidiStreams,
   };
   /**
-   * Open streams of the other side. QUIC allows it another one as soon as we have read a stream,
-   * which can be long before the application has.
+   * Open incoming streams. QUIC's own limit isn't enough: it frees a slot as soon as we've read a
+   * stream, which can be long before the application has.
    */
   readonly #accepted = { uni: 0, bidi: 0 };
-  /** Our open streams. The other side could allow any number, and acknowledge none. */
+  /** Open outgoing streams, bounded because a peer could allow any number and acknowledge none. */
   readonly #opened = { uni: 0, bidi: 0 };
   #closeError: WeidaError | undefined;
   #isUpdateDue = false;
@@ -96,7 +95,9 @@ export class QuicLink extends Link {
     return this.#tryOpen({ kind: 'uni', payloadBytes });
   }
 
-  /** The close of QUIC acknowledges the last pushes, so they still reach their endpoints. */
+  /**
+   * Closing the connection acknowledges the last pushes, so let them reach their endpoints first.
+   */
   override async drain(timeoutMs: number): Promise<boolean> {
     const isDone = await this.untilIdle(timeoutMs);
     this.#connection.close(APPLICATION_CODE.shutdown);
@@ -110,7 +111,7 @@ export class QuicLink extends Link {
     this.#waiting.bidi.fail(reason);
   }
 
-  /** A failure shows as the end of the link, or as the HELLO timeout of the other side. */
+  /** A failure surfaces as the link ending, or as the peer's HELLO timeout. */
   async #sendHello(hello: Uint8Array): Promise<void> {
     const stream = await this.open();
     await stream.write([hello], 'fin');
@@ -118,7 +119,7 @@ export class QuicLink extends Link {
 
   #toFailure(error: QuicError): WeidaError {
     if (error !== this.#connection.closeReason) return fromQuic(error);
-    // All streams of a closed link fail with one object, so that it is reported only once.
+    // Fail every stream with the same object, so that the error is only reported once.
     this.#closeError ??= this.endReason ?? fromQuic(error);
     return this.#closeError;
   }
@@ -152,7 +153,7 @@ export class QuicLink extends Link {
     this.handler?.onCapacity();
   }
 
-  /** Many streams close in one tick, and their listeners must not run inside each other. */
+  /** Batches updates, which also keeps close listeners from running reentrantly. */
   #updateSoon(): void {
     if (this.#isUpdateDue) return;
     this.#isUpdateDue = true;

@@ -5,7 +5,7 @@ import { type Failure, WeidaError } from '../errors.js';
 import type { Place } from './send-queue.js';
 import { type Next, Stream, WINDOW_BYTES } from './stream.js';
 
-/** The first read from a stream of the other side, in bytes. It has room for most headers. */
+/** Size of the first read from an incoming stream, which is enough for most headers. */
 const FIRST_READ_BYTES = 2048;
 
 const STALLED =
@@ -19,16 +19,16 @@ export interface StreamContext {
 }
 
 /**
- * A stream over QUIC. A one-way stream lacks a direction, which this class fills in. For its
- * sender, the response is the acknowledgement of QUIC, or a stop. For its receiver, ending our
- * direction sends nothing, and only makes room for the next stream.
+ * Adapts a QUIC stream, emulating the missing direction if it's one-way. The sender treats QUIC's
+ * acknowledgement or a stop as the response. For the receiver, `endWriting` sends nothing and just
+ * frees the stream's slot.
  */
 export class QuicLinkStream extends Stream {
   readonly #quic: QuicStream;
   readonly #context: StreamContext;
   readonly #place: Place | undefined;
   readonly #sendsOnly: boolean;
-  /** Reads start small, so that an unread payload stays in QUIC, whose windows limit it. */
+  /** Reads start small, so that an unread payload stays subject to QUIC's flow control. */
   #readBytes: number;
   #isPaused = false;
   #unsent: { bytes: Uint8Array; readonly next: Next } | undefined;
@@ -47,7 +47,7 @@ export class QuicLinkStream extends Stream {
   override endWriting(): void {
     super.endWriting();
     if (this.role !== 'uni' || this.#readBytes === WINDOW_BYTES) return;
-    // The message has got its place at an endpoint, so it may take as much memory as on a socket.
+    // An endpoint has accepted the message, so it may now buffer as much as it would on a socket.
     this.#readBytes = WINDOW_BYTES;
     this.resume();
   }
@@ -57,7 +57,7 @@ export class QuicLinkStream extends Stream {
   }
 
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
-    // A copy, because the sender may reuse its memory while we wait for the window.
+    // Copy, because the sender may reuse its buffers while we wait for the window.
     this.#unsent = { bytes: Buffer.concat(parts), next };
     return this.#writeUnsent();
   }
@@ -109,7 +109,7 @@ export class QuicLinkStream extends Stream {
 
   #read(): void {
     if (this.#sendsOnly) return;
-    // A closed connection has no window any more. Its last bytes complete our messages.
+    // Flow control ends with the connection, so drain whatever has already arrived.
     const isClosed = this.#context.connection.closeReason !== undefined;
     while (isClosed || !this.#isPaused) {
       const bytes = this.#quic.tryRead(this.#readBytes);
@@ -125,7 +125,7 @@ export class QuicLinkStream extends Stream {
     this.receiveEnd(readEnd === 'fin' ? readEnd : this.#context.toFailure(readEnd));
   }
 
-  /** Returns whether the write is done. The last one is done only with its acknowledgement. */
+  /** Returns whether the write is complete. The final one only completes when it's acknowledged. */
   #writeUnsent(): boolean {
     const unsent = this.#unsent;
     if (unsent === undefined) return false;

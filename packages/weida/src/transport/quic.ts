@@ -27,13 +27,15 @@ LOOPBACK.addAddress('::1', 'ipv6');
 
 /** The parts of `weida://pin@host:port`. */
 interface QuicAddress {
-  /** The fingerprint of the server. */
+  /** The server's fingerprint. */
   readonly pin: string | undefined;
   readonly host: string;
   readonly port: number;
 }
 
-/** Throws `invalid-argument`, or `unavailable` without the module for QUIC. */
+/**
+ * Throws `invalid-argument` if the address is malformed, or `unavailable` without the QUIC module.
+ */
 export function parseQuicAddress(address: string): QuicAddress {
   const { pin, ipv6, name, port } = ADDRESS.exec(address)?.groups ?? {};
   const host = ipv6 !== undefined && isIPv6(ipv6) ? ipv6 : name;
@@ -53,7 +55,7 @@ const toQuicLimits = (settings: Settings): Limits => ({
   handshakeTimeoutMs: settings.helloTimeoutMs,
 });
 
-/** Returns the IP addresses of a host, in the order of the resolver. */
+/** Returns a host's IP addresses in resolver order. */
 async function resolveHost(host: string, code: 'unreachable' | 'unavailable'): Promise<string[]> {
   try {
     const found = await dns.promises.lookup(host, { all: true, order: 'verbatim' });
@@ -92,14 +94,14 @@ export function quicConnector(address: string, settings: Settings): Connector {
         errors.push(error);
       }
     }
-    // A server that has answered says more than an address without one.
+    // Prefer the error from a server that responded.
     const error = errors.find(({ code }) => code !== 'unreachable') ?? errors.at(-1);
     throw error === undefined ? new WeidaError('unreachable') : fromQuic(error);
   }
   return { settings, connect };
 }
 
-/** Returns the check for the keys of clients, or `undefined` if they need none. */
+/** Returns the check for client keys, or `undefined` if clients don't need a key. */
 function toTrust(
   clients: Settings['options']['clients'],
   ip: string,
@@ -118,7 +120,7 @@ function toTrust(
   return (fingerprint) => pins.has(fingerprint);
 }
 
-/** Listens at a `weida://` address. A host name stands for its first IP address. */
+/** Listens at a `weida://` address. A host name binds to its first IP address. */
 export async function listenQuic(
   address: string,
   settings: Settings,
@@ -155,7 +157,10 @@ export async function listenQuic(
   };
 }
 
-/** The links of one listener. A link counts as long as its messages wait, even after its close. */
+/**
+ * Enforces a listener's connection limits. A closed link still counts while it has pending
+ * messages.
+ */
 class AcceptedLinks {
   readonly #settings: Settings;
   readonly #onLink: (link: Link) => void;
@@ -186,7 +191,7 @@ class AcceptedLinks {
     for (const link of this.#links) link.isRefusingRequests = true;
   }
 
-  /** Two connections without a key are never one peer (weida §2.5). */
+  /** Anonymous connections never count as the same peer (weida §2.5). */
   #isFull(fingerprint: string | undefined): boolean {
     if (this.#links.size >= this.#settings.maxConnections) return true;
     if (fingerprint === undefined) return false;

@@ -1,35 +1,35 @@
-// All streams of a QUIC connection share one receive window, and a receiver often reads messages in
-// turn. If later messages filled that window, the one that it reads could never end. The receiver
-// cannot prevent this with the default limits of weida §10, so the sender does. Messages that start
-// after an unfinished one may take only half of the window.
+// All streams on a QUIC connection share one receive window, and receivers often read messages one
+// at a time. If later messages filled the window, the one being read would deadlock. With the
+// default limits (weida §10) the receiver can't prevent that, so the sender limits the messages
+// behind an unfinished one to half the window.
 import { after, backgroundTimers } from '@aepkit/utils';
 
 import { MESSAGE_OVERHEAD_BYTES } from '../byte-budget.js';
 import type { Settings } from '../options.js';
 
 /**
- * A message counts as a live stream if QUIC has taken all its writes immediately for this long, in
- * milliseconds. It may never end, so the messages that have passed it stop counting.
+ * A message that hasn't blocked on flow control for this long is treated as a live stream. It may
+ * never end, so the messages that overtook it stop counting.
  */
 const LIVE_AFTER_MS = 1000;
 
-/** A one-way message in the line. Its stream keeps it up to date. */
+/** A one-way message's share of the window, which its stream keeps up to date. */
 export interface Place {
-  /** Records bytes that QUIC has taken, and whether it has left some. */
+  /** Records how many bytes QUIC accepted, and whether the write is now blocked. */
   onWrite(bytes: number, isBlocked: boolean): void;
   /** Records that the message needs no more of the window. */
   onWritten(): void;
 }
 
 interface Entry {
-  /** The most that can be unread at the receiver. */
+  /** An upper bound on the bytes unread at the receiver. */
   bytes: number;
   isWritten: boolean;
-  /** When it last waited for the window, by `performance.now`. `Infinity` while it waits. */
+  /** When it was last blocked, by `performance.now`, or `Infinity` while it's blocked. */
   blockedAt: number;
 }
 
-/** The one-way messages of a connection, from the oldest unfinished one on. */
+/** Tracks a connection's one-way messages, starting at the oldest unfinished one. */
 export class SendQueue {
   readonly #entries = new Set<Entry>();
   readonly #streamWindowBytes: number;
@@ -39,7 +39,8 @@ export class SendQueue {
   #hasTimer = false;
 
   /**
-   * @param settings QUIC does not tell the windows of the other side, so ours stand in for them
+   * @param settings our window sizes, which stand in for the peer's because QUIC doesn't expose
+   * those
    * @param onRoom called when `hasRoom` may return true again
    */
   constructor(settings: Settings, onRoom: () => void) {
@@ -66,7 +67,7 @@ export class SendQueue {
         writtenBytes += taken;
         if (isBlocked) entry.blockedAt = Infinity;
         else if (entry.blockedAt === Infinity) entry.blockedAt = performance.now();
-        // Two windows can leave only if the application of the receiver is reading this message.
+        // Sending two full windows proves that the receiving application is reading this message.
         if (writtenBytes > 2 * this.#streamWindowBytes) this.#discount(entry);
       },
       onWritten: () => {

@@ -6,12 +6,10 @@ import { dirname, join } from 'node:path';
 
 import { WeidaError } from '../errors.js';
 
-/** The kernel cuts off longer paths. */
+/** The kernel truncates longer paths. */
 const MAX_PATH_BYTES = process.platform === 'linux' ? 107 : 103;
-/** Connections that the kernel keeps until we accept them. */
 const BACKLOG = 4096;
 
-/** Throws `invalid-argument` if a path has more than `maxBytes`. Default: the limit for sockets. */
 export function checkSocketPath(path: string, maxBytes: number = MAX_PATH_BYTES): void {
   if (Buffer.byteLength(path) <= maxBytes) return;
   throw new WeidaError(
@@ -20,19 +18,17 @@ export function checkSocketPath(path: string, maxBytes: number = MAX_PATH_BYTES)
   );
 }
 
-/**
- * Makes a server listen at a path. Returns a function that removes the file. Throws `unavailable`.
- */
+/** Listens at a path and returns a function that removes the socket file. */
 export async function bindSocketFile(
   server: NetServer,
   path: string,
   mode: number,
 ): Promise<() => void> {
-  // Bind in a private folder first, so that nobody can connect before the file has its mode.
+  // Bind in a private folder first, so that nobody can connect before the mode is set.
   const folder = join(dirname(path), `.${randomBytes(4).toString('base64url')}`);
   const hidden = join(folder, 's');
-  // `hidden` must fit the limit too, so its names are short. We check the parent folder against a
-  // lower limit, so that the error names a path that the caller knows.
+  // `hidden` must fit the limit too. Check its parent against a reduced limit, so that the error
+  // names a path the caller recognizes.
   checkSocketPath(dirname(path), MAX_PATH_BYTES - (hidden.length - dirname(path).length));
   try {
     await removeStale(path);
@@ -40,7 +36,7 @@ export async function bindSocketFile(
     try {
       await once(server.listen({ path: hidden, backlog: BACKLOG, exclusive: true }), 'listening');
       chmodSync(hidden, mode);
-      // Unlike a rename, this fails if another server was faster.
+      // Unlike a rename, this fails if another server won the race.
       linkSync(hidden, path);
     } finally {
       rmSync(folder, { recursive: true });
@@ -59,7 +55,7 @@ export async function bindSocketFile(
   }
 }
 
-/** Removes the socket of a server that has died, and nothing else. */
+/** Removes a dead server's socket, and throws if anything else is at the path. */
 async function removeStale(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;

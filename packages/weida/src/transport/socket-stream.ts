@@ -9,29 +9,24 @@ import { type Next, Stream } from './stream.js';
 import { writeNow } from './system-calls.js';
 
 /**
- * The two forms of a stream on a socket. `plain` sends the bytes as they are. `chunks` gives each
- * write a length, and adds an end marker (FIN). Only that marker can tell a finished stream from an
- * abandoned one.
+ * How a stream is encoded on a socket. `plain` sends raw bytes, while `chunks` length-prefixes each
+ * write and adds a FIN marker, which distinguishes a finished stream from an abandoned one.
  */
 export type Framing = 'chunks' | 'plain';
 
-/** No bytes. */
 export const NOTHING: Uint8Array = new Uint8Array(0);
 const FIN = encodePipeChunk({ type: 'fin' });
 
-/**
- * Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2, and a plain stream
- * with 0x57.
- */
+/** Chunks start with 0, 1 or 2, and a plain stream with 0x57. */
 export const detectFraming = (bytes: Uint8Array): Framing =>
   (bytes[0] ?? 0) > 2 ? 'plain' : 'chunks';
 
-/** Interval between checks that a peer with a half-closed control socket is still there. */
+/** How often to check that the peer of a half-closed control socket is still there. */
 const PROBE_INTERVAL_MS = 1000;
 
 /**
- * Calls back when the peer at a control socket is gone. In plain framing, a peer may shut down its
- * direction just to finish its HELLO (weida §2.2). After that, only a failing write shows its end.
+ * Calls back when a control socket's peer disconnects. With plain framing, a peer may half-close
+ * just to finish its HELLO (weida §2.2), after which only a failed write reveals that it's gone.
  */
 export function onPeerGone(socket: Socket, mayBeFin: () => boolean, callback: () => void): void {
   const probe = (): void => {
@@ -59,24 +54,18 @@ export function toWire(
   return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : NOTHING]);
 }
 
-/**
- * A stream that has a socket of its own (weida §2.1). Its creator passes the incoming bytes to
- * `push`.
- */
+/** A stream with a dedicated socket (weida §2.1). The owner feeds incoming bytes to `push`. */
 export class SocketStream extends Stream {
-  /** If it is not set, the first incoming byte decides. */
+  /** Detected from the first incoming byte unless it's set. */
   framing: Framing | undefined;
   /**
-   * The first bytes of a client's socket, which tell the server its client and its role. They leave
-   * with the first write, which saves a system call.
+   * Identifies a client socket's group and role. It's sent with the first write to save a system
+   * call.
    */
   preamble: Uint8Array = NOTHING;
   /** Called before the first incoming bytes are handled. */
   onFirstBytes: ((framing: Framing) => void) | undefined;
-  /**
-   * The socket of a successful stream stays open until this promise resolves. Without a promise,
-   * the socket closes in the next tick.
-   */
+  /** Defers closing a successful stream's socket, which otherwise happens on the next tick. */
   closeAfter: Promise<unknown> | undefined;
   readonly #socket: Socket;
   readonly #reader = new PipeReader();
@@ -122,18 +111,15 @@ export class SocketStream extends Stream {
     const mayBeFin = this.framing === 'plain' && this.#hasBytes;
     if (!mayBeFin) this.receiveEnd('connection-lost');
     if (this.isClosed) return;
-    // An empty write tests the peer. It succeeds if the peer has only ended its direction. If the
-    // peer has closed or died, `writable` becomes false.
+    // Probe with an empty write, which succeeds after a half-close but clears `writable` if the
+    // peer is gone.
     if (this.#socket.writable) this.#socket.write(NOTHING);
     // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
   }
 
-  /**
-   * Ends the link that has this as its control stream. `parked` are the idle sockets that the
-   * client has opened for the server to send on.
-   */
+  /** Destroys this control stream's socket, along with the link's parked sockets. */
   disconnect(parked: Iterable<Socket>, reason: WeidaError): void {
     for (const socket of [this.#socket, ...parked]) socket.destroy();
     this.abort(reason);
@@ -152,7 +138,7 @@ export class SocketStream extends Stream {
   }
 
   protected sendReset(code: number): void {
-    // A plain stream has no way to send a reset, except to close its socket.
+    // A plain stream can only signal a reset by closing its socket.
     if (this.framing === 'plain') this.abort('canceled');
     else if (this.#socket.writable) {
       writeNow(
@@ -167,11 +153,10 @@ export class SocketStream extends Stream {
   }
 
   protected release(): void {
-    // The first socket of a client stays open after its stream, because closing it means that the
-    // client has left.
+    // The control socket outlives its stream, because closing it ends the link.
     if (this.role === 'control') this.#socket.resume();
     else if (this.failure !== undefined) this.#socket.destroy();
-    // Closing takes longer than a write, so it waits until the messages of this tick are handled.
+    // Closing is slower than writing, so handle this tick's messages first.
     else if (this.closeAfter === undefined) setImmediate(() => this.#socket.destroy());
     else void this.closeAfter.then(() => this.#socket.destroy());
   }

@@ -6,19 +6,19 @@ import { Condition } from '../waiting.js';
 
 /** A stream stops reading from its transport when this many bytes are unread. */
 export const WINDOW_BYTES = 65_536;
-/** A chunk counts as at least this many bytes, so that tiny chunks cannot fill the memory. */
+/** The minimum charge per chunk, so that tiny chunks can't exhaust memory. */
 const MIN_CHUNK_BYTES = 256;
 
 /** Whether more bytes follow a write, or the regular end of the payload (FIN). */
 export type Next = 'more' | 'fin';
 
 /**
- * The bytes of one message and its reply. As in QUIC, each direction ends separately, and the
- * stream closes when both have ended.
+ * Carries one message and its reply. As in QUIC, each direction ends separately, and the stream
+ * closes once both have ended.
  *
  * - FIN: the sender has finished its payload.
- * - Reset: the sender gives up its payload.
- * - Stop: the receiver does not want the rest of the payload.
+ * - Reset: the sender abandons its payload.
+ * - Stop: the receiver doesn't want the rest of the payload.
  *
  * A transport implements the abstract methods, and calls `receive`, `receiveEnd`, `flushed` and
  * `fail`.
@@ -26,11 +26,11 @@ export type Next = 'more' | 'fin';
 export abstract class Stream {
   /** Decides which frames can arrive. */
   readonly role: StreamRole;
-  /** Why the other side does not take our data, if that is known. */
+  /** Why the peer no longer accepts our data, if known. */
   failure: Failure | undefined;
   /** True if the transport cannot tell whether the sender finished or died. */
   isEndUncertain = false;
-  /** True if our whole payload has left, and only its acknowledgement may be missing. */
+  /** True once the whole payload was sent, even if it hasn't been acknowledged. */
   mayHaveArrived = false;
   /** Maximum time that a read or write waits, in milliseconds. */
   idleTimeoutMs: number;
@@ -39,8 +39,8 @@ export abstract class Stream {
   #closeListeners: (() => void)[] | undefined = [];
   #chunks: Uint8Array[] = [];
   /**
-   * Bytes received since `#chunks` was last empty. Reading a part does not lower it, so a paused
-   * transport continues only after all chunks were read.
+   * Bytes received since `#chunks` was last empty. Partial reads don't reduce it, so a paused
+   * transport only resumes once the buffer is drained.
    */
   #unreadBytes = 0;
   /** How the incoming direction has ended. */
@@ -96,8 +96,8 @@ export abstract class Stream {
   }
 
   /**
-   * Returns the next bytes, or `undefined` after FIN. Throws after any other end, so a part never
-   * looks like the whole.
+   * Returns the next chunk, or `undefined` after FIN. Any other ending throws, so that a truncated
+   * payload never looks complete.
    */
   async read(timeoutMs: number = this.idleTimeoutMs): Promise<Uint8Array | undefined> {
     if (!this.#isReadable()) {
@@ -124,10 +124,7 @@ export abstract class Stream {
     if (!this.#isDiscarding) this.#chunks = [bytes, ...this.#chunks];
   }
 
-  /**
-   * Writes bytes. The last write resolves when the transport of the other side has all of them.
-   * Writes must not overlap.
-   */
+  /** The final write resolves once the peer's transport has every byte. Writes must not overlap. */
   async write(parts: readonly Uint8Array[], next: Next): Promise<void> {
     if (this.failure !== undefined || this.#isWriteEnded) throw toError(this.failure ?? 'canceled');
     this.#isFlushing = !this.send(parts, next);
@@ -141,7 +138,7 @@ export abstract class Stream {
     this.#closeIfDone();
   }
 
-  /** Gives up our payload, unless it is complete (weida §9.3). */
+  /** Abandons our payload, unless it's complete (weida §9.3). */
   reset(): void {
     if (!this.#isWriteEnded) this.sendReset(APPLICATION_CODE.canceled);
     this.endWriting();
@@ -177,9 +174,7 @@ export abstract class Stream {
     this.reset();
   }
 
-  /**
-   * Aborts the stream if it is still open after a time. Returns a function that stops the timer.
-   */
+  /** Aborts the stream if it's still open after `ms`. Returns a function that cancels the timer. */
   abortAfter(ms: number, failure: () => Failure = () => 'timeout'): () => void {
     const cancelTimer = after(systemTimers, ms, () => this.abort(failure()));
     this.onClose(cancelTimer);
@@ -187,7 +182,7 @@ export abstract class Stream {
   }
 
   /**
-   * Returns true if the bytes have left. Otherwise, the transport calls `flushed` or `fail` later.
+   * Returns true if the write completed. Otherwise, the transport calls `flushed` or `fail` later.
    */
   protected abstract send(parts: readonly Uint8Array[], next: Next): boolean;
   protected abstract sendReset(code: number): void;
@@ -195,12 +190,12 @@ export abstract class Stream {
   protected sendStop?(code: number): void;
   /** Continues after `receive` has returned false. */
   protected abstract resume(): void;
-  /** Frees the resources of a closed stream. */
+  /** Called once, when the stream closes. */
   protected abstract release(): void;
 
   /**
-   * Stores incoming bytes. `memoryBytes` is the size of the chunk that they came in, which they may
-   * keep in memory. Returns false if the transport must pause.
+   * Buffers incoming bytes, and returns false if the transport must pause. `memoryBytes` is the
+   * size of the underlying chunk, which they may retain.
    */
   protected receive(bytes: Uint8Array, memoryBytes: number): boolean {
     if (this.isReadEnded || this.#isDiscarding || bytes.length === 0) return true;
@@ -219,13 +214,13 @@ export abstract class Stream {
     this.#closeIfDone();
   }
 
-  /** Records that the bytes of the last write have left. */
+  /** Completes the pending write. */
   protected flushed(): void {
     this.#isFlushing = false;
     this.#changed.notify();
   }
 
-  /** Records that our data is no longer taken. */
+  /** Fails the outgoing direction. */
   protected fail(failure: Failure): void {
     if (this.isClosed || this.failure !== undefined) return;
     this.failure = failure;

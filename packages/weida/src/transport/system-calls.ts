@@ -1,5 +1,5 @@
-// Two things that `node:net` cannot do with a Unix socket: write without any delay, and find out
-// which process is at the other end.
+// Two things that `node:net` can't do with a Unix socket: write synchronously, and identify the
+// peer process.
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
@@ -8,18 +8,15 @@ import { ignoreErrors } from '@aepkit/utils';
 import { WeidaError } from '../errors.js';
 import type { UnixPeer } from './link.js';
 
-/**
- * Returns the file descriptor of an open socket. Node.js has no public way to get it. Do not store
- * it, because the number is reused.
- */
+/** Node.js has no public API for this. Don't store the result, because descriptors are reused. */
 function descriptorOf(socket: Socket): number | undefined {
   return (socket as { _handle?: { fd?: number } | null })._handle?.fd;
 }
 
 /**
- * Writes bytes, and returns true if the kernel has taken all of them. Otherwise, it queues the
- * rest, and calls `onWritten` when that is written. It never blocks. Unlike `socket.write`, it does
- * not wait for the event `connect`, which comes a tick after a Unix socket has connected.
+ * Writes without blocking, and returns true if the kernel accepted everything. Otherwise the rest
+ * is queued, and `onWritten` is called later. Unlike `socket.write`, this doesn't wait for the
+ * `connect` event, which fires a tick after a Unix socket connects.
  */
 export function writeNow(
   socket: Socket,
@@ -59,8 +56,7 @@ const NO_USER = 0xffff_ffff;
 let loading: Promise<Identify> | undefined;
 
 /**
- * Loads the system call that Node.js lacks. Throws `unavailable` without it: the transport never
- * guesses who a peer is.
+ * Loads `getsockopt`, or throws `unavailable`, because the transport never guesses who a peer is.
  */
 export function loadIdentify(): Promise<Identify> {
   loading ??= load();
@@ -76,7 +72,7 @@ async function load(): Promise<Identify> {
       { cause },
     );
   });
-  // koffi calls C functions. `null` stands for the running process, which contains the C library.
+  // `null` loads the current process, which includes libc.
   const getsockopt = koffi.load(null).func('int getsockopt(int, int, int, void *, void *)');
   // Linux writes pid, uid and gid. macOS writes a version, the uid, the number of groups, and up to
   // 16 groups.

@@ -1,11 +1,11 @@
-// A Unix socket has no streams, so a client opens several sockets (weida §2.1). Each starts with a
-// preamble that states its role.
+// Unix sockets aren't multiplexed, so a client opens several (weida §2.1). Each starts with a
+// preamble that gives its role:
 //
-// - `control`: the first one. The server sends a secret token, and both sides send HELLO. It stays
-//   open as long as the link.
-// - `transfer`: one for each message to the server. Its preamble repeats the token.
-// - `reverse`: one for each message from the server. A server cannot connect, so a subscriber opens
-//   these in advance and "parks" them.
+// - `control`: opened first, and kept for the life of the link. The server sends a secret token,
+//   then both sides send HELLO.
+// - `transfer`: one per message to the server. Its preamble repeats the token.
+// - `reverse`: one per message from the server. Servers can't dial, so a subscriber opens these in
+//   advance and "parks" them.
 import { createConnection, type Socket } from 'node:net';
 
 import { backgroundTimers, delay } from '@aepkit/utils';
@@ -27,16 +27,12 @@ import {
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify, writeNow } from './system-calls.js';
 
-/** Delay before the next try to park a connection, in milliseconds. */
 const PARK_RETRY_MS = 50;
 
-/**
- * All sockets read into this buffer, which avoids an allocation of 64 KiB for each read. Each read
- * is copied out immediately.
- */
+/** Shared by all sockets to avoid allocating 64 KiB per read. Data is copied out immediately. */
 const readBuffer = Buffer.allocUnsafeSlow(65_536);
 
-/** An open socket. Its owner sets `onBytes` in the tick in which it gets the socket. */
+/** An open socket. Its owner must set `onBytes` in the same tick. */
 interface Connection {
   readonly socket: Socket;
   readonly identity: UnixPeer;
@@ -124,8 +120,8 @@ class ClientLink extends Link {
   #framing: Framing = 'chunks';
   readonly #parked = new Set<Socket>();
   /**
-   * Limits parked and used reverse connections, so that unread messages leave slots for the CREDIT
-   * and CURSOR frames that we send to a queue.
+   * Caps reverse connections, parked or in use, so that unread messages can't take the slots we
+   * need for CREDIT and CURSOR frames.
    */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
@@ -146,8 +142,8 @@ class ClientLink extends Link {
   }
 
   /**
-   * Exchanges HELLO in the framing of the server. If its HELLO doesn't come with the token, it may
-   * be waiting for ours, as our own server does. So we guess, and redial if chunks were wrong.
+   * Exchanges HELLO in the server's framing. If its HELLO doesn't arrive with the token, it may be
+   * waiting for ours, as our own server does, so we guess and redial if `chunks` was wrong.
    */
   #greet(hello: Uint8Array, guess: Framing): void {
     const control = this.#control;
@@ -177,7 +173,7 @@ class ClientLink extends Link {
     const onGone = (): void => {
       // A plain server that reads first hangs up on chunks.
       if (sent === 'chunks' && this.#helloStream === undefined) redial();
-      // Wait a tick, because the last messages of the server may be ready on parked connections.
+      // Wait a tick, because the server's last messages may be pending on parked connections.
       else setImmediate(() => this.end(new WeidaError('connection-lost')));
     };
     onPeerGone(socket, () => this.#helloStream?.framing === 'plain', onGone);
@@ -219,10 +215,7 @@ class ClientLink extends Link {
     );
   }
 
-  /**
-   * Opens a `transfer` connection. The role of a stream describes what arrives on it, so here it is
-   * `reply`.
-   */
+  /** Opens a `transfer` connection. A stream's role describes what arrives on it, hence `reply`. */
   open(cancellation?: Cancellation): Promise<Stream> {
     return this.openInSlot(async () => {
       const stream = this.#createSocketStream(await this.#openSocket(), 'reply');
@@ -253,8 +246,8 @@ class ClientLink extends Link {
     const release = (): void => semaphores.forEach((each) => each.release());
     while (this.endReason === undefined) {
       for (const each of semaphores) if (!each.tryAcquire()) await each.wait();
-      // Try again after any error. If the server is gone, the control connection reports it and
-      // ends this loop.
+      // Retry on any error. If the server is gone, the control connection reports it and ends this
+      // loop.
       const connection = await this.#openSocket().catch(ignoreError);
       if (connection !== undefined) {
         onParked();

@@ -1,11 +1,5 @@
-// A Unix socket has no streams, so a client opens a group of sockets (weida §2.1). Each starts with
-// a preamble that states its role.
-//
-// - `control`: the first one. We send a secret token, which the others must repeat. Then both sides
-//   send HELLO.
-// - `transfer`: one for each message from the client.
-// - `reverse`: opened in advance by a subscriber. It is "parked" until we use it for one message to
-//   that client.
+// Unix sockets aren't multiplexed, so each client opens a group of them, tied together by a secret
+// token (weida §2.1). unix-client.ts describes the `control`, `transfer` and `reverse` roles.
 import { randomBytes } from 'node:crypto';
 import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
@@ -33,7 +27,7 @@ import { NOTHING, onPeerGone, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify } from './system-calls.js';
 
-/** For each allowed peer, this many sockets can wait for their preamble or for a free slot. */
+/** How many sockets may be waiting for their preamble or a slot, per allowed connection. */
 const WAITING_PER_CONNECTION = 4;
 const MIN_WAITING = 256;
 
@@ -70,19 +64,14 @@ export async function listenUnix(
 interface PendingSocket {
   readonly socket: Socket;
   readonly cancelTimer: () => void;
-  /**
-   * Bytes that have arrived but are not used yet: an incomplete preamble, or those after the
-   * preamble.
-   */
+  /** Unconsumed bytes: an incomplete preamble, or whatever followed it. */
   rest: Uint8Array;
   role?: LocalPreamble['role'];
   /** Set while it waits for a free slot. */
   stopWaiting?: () => void;
 }
 
-/**
- * The first six bytes of a token find its group. The whole token is then compared in constant time.
- */
+/** Groups are looked up by a token's first six bytes, then compared in full in constant time. */
 const groupKey = (token: Uint8Array): number =>
   token.reduce((key, byte, index) => (index < 6 ? key * 256 + byte : key), 0);
 
@@ -133,11 +122,11 @@ class Acceptor {
   }
 
   /**
-   * Takes the connections that the kernel has queued, because their senders consider them
-   * delivered. Then drops all that still wait.
+   * Accepts the kernel's backlog, which senders already consider delivered, then drops whatever is
+   * still pending.
    */
   async finish(): Promise<void> {
-    // The socket file is gone, so no new connections come and this loop ends.
+    // This terminates because the socket file is gone, so no new connections can arrive.
     for (let seen = -1; seen !== this.#accepted;) {
       seen = this.#accepted;
       // One tick accepts a connection, and the next one reads it.
@@ -147,7 +136,7 @@ class Acceptor {
     for (const pending of this.#pendingSockets) this.#drop(pending);
   }
 
-  /** Drops the oldest waiting socket, so that silent ones cannot lock out a prompt peer. */
+  /** Evicts the oldest pending socket, so that idle ones can't lock out a responsive peer. */
   #makeRoom(): void {
     const max = Math.max(MIN_WAITING, this.#settings.maxConnections * WAITING_PER_CONNECTION);
     if (this.#pendingSockets.size < max) return;
@@ -178,7 +167,7 @@ class Acceptor {
         preamble.role === 'transfer' ? link.add(pending) : link.park(pending.socket),
       );
     } else if (link === undefined && preamble.role === 'reverse') {
-      // A subscriber that has just left may have parked this connection. Nothing is lost then.
+      // Probably parked by a subscriber that just left, so nothing is lost.
       this.#drop(pending);
     } else {
       const message = `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`;
@@ -194,8 +183,8 @@ class Acceptor {
       pending.cancelTimer();
       // If a slot was free, `acquire` has not returned yet.
       if (pending.stopWaiting === undefined) callback();
-      // Another stream has just released this slot. With a direct call, thousands of streams that
-      // close immediately would overflow the stack.
+      // Another stream just released the slot. Calling back directly would overflow the stack if
+      // thousands of streams closed immediately.
       else queueMicrotask(callback);
     });
   }
@@ -237,8 +226,8 @@ class Acceptor {
     const { socket, rest, role } = pending;
     pending.cancelTimer();
     pending.stopWaiting?.();
-    // A silent close would look as if we had taken the message. Only a stream in chunks can carry a
-    // reset. Its first byte is 0, the type of a payload chunk.
+    // A silent close would look like success, so send a reset if the stream is chunked (first byte
+    // 0).
     if (role === 'transfer' && rest[0] === 0 && socket.writable) {
       const code = error === undefined ? APPLICATION_CODE.shutdown : toApplicationCode(error);
       socket.write(encodePipeChunk({ type: 'reset', code }));
@@ -264,11 +253,14 @@ class ServerLink extends Link implements LocalGroup {
   readonly #parked = new Set<Socket>();
   readonly #waiting = new OpenQueue();
   /**
-   * Whether a used reverse socket stays open until a burst of messages ends. Closing is slow, but
-   * only one socket waits, since each keeps a file descriptor.
+   * Whether a used reverse socket is being kept open until the burst ends. Closing is slow, but
+   * each deferred close holds a file descriptor, so we allow only one.
    */
   #hasDelayedClose = false;
-  /** Once the client has sent a transfer, a half-close is a goodbye and not the end of HELLO. */
+  /**
+   * After the client's first transfer, a half-close means a disconnect rather than the end of
+   * HELLO.
+   */
   #isUsed = false;
 
   constructor(control: PendingSocket, settings: Settings, identity: UnixPeer) {
@@ -293,14 +285,14 @@ class ServerLink extends Link implements LocalGroup {
     const onGone = (): void => this.end(new WeidaError('shutdown'));
     this.handler = handler;
     socket.write(this.token);
-    // Our HELLO must have the framing of the client, so wait for its first bytes.
+    // Our HELLO must match the client's framing, so wait for its first bytes.
     this.#helloStream.onFirstBytes = (framing) => socket.write(toWire(framing, [hello], 'fin'));
     feed(this.#helloStream, this.#control);
     handler.onStream(this.#helloStream);
     onPeerGone(socket, () => this.#helloStream.framing === 'plain' && !this.#isUsed, onGone);
   }
 
-  /** Takes a transfer connection that has a slot. */
+  /** Adopts a transfer connection that already holds a slot. */
   add(pending: PendingSocket): void {
     this.#isUsed = true;
     const stream = this.releaseSlotOnClose(
@@ -315,12 +307,11 @@ class ServerLink extends Link implements LocalGroup {
   }
 
   /**
-   * Takes a reverse connection that has a slot. Anything that the peer writes on it is discarded.
+   * Parks a reverse connection that already holds a slot. Anything the peer writes is discarded.
    */
   park(socket: Socket): void {
     this.#parked.add(socket);
-    // `end` does not say whether the peer has closed the socket, or only stopped writing. An empty
-    // write fails only in the first case.
+    // `end` fires for both a close and a half-close, but an empty write only fails after a close.
     socket.on('end', () => {
       if (this.#parked.has(socket)) socket.write(NOTHING);
     });
