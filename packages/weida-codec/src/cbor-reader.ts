@@ -28,11 +28,11 @@ const INFO_BITS = 0x1f;
 const MAX_INFO = 27;
 /** The info of an item that has an end marker in place of a length. */
 const INDEFINITE = 31;
-const NOTHING = new Uint8Array(0);
+const EMPTY = new Uint8Array(0);
 
 /** Reads a header item by item, accepting only the CBOR subset that weida §5 allows. */
 export class CborReader {
-  #bytes: Uint8Array = NOTHING;
+  #bytes: Uint8Array = EMPTY;
   #at = 0;
   #end = 0;
   /** Position in the stream of the byte at index 0. */
@@ -48,7 +48,7 @@ export class CborReader {
 
   /** Drops the input, so that a reused reader doesn't retain it. */
   close(): void {
-    this.#bytes = NOTHING;
+    this.#bytes = EMPTY;
   }
 
   /** Index of the next item, for {@link failAt}. */
@@ -292,7 +292,7 @@ export class CborReader {
     return this.failAt(
       from + invalidUtf8At(this.#bytes.subarray(from, to)),
       'invalid-utf8',
-      'OPEN-1',
+      'NOTE-1',
       'a string is not valid UTF-8',
     );
   }

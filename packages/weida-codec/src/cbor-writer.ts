@@ -104,8 +104,8 @@ export class CborWriter {
     if (!value.isWellFormed()) {
       throw invalidField(
         field,
-        'OPEN-1',
-        'the string contains half of a surrogate pair. Use toWellFormed()',
+        'NOTE-1',
+        'the string contains a lone surrogate. Use toWellFormed()',
       );
     }
     const encoded = new TextEncoder().encode(value);

@@ -242,7 +242,7 @@ function readData(): DataFrame {
         frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
         break;
       case 12:
-        // Attempts start at 1, so read 0 as the first delivery (OPEN-6).
+        // Attempts start at 1, so read 0 as the first delivery (NOTE-6).
         frame.deliveryAttempt = reader.uint() || 1;
         break;
       default:
@@ -262,7 +262,7 @@ function readData(): DataFrame {
 function readReport(): readonly Uint[] {
   const at = reader.at;
   const report = reader.uints(MAX_REPORT_LEVELS, 'W-236');
-  if (report.length === 0) return reader.failAt(at, 'report-empty', 'OPEN-4', 'report is empty');
+  if (report.length === 0) return reader.failAt(at, 'report-empty', 'NOTE-4', 'report is empty');
   for (const [i, level] of report.entries()) {
     const previous = report[i - 1] ?? -1;
     if (!isLevel(level)) {

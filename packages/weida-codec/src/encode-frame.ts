@@ -37,7 +37,7 @@ export interface EncodeOptions {
 }
 
 /** Shared to avoid allocating a scratch buffer per frame. */
-const sharedWriter = new CborWriter();
+const writer = new CborWriter();
 
 /**
  * Encodes a frame's preamble and header (weida §3, §5). Follow DATA with its payload and CURSOR
@@ -60,9 +60,8 @@ export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array 
 }
 
 function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number): Uint8Array {
-  const writer = sharedWriter;
   writer.open();
-  writeFields(writer, frame);
+  writeFields(frame);
   if (options?.stream !== undefined) checkStream(options.stream, frame);
   const agreed = options?.agreed;
   const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
@@ -78,16 +77,16 @@ function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number)
   return writer.finish(kind);
 }
 
-function writeFields(writer: CborWriter, frame: Frame): void {
+function writeFields(frame: Frame): void {
   switch (frame.kind) {
     case 'DATA':
-      writeData(writer, frame);
+      writeData(frame);
       break;
     case 'HELLO':
-      writeHello(writer, frame);
+      writeHello(frame);
       break;
     case 'CURSOR':
-      writeReportId(writer, 0, frame.reportId);
+      writeReportId(0, frame.reportId);
       break;
     case 'ERROR':
       writer.uint(0, 'code', frame.code);
@@ -96,14 +95,14 @@ function writeFields(writer: CborWriter, frame: Frame): void {
     case 'SUBSCRIBE':
     case 'UNSUBSCRIBE':
     case 'CREDIT':
-      writeSubscription(writer, frame);
+      writeSubscription(frame);
       break;
     default:
       throw invalidField('kind', 'W-141', `the kind must be one of ${FRAME_KINDS.join(', ')}`);
   }
 }
 
-function writeSubscription(writer: CborWriter, frame: SubscriptionFrame | CreditFrame): void {
+function writeSubscription(frame: SubscriptionFrame | CreditFrame): void {
   const { endpoint, filter } = frame;
   writer.text(0, 'endpoint', endpoint);
   writer.text(1, 'filter', filter);
@@ -112,14 +111,14 @@ function writeSubscription(writer: CborWriter, frame: SubscriptionFrame | Credit
   if (frame.kind === 'CREDIT') writer.uint(2, 'limit', frame.limit);
 }
 
-function writeHello(writer: CborWriter, frame: HelloFrame): void {
+function writeHello(frame: HelloFrame): void {
   writer.uints(0, 'versions', frame.versions);
   writer.uint(1, 'maxHeaderBytes', frame.maxHeaderBytes);
   writer.uint(2, 'maxTransfers', frame.maxTransfers);
   writer.uints(3, 'capabilities', frame.capabilities);
   writer.uints(4, 'requiredCapabilities', frame.requiredCapabilities);
-  const offered = writeGuarantees(writer, 5, 'guaranteesOffered', frame.guaranteesOffered);
-  const required = writeGuarantees(writer, 6, 'guaranteesRequired', frame.guaranteesRequired);
+  const offered = writeGuarantees(5, 'guaranteesOffered', frame.guaranteesOffered);
+  const required = writeGuarantees(6, 'guaranteesRequired', frame.guaranteesRequired);
   const excess = firstUnmet(offered, required);
   if (excess !== undefined) {
     throw forbiddenCombination(
@@ -134,12 +133,7 @@ function writeHello(writer: CborWriter, frame: HelloFrame): void {
  * Writes and returns only the non-default guarantees, so that a set of defaults encodes the same as
  * an absent one.
  */
-function writeGuarantees(
-  writer: CborWriter,
-  key: number,
-  field: string,
-  set: GuaranteeSet = {},
-): GuaranteeSet {
+function writeGuarantees(key: number, field: string, set: GuaranteeSet = {}): GuaranteeSet {
   const issue = guaranteeIssue(set);
   if (issue !== undefined) {
     throw new WeidaEncodeError(
@@ -158,7 +152,7 @@ function writeGuarantees(
   return written;
 }
 
-function writeData(writer: CborWriter, frame: DataFrame): void {
+function writeData(frame: DataFrame): void {
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
   checkProducer(producer);
   checkAchieved(achieved);
@@ -174,7 +168,7 @@ function writeData(writer: CborWriter, frame: DataFrame): void {
   if (frame.sequence !== undefined) writer.uint(6, 'sequence', frame.sequence);
   if (producer !== undefined) writer.bytes(7, producer);
   if (achieved !== undefined) writer.uint(8, 'achieved', achieved);
-  if (frame.reportId !== undefined || frame.report !== undefined) writeReport(writer, frame);
+  if (frame.reportId !== undefined || frame.report !== undefined) writeReport(frame);
   // The defaults, mode 0 and attempt 1, are never written.
   if (reportMode === 1) writer.uint(11, 'reportMode', reportMode);
   if (normalizeUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
@@ -204,12 +198,12 @@ function checkDeliveryAttempt(deliveryAttempt: Uint): void {
   }
 }
 
-function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void {
+function writeReport({ reportId, report }: DataFrame): void {
   if (report === undefined) throw forbiddenCombination('reportId', 'W-234', 'set report too');
   if (reportId === undefined) throw forbiddenCombination('report', 'W-233', 'set reportId too');
-  writeReportId(writer, 9, reportId);
+  writeReportId(9, reportId);
   const levels = writer.uints(10, 'report', report, MAX_REPORT_LEVELS, 'W-236');
-  if (levels.length === 0) throw invalidField('report', 'OPEN-4', 'at least one level is required');
+  if (levels.length === 0) throw invalidField('report', 'NOTE-4', 'at least one level is required');
   for (const [i, level] of levels.entries()) {
     if (!isLevel(level)) {
       throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
@@ -220,7 +214,7 @@ function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void 
   }
 }
 
-function writeReportId(writer: CborWriter, key: number, id: Uint): void {
+function writeReportId(key: number, id: Uint): void {
   if (normalizeUint(id) === 0) throw invalidField('reportId', 'W-242', 'the id must not be 0');
   writer.uint(key, 'reportId', id);
 }
@@ -235,7 +229,7 @@ function checkAgreed({ ordering, acknowledgement }: GuaranteeSet, frame: DataFra
     throw forbiddenCombination(
       'sequence',
       'W-220',
-      'an order per producer was not negotiated. Leave sequence out',
+      'per-producer ordering was not negotiated. Omit sequence',
     );
   }
   // Unlike a missing value, `none` states that no level was reached. The default acknowledgement

@@ -1,7 +1,7 @@
 /**
  * Why a peer's data or a topic filter is invalid. For a peer's data, close the connection with
  * `PROTOCOL_VIOLATION` (weida §3.2), except after `truncated-header`, which only affects its stream
- * (OPEN-14).
+ * (NOTE-14).
  *
  * - `bad-magic`: the first byte is not `0x57`.
  * - `unknown-kind`: the frame kind is above 6.
@@ -13,7 +13,7 @@
  * - `not-a-map`: the header is not a CBOR map.
  * - `indefinite-length`, `tag`, `half-float`, `simple-value`: the header contains CBOR that is not
  *   allowed, at any level.
- * - `invalid-utf8`: a string is not valid UTF-8 (OPEN-1).
+ * - `invalid-utf8`: a string is not valid UTF-8 (NOTE-1).
  * - `too-deep`: a skipped value has more than eight nested containers.
  * - `key-type`: a key of the header or of a guarantee set is not an unsigned integer.
  * - `duplicate-key`, `key-order`: a key is equal to, or smaller than, the previous one.
@@ -29,7 +29,7 @@
  *   empty, or not ascending.
  * - `guarantee-combination`: two guarantees exclude each other, or one requires another that is
  *   missing.
- * - `requires-more-than-offered`: a HELLO requires more than it offers (OPEN-11).
+ * - `requires-more-than-offered`: a HELLO requires more than it offers (NOTE-11).
  * - `filter-wildcard`, `filter-rest`: `*` or `#` is not a whole segment, or `#` is not the last
  *   one.
  * - `frame-not-allowed`: a frame of this kind must not start this stream.
@@ -82,7 +82,7 @@ export class WeidaDecodeError extends Error {
   readonly offset: number;
   /**
    * The violated rule: a clause in `spec/clauses/weida.tsv`, such as `W-161`, or an implementation
-   * note in `spec/weida-wire-v0.md`, such as `OPEN-1`.
+   * note in `spec/weida-wire-v0.md`, such as `NOTE-1`.
    */
   readonly clause: string;
   /** The explanation, without the position and rule that `message` adds. */

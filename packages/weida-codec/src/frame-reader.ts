@@ -14,7 +14,7 @@ import {
   type StreamRole,
 } from './frames.js';
 import { type Uint, VarintReader } from './integers.js';
-import { DEFAULT_MAX_HEADER_BYTES, resolveLimit } from './limits.js';
+import { DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 import { type CursorRecord, isLevel } from './reports.js';
 
 /** A decoded part of a stream. `at` is its byte offset. */
@@ -77,17 +77,19 @@ export class FrameReader {
    * @throws TypeError if `stream` is unknown
    * @throws RangeError if `maxHeaderBytes` is invalid
    */
-  constructor({ stream, maxHeaderBytes }: FrameReaderOptions = {}) {
+  constructor({ stream, maxHeaderBytes = DEFAULT_MAX_HEADER_BYTES }: FrameReaderOptions = {}) {
     // Fail on an unknown role now, rather than when the peer's first bytes arrive.
     if (stream !== undefined) allowedFrames(stream);
+    if (!Number.isInteger(maxHeaderBytes) || maxHeaderBytes < 1 || maxHeaderBytes > 2 ** 30) {
+      throw new RangeError('maxHeaderBytes must be an integer from 1 to 2^30');
+    }
     this.#role = stream;
-    this.#maxHeaderBytes = resolveLimit('maxHeaderBytes', maxHeaderBytes, DEFAULT_MAX_HEADER_BYTES);
-    if (this.#maxHeaderBytes > 2 ** 30) throw new RangeError('maxHeaderBytes must be at most 2^30');
+    this.#maxHeaderBytes = maxHeaderBytes;
   }
 
   /**
    * Whether the frame is complete and all further data is ignored. The transport can stop reading
-   * (OPEN-13).
+   * (NOTE-13).
    */
   get finished(): boolean {
     return this.#hasFrame && this.#kind !== undefined && isHeaderOnly(this.#kind);
@@ -127,7 +129,7 @@ export class FrameReader {
       return new WeidaDecodeError(
         'truncated-preamble',
         at,
-        'OPEN-14',
+        'NOTE-14',
         'the stream ends inside its preamble',
       );
     }
@@ -135,7 +137,7 @@ export class FrameReader {
       return new WeidaDecodeError(
         'truncated-header',
         at,
-        'OPEN-14',
+        'NOTE-14',
         'the stream ends inside its header',
       );
     }

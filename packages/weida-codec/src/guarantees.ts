@@ -206,7 +206,7 @@ export function firstUnmet(
     // nothing.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // These two have no order, so they must match exactly. `durability` and `replicas` must only
-    // match between two offers: a higher value satisfies a lower requirement (OPEN-10).
+    // match between two offers: a higher value satisfies a lower requirement (NOTE-10).
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;
   })?.name;

@@ -11,10 +11,11 @@ import {
   withoutDefaults,
 } from './guarantees.js';
 import { ascending, normalizeUint, type Uint } from './integers.js';
-import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
+import { DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 import { LEVEL } from './reports.js';
 
-export const WIRE_VERSION = 0;
+const WIRE_VERSION = 0;
+const DEFAULT_MAX_TRANSFERS = 1024;
 
 /** The ALPN token for weida over QUIC. */
 export const ALPN = 'weida/0';
@@ -42,7 +43,7 @@ export interface HelloOptions {
    * The weakest guarantees that this side accepts.
    *
    * @defaultValue each dimension's default, or the offered value if it doesn't satisfy that default
-   * (OPEN-11)
+   * (NOTE-11)
    */
   readonly required?: GuaranteeSet | undefined;
 }
@@ -66,7 +67,7 @@ export function hello(options: HelloOptions = {}): HelloFrame {
     kind: 'HELLO',
     versions: [WIRE_VERSION],
     maxHeaderBytes: options.maxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES,
-    maxTransfers: options.maxTransfers ?? DEFAULT_CONNECTION_LIMITS.maxConcurrentBidiStreams,
+    maxTransfers: options.maxTransfers ?? DEFAULT_MAX_TRANSFERS,
     capabilities: [],
     requiredCapabilities: [],
     ...(offered === undefined ? {} : { guaranteesOffered: offered }),
@@ -136,7 +137,7 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
 
 /**
  * Returns the weaker of both offers in each dimension, or the first dimension that cannot be
- * compared (OPEN-10).
+ * compared (NOTE-10).
  */
 function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | GuaranteeDimension {
   const effective: Record<string, Uint> = {};

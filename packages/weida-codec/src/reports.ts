@@ -1,7 +1,7 @@
 // A sender can request a progress report for a message. The receiver then opens a CURSOR stream and
 // writes records such as "the first 4096 bytes are stored". Each stage is called a "level".
 import { invalidField } from './errors.js';
-import { encodeVarint, isUint, MAX_VARINT, normalizeUint, type Uint } from './integers.js';
+import { encodeVarint, isUint, MAX_VARINT, type Uint } from './integers.js';
 
 /**
  * The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes arrived.
@@ -27,7 +27,7 @@ export const LEVEL: {
 export type CompletionLevel = (typeof LEVEL)[keyof typeof LEVEL];
 
 /** The lowest level whose meaning an application can define. */
-export const APPLICATION_LEVEL_FLOOR = 16;
+const APPLICATION_LEVEL_FLOOR = 16;
 
 /**
  * Returns whether a report can be requested for this level: 0 to 5, or from 16. Levels from 6 to 15
@@ -61,36 +61,4 @@ export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
     throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
   }
   return Uint8Array.of(...encodeVarint(level), ...encodeVarint(offset));
-}
-
-/**
- * The progress of a payload as reported by its receiver (weida §6.7): the largest offset of each
- * requested level. Repeated or smaller offsets and other levels are ignored. The receiver does not
- * have to report every requested level.
- */
-export class Cursor {
-  /** Has a key for each requested level. Its value is `undefined` until the first record. */
-  readonly #offsets = new Map<Uint, Uint | undefined>();
-
-  /** @param levels the requested levels, which are the `report` of the DATA header */
-  constructor(levels: readonly Uint[]) {
-    for (const level of levels) this.#offsets.set(normalizeUint(level), undefined);
-  }
-
-  /** Handles a record. Returns whether its level has progressed. */
-  record(record: CursorRecord): boolean {
-    const level = normalizeUint(record.level);
-    if (!this.#offsets.has(level)) return false;
-    const offset = this.#offsets.get(level);
-    if (offset !== undefined && record.offset <= offset) return false;
-    this.#offsets.set(level, normalizeUint(record.offset));
-    return true;
-  }
-
-  /**
-   * Returns the number of bytes that have reached a level, or `undefined` if nothing was reported.
-   */
-  at(level: Uint): Uint | undefined {
-    return this.#offsets.get(normalizeUint(level));
-  }
 }

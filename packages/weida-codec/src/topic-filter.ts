@@ -79,8 +79,8 @@ export class TopicFilter {
       throw new WeidaDecodeError(
         'invalid-utf8',
         0,
-        'OPEN-1',
-        'the filter contains half of a surrogate pair',
+        'NOTE-1',
+        'the filter contains a lone surrogate',
       );
     }
     const size = utf8Length(text);

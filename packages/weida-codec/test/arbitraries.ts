@@ -1,14 +1,8 @@
 import fc from 'fast-check';
 
 import { guaranteeIssue, withoutDefaults } from '../src/guarantees.js';
-import {
-  type CursorRecord,
-  type DataFrame,
-  type Frame,
-  type GuaranteeSet,
-  MAX_UINT,
-  type Uint,
-} from '../src/index.js';
+import type { CursorRecord, DataFrame, Frame, GuaranteeSet, Uint } from '../src/index.js';
+import { MAX_UINT } from '../src/integers.js';
 
 /** Unsigned integers as a decoder returns them, with the limits of each width. */
 export const arbitraryUint: fc.Arbitrary<Uint> = fc.oneof(

@@ -131,7 +131,7 @@ describe('keys', () => {
     });
   });
 
-  it('keys can have any width (OPEN-2)', () => {
+  it('keys can have any width (NOTE-2)', () => {
     for (const key of ['01', '1801', '190001', '1a00000001', '1b0000000000000001']) {
       expect(header('DATA', `a1${key}07`)).toEqual({ kind: 'DATA', contentLen: 7 });
     }
@@ -309,7 +309,7 @@ describe('values of known keys', () => {
     expect(rejection('HELLO', 'a500a10401011940000219040003800480')).toBe('wrong-type W-125');
   });
 
-  it('integers can have any width and are exact up to 64 bits (OPEN-2)', () => {
+  it('integers can have any width and are exact up to 64 bits (NOTE-2)', () => {
     const values: [string, number | bigint][] = [
       ['17', 23],
       ['1817', 23],
@@ -330,7 +330,7 @@ describe('values of known keys', () => {
     }
   });
 
-  it('strings must be valid UTF-8, even if they are skipped (OPEN-1)', () => {
+  it('strings must be valid UTF-8, even if they are skipped (NOTE-1)', () => {
     for (const text of [
       '62c328',
       '61ff',
@@ -352,8 +352,8 @@ describe('values of known keys', () => {
       '61f8',
       '63e28228',
     ]) {
-      expect(rejection('DATA', `a100${text}`)).toBe('invalid-utf8 OPEN-1');
-      expect(rejection('DATA', skipped(text))).toBe('invalid-utf8 OPEN-1');
+      expect(rejection('DATA', `a100${text}`)).toBe('invalid-utf8 NOTE-1');
+      expect(rejection('DATA', skipped(text))).toBe('invalid-utf8 NOTE-1');
     }
     expect(errorOf(() => decodeFrame(stream('DATA', 'a1006461c3a9ff'))).offset).toBe(9);
   });
@@ -402,7 +402,7 @@ describe('values of known keys', () => {
         octets[place] = 0xff;
         expect(
           rejection('DATA', `a10078${octets.length.toString(16).padStart(2, '0')}${toHex(octets)}`),
-        ).toBe('invalid-utf8 OPEN-1');
+        ).toBe('invalid-utf8 NOTE-1');
       }
     }
   });
@@ -414,7 +414,7 @@ describe('values of known keys', () => {
         octets[place] = 0xc3;
         expect(
           rejection('DATA', `a10078${length.toString(16).padStart(2, '0')}${toHex(octets)}`),
-        ).toBe('invalid-utf8 OPEN-1');
+        ).toBe('invalid-utf8 NOTE-1');
       }
     }
   });

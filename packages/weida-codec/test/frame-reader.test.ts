@@ -240,7 +240,7 @@ describe('records', () => {
 });
 
 describe('the end', () => {
-  it('stream that ends before the header length is a violation; one that ends inside the header only affects itself (OPEN-14) [W-131]', () => {
+  it('stream that ends before the header length is a violation; one that ends inside the header only affects itself (NOTE-14) [W-131]', () => {
     const whole = '57014005a100622f74';
     for (let octets = 0; octets < whole.length / 2; octets++) {
       const reader = new FrameReader();

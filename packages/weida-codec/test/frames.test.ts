@@ -331,7 +331,7 @@ describe('maximum length of strings in bytes', () => {
       '\udbff\ue000',
       '\u{10000}\udc00',
     ]) {
-      expect(data({ [field]: lone })).toBe(`invalid-field ${field} OPEN-1`);
+      expect(data({ [field]: lone })).toBe(`invalid-field ${field} NOTE-1`);
     }
     expect(data({ [field]: 5 })).toBe(`invalid-field ${field} ${clause}`);
   });
@@ -409,7 +409,7 @@ describe('HELLO', () => {
 
   it('HELLO must not require more than it offers [W-190]', () => {
     expect(rejection('HELLO', `a6${HELLO}06a10401`)).toBe('requires-more-than-offered W-190');
-    // A missing set requires core levels for acknowledgement, backpressure and naming (OPEN-11).
+    // A missing set requires core levels for acknowledgement, backpressure and naming (NOTE-11).
     for (const set of ['a10100', 'a10702', 'a10801']) {
       expect(rejection('HELLO', `a6${HELLO}05${set}`)).toBe('requires-more-than-offered W-190');
       expect(header('HELLO', `a7${HELLO}05${set}06${set}`).kind).toBe('HELLO');
@@ -420,7 +420,7 @@ describe('HELLO', () => {
     expect(unwritable({ ...V0, guaranteesOffered: { backpressure: 2 } })).toBe(
       'forbidden-combination guaranteesRequired.backpressure W-190',
     );
-    // Offered values that must be equal on both sides are also required (OPEN-11).
+    // Offered values that must be equal on both sides are also required (NOTE-11).
     expect(
       unwritable(hello({ offered: { backpressure: 2, producerNaming: 1, ordering: 1 } })),
     ).toBe('written');
@@ -542,9 +542,9 @@ describe('DATA', () => {
       report: levels.slice(0, 16),
     });
     expect(rejection('DATA', `a209010a${list(17)}`)).toBe('too-many-items W-236');
-    expect(rejection('DATA', 'a209010a80')).toBe('report-empty OPEN-4');
+    expect(rejection('DATA', 'a209010a80')).toBe('report-empty NOTE-4');
     expect(data({ reportId: 1, report: levels })).toBe('too-long report W-236');
-    expect(data({ reportId: 1, report: [] })).toBe('invalid-field report OPEN-4');
+    expect(data({ reportId: 1, report: [] })).toBe('invalid-field report NOTE-4');
   });
 
   it('DATA report levels must be 0 to 5, or from 16 [W-237, W-238]', () => {

@@ -36,7 +36,7 @@ describe('a guarantee set', () => {
         if (name === 'deduplication' && level === 1) continue;
         const set = `a${count}${before}${key}0${level}`;
         // A missing set requires core levels, so lower or different offers must also be required
-        // (OPEN-11).
+        // (NOTE-11).
         expect(header('HELLO', `a7${V0}05${set}06${set}`)).toMatchObject({
           guaranteesOffered: { [name]: level },
         });
@@ -108,7 +108,7 @@ describe('a guarantee set', () => {
     });
   });
 
-  it('guarantee set can have every acknowledgement level, with or without durability and replicas (OPEN-9) [W-307]', () => {
+  it('guarantee set can have every acknowledgement level, with or without durability and replicas (NOTE-9) [W-307]', () => {
     for (let level = 0; level <= 5; level++) {
       expect(offered(`a1010${level}`)).toEqual({ acknowledgement: level });
     }

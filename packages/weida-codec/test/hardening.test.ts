@@ -2,28 +2,27 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import {
-  belongsToGroup,
   decodeFrame,
   decodeHeader,
-  decodeLocalPreamble,
-  dispatch,
   encodeFrame,
-  encodeLocalPreamble,
-  encodePipeChunk,
   type Frame,
   FRAME_KINDS,
   FrameReader,
   type GuaranteeSet,
   hello,
   negotiate,
-  PipeReader,
-  ReorderBuffer,
   type StreamRole,
   TopicFilter,
   TopicFilterIndex,
   WeidaDecodeError,
   WeidaEncodeError,
 } from '../src/index.js';
+import {
+  decodeLocalPreamble,
+  encodeLocalPreamble,
+  encodePipeChunk,
+  PipeReader,
+} from '../src/local.js';
 import { arbitraryFrame } from './arbitraries.js';
 import { errorOf, hex, toHex, VECTORS, watchedReader } from './support.js';
 
@@ -414,9 +413,6 @@ describe('a mistake of the caller', () => {
       expect(rejected(() => encodeLocalPreamble({ role: name, token: new Uint8Array(16) }))).toBe(
         'TypeError',
       );
-      expect(rejected(() => dispatch(name, 'puller'))).toBe('TypeError');
-      expect(rejected(() => dispatch('uni', name))).toBe('TypeError');
-      expect(rejected(() => dispatch('uni', 'puller', { authorization: name }))).toBe('TypeError');
     }
   });
 
@@ -458,42 +454,4 @@ describe('an error of a local layer', () => {
       errorOf(() => decodeLocalPreamble(hex('09'))),
     );
   });
-
-  it('invalid tokens and peers without a user belong to no group [W-034, W-035]', () => {
-    const group = { token: new Uint8Array(16), credentials: { user: 1 }, live: true };
-    expect(belongsToGroup(new Uint8Array(16), { user: 1 }, group)).toBe(true);
-    expect(
-      belongsToGroup(new Uint8Array(0), { user: 1 }, { ...group, token: new Uint8Array(0) }),
-    ).toBe(false);
-    const nobody = {} as { user: number };
-    expect(belongsToGroup(new Uint8Array(16), nobody, { ...group, credentials: nobody })).toBe(
-      false,
-    );
-  });
-});
-
-it('reorder buffer without limit releases many messages quickly, in order per scope', () => {
-  const buffer = new ReorderBuffer<number>({ maxWaiting: Infinity });
-  buffer.push('s', 0, 0);
-  for (let i = 2; i < 200_000; i++) buffer.push('s', i, i);
-  expect(buffer.flush().length).toBe(199_998);
-  fc.assert(
-    fc.property(
-      fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.nat({ max: 12 })), { maxLength: 30 }),
-      (messages) => {
-        const held = new ReorderBuffer<number>();
-        for (const [i, [scope, sequence]] of messages.entries()) held.push(scope, sequence, i);
-        const { size } = held;
-        const released = held.flush();
-        expect([released.length, held.size]).toEqual([size, 0]);
-        for (const scope of ['a', 'b']) {
-          const row = released
-            .filter((each) => each.scope === scope)
-            .map(({ sequence }) => Number(sequence));
-          expect(row).toEqual(row.toSorted((x, y) => x - y));
-        }
-      },
-    ),
-    { numRuns: 1000 },
-  );
 });

@@ -1,17 +1,14 @@
 import { describe, expect, it } from 'vitest';
 
+import { decodeFrame, FrameReader } from '../src/index.js';
 import {
-  belongsToGroup,
-  decodeFrame,
   decodeLocalPreamble,
   encodeLocalPreamble,
   encodePipeChunk,
-  FrameReader,
   GROUP_TOKEN_BYTES,
-  type LocalGroup,
   type PipeEvent,
   PipeReader,
-} from '../src/index.js';
+} from '../src/local.js';
 import { allSplits, errorOf, hex, toHex } from './support.js';
 
 const TOKEN = hex('000102030405060708090a0b0c0d0e0f');
@@ -66,34 +63,6 @@ describe('a local preamble', () => {
         'bad-magic',
       );
     }
-  });
-});
-
-describe('a local group', () => {
-  const group: LocalGroup = { token: TOKEN, credentials: { user: 1000, pid: 7 }, live: true };
-  const other = TOKEN.map((octet, i) => (i === 15 ? octet ^ 1 : octet));
-
-  it('connection belongs to a group if token and user match [W-034, W-035, W-036, W-040]', () => {
-    expect(belongsToGroup(TOKEN, { user: 1000, pid: 7 }, group)).toBe(true);
-    expect(belongsToGroup(other, { user: 1000, pid: 7 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN.subarray(0, 15), { user: 1000, pid: 7 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN, { user: 1001, pid: 7 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN, { user: '1000', pid: 7 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN, { user: 1000, pid: 8 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN, { user: 1000 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN, { user: 'S-1' }, { ...group, credentials: { user: 'S-1' } })).toBe(
-      true,
-    );
-  });
-
-  it('group is invalid after its control connection has closed [W-037, W-038]', () => {
-    expect(belongsToGroup(TOKEN, group.credentials, { ...group, live: false })).toBe(false);
-    expect(belongsToGroup(TOKEN, group.credentials, undefined)).toBe(false);
-  });
-
-  it('process id alone never identifies a peer [W-025]', () => {
-    expect(belongsToGroup(other, { user: 1001, pid: 7 }, group)).toBe(false);
-    expect(belongsToGroup(TOKEN, { user: 1001, pid: 7 }, group)).toBe(false);
   });
 });
 
@@ -180,7 +149,7 @@ describe('the chunks of a pipe', () => {
     }
   });
 
-  it('chunks can be empty, and lengths allocate no memory (OPEN-21)', () => {
+  it('chunks can be empty, and lengths allocate no memory (NOTE-21)', () => {
     expect(read('000000000001')).toEqual([{ type: 'fin' }]);
     const reader = new PipeReader();
     expect(reader.push(hex('00ffffffff'))).toEqual([]);

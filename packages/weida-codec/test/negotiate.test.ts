@@ -177,7 +177,7 @@ describe('guarantees', () => {
     },
   );
 
-  it('weaker deduplication and the shorter window are selected (OPEN-10) [W-081, W-309]', () => {
+  it('weaker deduplication and the shorter window are selected (NOTE-10) [W-081, W-309]', () => {
     const bounded = (dedupWindowMs: Uint): GuaranteeSet => ({ deduplication: 1, dedupWindowMs });
     expect(agreed(bounded(5000), bounded(3000))).toEqual(bounded(3000));
     expect(agreed(bounded(3000), bounded(5000))).toEqual(bounded(3000));

@@ -146,7 +146,7 @@ describe('a topic filter', () => {
     expect(TopicFilter.parse('a'.repeat(256)).text).toHaveLength(256);
     expect(rejected('a'.repeat(257))).toBe('too-long 256 W-258');
     expect(rejected('é'.repeat(129))).toBe('too-long 256 W-258');
-    expect(rejected('\ud800')).toBe('invalid-utf8 0 OPEN-1');
+    expect(rejected('\ud800')).toBe('invalid-utf8 0 NOTE-1');
     expect(TopicFilter.parse('a.*').text).toBe('a.*');
   });
 

@@ -4,20 +4,18 @@ import { withoutDefaults } from '../src/guarantees.js';
 import {
   type CursorRecord,
   decodeFrame,
-  decodeLocalPreamble,
   encodeFrame,
   encodeRecord,
   type Frame,
   type HelloFrame,
   negotiate,
   type Negotiation,
-  type PipeEvent,
-  PipeReader,
   type StreamRole,
   TopicFilter,
   TopicFilterIndex,
   WeidaDecodeError,
 } from '../src/index.js';
+import { decodeLocalPreamble, type PipeEvent, PipeReader } from '../src/local.js';
 import {
   allSplits,
   errorOf,

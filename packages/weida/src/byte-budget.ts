@@ -11,7 +11,7 @@ export class ByteBudget {
   }
 
   /** Reserves the bytes, or returns false if they don't fit. */
-  tryTake(bytes: number): boolean {
+  tryReserve(bytes: number): boolean {
     if (this.usedBytes + bytes > this.#maxBytes) return false;
     this.usedBytes += bytes;
     return true;

@@ -1,7 +1,8 @@
 import { backgroundTimers, delay, systemTimers } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
-import { APPLICATION_CODE, dispatch } from '@aepkit/weida-codec';
+import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
+import { dispatch } from './dispatch.js';
 import { toWeidaError, WeidaError, type WeidaErrorCode } from './errors.js';
 import { respond, Session, type Transfer } from './session.js';
 import type { Connector, Link, StreamUse } from './transport/link.js';
@@ -14,7 +15,7 @@ const STABLE_MS = 1000;
 /** Delay before retrying to open a stream, on top of any reconnect backoff. */
 const OPEN_RETRY_MS = 20;
 /** Includes `rejected`, because a restarted server rejects the old link's token. */
-const TEMPORARY: readonly WeidaErrorCode[] = [
+const RETRYABLE: readonly WeidaErrorCode[] = [
   'unreachable',
   'connection-lost',
   'shutdown',
@@ -59,7 +60,7 @@ export class Dialer {
     return (
       !this.isClosed &&
       this.#connector.settings.options.reconnect !== false &&
-      (TEMPORARY.includes(error.code) || error.cause === 'timeout')
+      (RETRYABLE.includes(error.code) || error.cause === 'timeout')
     );
   }
 

@@ -1,19 +1,12 @@
-import {
-  type Authorization,
-  type CreditFrame,
-  dispatch,
-  type Registration,
-  type StreamRole,
-  type SubscriptionFrame,
-  SubscriptionTable,
-  type TransferKind,
-} from '@aepkit/weida-codec';
+import type { CreditFrame, StreamRole, SubscriptionFrame } from '@aepkit/weida-codec';
 
 import { ByteBudget } from './byte-budget.js';
+import { type Authorization, dispatch, type Registration, type TransferKind } from './dispatch.js';
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
 import type { Caller, Settings } from './options.js';
 import { checkPath } from './payload.js';
 import { respond, type Session, type SessionHandler, type Transfer } from './session.js';
+import { SubscriptionTable } from './subscription-table.js';
 import type { PeerIdentity } from './transport/link.js';
 
 /** Only QUIC says whether a message is a request. On other streams, the path decides. */
@@ -88,9 +81,8 @@ export class Endpoints implements SessionHandler {
   onTransfer(transfer: Transfer): void {
     const path = transfer.header.endpoint ?? '';
     const endpoint = this.#endpoints.get(path);
-    const decision = dispatch(QUIC_KINDS[transfer.stream.role] ?? 'local', endpoint?.pattern, {
-      authorization: this.#authorization(transfer.session, path),
-    });
+    const kind = QUIC_KINDS[transfer.stream.role] ?? 'local';
+    const decision = dispatch(kind, endpoint?.pattern, this.#authorization(transfer.session, path));
     if (decision.action === 'accept') {
       endpoint?.onTransfer?.(transfer);
       return;
@@ -98,9 +90,9 @@ export class Endpoints implements SessionHandler {
 
     respond(transfer, decision.reply, decision.code);
     // Report the loss locally, because the sender may never hear of it: a socket can't carry the
-    // error (OPEN-27), and QUIC may already have acknowledged the message (weida §9.2).
+    // error (NOTE-27), and QUIC may already have acknowledged the message (weida §9.2).
     if (decision.reply === undefined) {
-      const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
+      const message = `dropped a message for ${path}: the path does not accept it from this sender. Check its pattern and the authorize option`;
       this.settings.options.onError?.(fromWire('application', decision.code, message));
     }
   }
@@ -111,7 +103,7 @@ export class Endpoints implements SessionHandler {
     if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
     const client = this.#clients.get(session) ?? {
       session,
-      subscriptions: new SubscriptionTable(this.settings),
+      subscriptions: new SubscriptionTable(this.settings.maxSubscriptions),
       buffer: new ByteBudget(this.settings.subscriberBufferBytes),
       paths: new Set(),
     };

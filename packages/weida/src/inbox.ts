@@ -57,7 +57,7 @@ export class Inbox<M> implements Messages<M> {
         session.warn(
           new WeidaError(
             'connection-lost',
-            'dropped a message that found no space before its connection ended. Read faster, or raise endpointQueue',
+            'dropped a message because its connection ended while the queue was full. Read faster, or raise endpointQueue',
           ),
         );
       }

@@ -1,16 +1,10 @@
 import { after, checkLimit, parseBoundedJson, systemTimers } from '@aepkit/utils';
-import {
-  APPLICATION_CODE,
-  type DataFrame,
-  encodeRecord,
-  type TraceContext,
-  traceContext,
-  type Uint,
-} from '@aepkit/weida-codec';
+import { APPLICATION_CODE, type DataFrame, encodeRecord, type Uint } from '@aepkit/weida-codec';
 
 import { asIndeterminate, toWeidaError, WeidaError } from './errors.js';
 import { Reporter } from './reporter.js';
 import type { Transfer } from './session.js';
+import { type TraceContext, traceContext } from './trace-context.js';
 import type { PeerIdentity } from './transport/link.js';
 
 const DEFAULT_MAX_BYTES = 1_048_576;

@@ -1,39 +1,10 @@
 import type { Identity } from '@aepkit/quic';
 import { checkInteger, resolveLimits } from '@aepkit/utils';
-import {
-  type Authorization,
-  BACKPRESSURE,
-  type ConnectionLimits,
-  DEFAULT_CONNECTION_LIMITS,
-  DEFAULT_RUNTIME_LIMITS,
-  type GuaranteeSet,
-  type HelloOptions,
-  ORDERING,
-  type RuntimeLimits,
-} from '@aepkit/weida-codec';
+import { BACKPRESSURE, type GuaranteeSet, type HelloOptions, ORDERING } from '@aepkit/weida-codec';
 
+import type { Authorization } from './dispatch.js';
 import type { WeidaError } from './errors.js';
-
-type ConnectionLimit =
-  | 'maxHeaderBytes'
-  | 'maxHeaderStreams'
-  | 'headerTimeoutMs'
-  | 'helloTimeoutMs'
-  | 'idleTimeoutMs'
-  | 'maxLocalStreams';
-type QuicLimit =
-  | 'maxConcurrentUniStreams'
-  | 'maxConcurrentBidiStreams'
-  | 'streamReceiveWindowBytes'
-  | 'connectionReceiveWindowBytes'
-  | 'keepAliveMs';
-type PatternLimit = 'maxSubscriptions' | 'subscriberBufferBytes' | 'maxParkedReverse';
-
-/** The limits of weida §10. The README lists their defaults. */
-export type Limits = Pick<
-  ConnectionLimits & RuntimeLimits,
-  ConnectionLimit | QuicLimit | PatternLimit | keyof RuntimeLimits
->;
+import { DEFAULT_LIMITS, type Limits } from './limits.js';
 
 /** Options shared by `serve` and `connect`. */
 export interface CommonOptions extends Partial<Limits> {
@@ -150,17 +121,17 @@ export function resolveSettings(
 ): Settings {
   // `maxParkedReverse` is the only limit that can be 0, so it has its own check below.
   const { maxParkedReverse: wanted, ...others } = options;
-  const limits = resolveLimits(others, { ...DEFAULT_CONNECTION_LIMITS, ...DEFAULT_RUNTIME_LIMITS });
+  const limits = resolveLimits(others, DEFAULT_LIMITS);
   // `FrameReader` accepts at most 2^30. Without this check, a larger value would throw only when a
   // peer connects.
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
   // Parked sockets count as streams, and one stream must stay free for SUBSCRIBE.
-  const most = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
+  const maxParked = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
   const maxParkedReverse = checkInteger(
     'maxParkedReverse',
-    wanted ?? Math.min(limits.maxParkedReverse, most),
+    wanted ?? Math.min(limits.maxParkedReverse, maxParked),
     0,
-    most,
+    maxParked,
   );
   return { ...limits, maxParkedReverse, guarantees, options };
 }

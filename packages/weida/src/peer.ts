@@ -107,7 +107,7 @@ export class Peer implements AsyncDisposable {
         // If the upload fails, reading the reply reports the reason.
         upload(encodeHead({ ...header, ...reportFields }, session.agreed)).catch(ignoreError);
         if (await stream.hasResponse()) return new Message(await session.readReply(stream));
-        const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
+        const silence = `the connection ended without a reply. Check that the server is still running and that ${path} accepts requests`;
         // The server may or may not have processed the request.
         throw asIndeterminate(
           toError(stream.failure ?? new WeidaError('connection-lost', silence)),
@@ -128,7 +128,7 @@ export class Peer implements AsyncDisposable {
       if (options.report !== undefined) return pushWithReport(call, options.report);
       await sendOneWay(call);
       call.session
-        .untilTaken(call.stream)
+        .untilReceived(call.stream)
         .catch((error: unknown) => this.#connector.settings.options.onError?.(toWeidaError(error)));
     });
   }
@@ -214,7 +214,7 @@ export class Peer implements AsyncDisposable {
     if (calls.size >= MAX_CALLS) {
       throw new WeidaError(
         'limit-exceeded',
-        `${MAX_CALLS} calls to ${path} are unfinished. Await some before you start more`,
+        `${MAX_CALLS} calls to ${path} are in flight. Await some before starting more`,
       );
     }
 
@@ -313,7 +313,7 @@ async function pushWithReport(call: Call, options: ReportOptions): Promise<void>
   });
   try {
     await sendOneWay({ ...call, header: { ...header, ...reportFields } });
-    await session.untilTaken(stream);
+    await session.untilReceived(stream);
     const error = await cancellation.race(ended.promise).catch(toWeidaError);
     if (error !== undefined) throw asIndeterminate(error);
   } catch (error) {

@@ -1,11 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 
 import { checkDuration, serial } from '@aepkit/utils';
-import { BACKPRESSURE, type DataFrame, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
+import { BACKPRESSURE, type DataFrame } from '@aepkit/weida-codec';
 
 import { type ByteBudget, MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
 import type { Client, Endpoints } from './endpoints.js';
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { SequenceCounter, sequenceScope } from './ordering.js';
 import {
   encodeHead,
   isStreamed,
@@ -205,7 +206,8 @@ export class Publisher {
     payloadBytes: number,
   ): Stream | undefined {
     // `canOpen` guarantees a stream, and the end of that stream releases the bytes.
-    const stream = link.canOpen && buffer.tryTake(bytes) ? link.tryOpen?.(payloadBytes) : undefined;
+    const stream =
+      link.canOpen && buffer.tryReserve(bytes) ? link.tryOpen?.(payloadBytes) : undefined;
     stream?.onClose(() => {
       buffer.release(bytes);
       if (stream.failure !== undefined) this.#dropped++;
@@ -229,7 +231,7 @@ export class Publisher {
     const unsent = this.#unsent.get(client) ?? new Map<string, Copy>();
     const older = unsent.get(topic);
     const freedBytes = older === undefined ? 0 : unsentBytes(older);
-    if (!client.buffer.tryTake(unsentBytes(copy) - freedBytes)) return false;
+    if (!client.buffer.tryReserve(unsentBytes(copy) - freedBytes)) return false;
     if (older !== undefined) this.#dropped++;
     // `set` preserves the topic's position. Moving it to the back would starve a busy topic.
     this.#unsent.set(client, unsent.set(topic, copy));
@@ -260,7 +262,7 @@ function queueWrite(
   next: Next,
   size = 0,
 ): void {
-  if (stream.isClosed || !buffer.tryTake(size)) {
+  if (stream.isClosed || !buffer.tryReserve(size)) {
     stream.cancel();
     return;
   }

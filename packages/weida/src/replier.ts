@@ -1,5 +1,6 @@
-import { ERROR_CODE, NO_REPLY } from '@aepkit/weida-codec';
+import { ERROR_CODE } from '@aepkit/weida-codec';
 
+import { NO_REPLY } from './dispatch.js';
 import { toError, toWeidaError, type WeidaErrorCode } from './errors.js';
 import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';

@@ -8,7 +8,6 @@
 import { after, backgroundTimers } from '@aepkit/utils';
 import {
   APPLICATION_CODE,
-  Cursor,
   type CursorRecord,
   type DataFrame,
   type Frame,
@@ -17,6 +16,7 @@ import {
   type Uint,
 } from '@aepkit/weida-codec';
 
+import { Cursor } from './cursor.js';
 import { WeidaError } from './errors.js';
 import { encodeHead } from './payload.js';
 import type { Link } from './transport/link.js';
@@ -151,7 +151,7 @@ export class Reports {
     try {
       for (;;) {
         for (const event of events) {
-          if (event.type === 'record' && cursor.record(event.record)) {
+          if (event.type === 'record' && cursor.advance(event.record)) {
             this.#open.get(reportId)?.options.onRecord(event.record);
           }
         }

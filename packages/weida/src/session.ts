@@ -20,10 +20,6 @@ import {
   type HelloFrame,
   negotiate,
   ORDERING,
-  type Released,
-  ReorderBuffer,
-  SequenceCounter,
-  sequenceScope,
   type StreamRole,
   type SubscriptionFrame,
 } from '@aepkit/weida-codec';
@@ -36,6 +32,7 @@ import {
   toWeidaError,
   WeidaError,
 } from './errors.js';
+import { type Released, ReorderBuffer, SequenceCounter, sequenceScope } from './ordering.js';
 import { encodeHead } from './payload.js';
 import { Reports } from './reports.js';
 import type { Link } from './transport/link.js';
@@ -140,16 +137,16 @@ export class Session {
   /** Writes the end of a one-way stream, and waits until the other side has taken it. */
   async finish(stream: Stream, parts: readonly Uint8Array[]): Promise<void> {
     stream.abortAfter(this.link.settings.idleTimeoutMs);
-    // If the write fails, `untilTaken` throws the reason.
+    // If the write fails, `untilReceived` throws the reason.
     await stream.write(parts, 'fin').catch(() => stream.reset());
-    await this.untilTaken(stream);
+    await this.untilReceived(stream);
   }
 
   /**
    * Waits until the other side closes a one-way stream. Throws if it is known to have rejected or
    * lost the transfer.
    */
-  async untilTaken(stream: Stream): Promise<void> {
+  async untilReceived(stream: Stream): Promise<void> {
     try {
       if (await stream.hasResponse()) await this.readReply(stream);
       else if (stream.failure !== undefined) throw toError(stream.failure);
@@ -283,9 +280,9 @@ export class Session {
     this.#cancelHelloTimer();
     if (outcome.ok) {
       this.agreed = outcome;
-      // With `maxWaiting: 0`, the buffer only detects gaps. No message waits for an earlier one.
+      // With no capacity, the buffer only detects gaps. No message waits for an earlier one.
       if (outcome.guarantees.ordering === ORDERING.perProducerDetect) {
-        this.#reorder = new ReorderBuffer({ maxWaiting: 0 });
+        this.#reorder = new ReorderBuffer(0);
       }
       this.#negotiated.resolve(outcome);
     } else {
@@ -293,7 +290,7 @@ export class Session {
       this.link.close(
         new WeidaError(
           'negotiation-failed',
-          `the two sides did not agree (${reason}). Check their versions, and the options coalesce and ordering`,
+          `negotiation failed (${reason}). Check the versions and the coalesce and ordering options on both sides`,
         ),
       );
     }
@@ -309,7 +306,7 @@ export class Session {
 
   #release(released: readonly Released<Transfer>[]): void {
     for (const { value, missed } of released) {
-      this.#handler.onTransfer({ ...value, missed: Number(missed) });
+      this.#handler.onTransfer({ ...value, missed });
     }
     if (this.#reorder.size > 0) {
       this.#cancelReorderTimer ??= after(systemTimers, REORDER_WAIT_MS, () =>
@@ -332,7 +329,7 @@ export class Session {
 }
 
 const secondHello = (): WeidaError =>
-  new WeidaError('protocol-violation', 'the other side sent a second HELLO. Check its program');
+  new WeidaError('protocol-violation', 'the other side sent a second HELLO');
 
 /**
  * Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload,

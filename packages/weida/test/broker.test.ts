@@ -1,4 +1,4 @@
-import { type CursorRecord, encodeRecord, hello, MAX_UINT, type Uint } from '@aepkit/weida-codec';
+import { type CursorRecord, encodeRecord, hello, type Uint } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
 import { Broker, consume, type QueueOptions } from '../src/broker/index.js';
@@ -68,7 +68,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     expect(seen).toEqual([['0', '2'], ['1', '3'], []]);
   });
 
-  it('released or abandoned message is delivered again after the others, with its attempt [W-244, W-245]', async () => {
+  it('released or abandoned message is delivered again after the others, with its attempt [W-244, W-245, W-246]', async () => {
     const { peer } = await withQueue(transport);
     for (const text of ['a', 'b']) await peer.request('/q', text);
     const consumer = consume(peer, '/q', { credit: 1 });
@@ -191,7 +191,7 @@ describe('rules of queues', () => {
       [2, 2],
       [1, 2],
       [3, 3],
-      [MAX_UINT, 4],
+      [2n ** 64n - 1n, 4],
     ] as const) {
       await raw.grant(limit);
       expect(stats()).toMatchObject({ unsettled, waiting: 6 - unsettled });

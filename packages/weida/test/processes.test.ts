@@ -99,7 +99,7 @@ describe('other processes', () => {
     // The first server loads koffi. The other user may be unable to read this folder.
     const program = `await (await serve(address + '2')).close(); if (process.getuid() === 0) process.seteuid(65534);
       await serve(address).catch((error) => console.log(error.message));`;
-    expect((await run(address, program).exit).stdout).toContain('you have no permission');
+    expect((await run(address, program).exit).stdout).toContain('you do not have permission');
   });
 
   it('serve names the folder if only its temporary path is too long', async () => {

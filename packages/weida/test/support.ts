@@ -9,11 +9,10 @@ import {
   type DecodedFrame,
   decodeFrame,
   encodeFrame,
-  encodePipeChunk,
   type Frame,
   hello,
-  PipeReader,
 } from '@aepkit/weida-codec';
+import { encodePipeChunk, PipeReader } from '@aepkit/weida-codec/local';
 import { onTestFinished, vi } from 'vitest';
 
 import {

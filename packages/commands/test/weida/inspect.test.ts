@@ -40,7 +40,7 @@ describe('aep weida inspect', () => {
       ],
     ]);
     expect((await inspect(['5701'])).out).toEqual([
-      '       2  error: truncated-preamble: the stream ends inside its preamble [OPEN-14]. A receiver closes the connection',
+      '       2  error: truncated-preamble: the stream ends inside its preamble [NOTE-14]. A receiver closes the connection',
     ]);
     expect((await inspect(['570203a10005', '--stream', 'uni'])).out[0]).toContain(
       'frame-not-allowed',

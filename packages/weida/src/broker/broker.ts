@@ -2,13 +2,7 @@
 // progress report, and the message is settled when that report ends: it's removed if it reached the
 // Processed level, and redelivered otherwise. Producers can request a report from the queue, too.
 import { after, backgroundTimers, checkInteger, checkLimit, MAX_TIMER_MS } from '@aepkit/utils';
-import {
-  APPLICATION_LEVEL_FLOOR,
-  type DataFrame,
-  DEFAULT_BROKER_LIMITS,
-  LEVEL,
-  type Uint,
-} from '@aepkit/weida-codec';
+import { type DataFrame, LEVEL, type Uint } from '@aepkit/weida-codec';
 
 import { ByteBudget, MESSAGE_OVERHEAD_BYTES } from '../byte-budget.js';
 import type { Client, Endpoint, Endpoints } from '../endpoints.js';
@@ -20,6 +14,8 @@ import { Reporter } from '../reporter.js';
 import type { Server } from '../server.js';
 import { respond, type Transfer } from '../session.js';
 
+const MAX_QUEUES = 64;
+const DEFAULT_QUEUE_BYTES = 8_388_608;
 const DEFAULT_REDELIVERY_DELAY_MS = 1000;
 
 export interface QueueOptions {
@@ -63,7 +59,6 @@ export class Broker {
    * @throws RangeError if a numeric option is invalid
    */
   constructor({ endpoints }: Server, queues: Readonly<Record<string, QueueOptions>>) {
-    const { maxQueues } = DEFAULT_BROKER_LIMITS;
     this.#queues = new Map(
       Object.entries(queues).map(([path, options]) => [
         path,
@@ -71,10 +66,10 @@ export class Broker {
       ]),
     );
     for (const options of Object.values(queues)) checkDeadLetters(options, queues);
-    if (this.#queues.size > maxQueues) {
+    if (this.#queues.size > MAX_QUEUES) {
       throw new WeidaError(
         'invalid-argument',
-        `a broker can have at most ${maxQueues} queues. Use topics to divide a queue`,
+        `a broker can have at most ${MAX_QUEUES} queues. Use topics to divide a queue`,
       );
     }
     for (const path of this.#queues.keys()) endpoints.checkFree(path);
@@ -144,7 +139,7 @@ class Queue implements Endpoint {
     options: QueueOptions,
     findQueue: (path: string) => Queue | undefined,
   ) {
-    const { queueBytes = DEFAULT_BROKER_LIMITS.queueBytes, deadLetters } = options;
+    const { queueBytes = DEFAULT_QUEUE_BYTES, deadLetters } = options;
     const { redeliveryDelayMs = DEFAULT_REDELIVERY_DELAY_MS, maxAttempts = Infinity } = options;
     this.#endpoints = endpoints;
     this.#path = path;
@@ -190,7 +185,7 @@ class Queue implements Endpoint {
     // Only relay application-defined levels: a consumer's claim to have stored a message says
     // nothing about this queue.
     const levels = reporter === undefined ? [] : (report ?? []);
-    const relayed = levels.filter((level) => level >= APPLICATION_LEVEL_FLOOR);
+    const relayed = levels.filter((level) => level > LEVEL.processed);
     const entry: Entry = {
       header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
       body,
@@ -203,7 +198,7 @@ class Queue implements Endpoint {
       reporter,
       attempts: 0,
     };
-    if (!this.#budget.tryTake(entry.bytes)) throw new WeidaError('rejected', NO_SPACE);
+    if (!this.#budget.tryReserve(entry.bytes)) throw new WeidaError('rejected', NO_SPACE);
 
     // Accepted means that the whole message is in the queue, so it must not be sent earlier.
     respond(transfer, { kind: 'DATA', achieved: LEVEL.accepted });
@@ -217,7 +212,7 @@ class Queue implements Endpoint {
   async #read(upload: Message): Promise<Uint8Array> {
     let counted = 0;
     const count = (length: number): void => {
-      if (!this.#arriving.tryTake(length - counted)) throw new WeidaError('rejected', NO_SPACE);
+      if (!this.#arriving.tryReserve(length - counted)) throw new WeidaError('rejected', NO_SPACE);
       counted = length;
     };
     const body = await upload.collect(count).finally(() => this.#arriving.release(counted));
@@ -280,7 +275,7 @@ class Queue implements Endpoint {
         session.link.close(
           new WeidaError(
             'limit-exceeded',
-            'closed a consumer that cannot take the header of a message. Raise its maxHeaderBytes',
+            'closed a consumer because a message header exceeded its limit. Raise its maxHeaderBytes',
           ),
         );
       } else if (error.code !== 'rejected') {
@@ -332,7 +327,7 @@ function checkDeadLetters(
   if (maxAttempts === undefined || target === undefined || target.maxAttempts !== undefined) {
     throw new WeidaError(
       'invalid-argument',
-      'maxAttempts and deadLetters belong together. Set deadLetters to the path of a queue of this broker that has no maxAttempts',
+      'maxAttempts and deadLetters must be set together, and deadLetters must name a queue on this broker without maxAttempts',
     );
   }
 }

@@ -1,11 +1,12 @@
 import { checkInteger, coalesced } from '@aepkit/utils';
-import { DEFAULT_BROKER_LIMITS, LEVEL } from '@aepkit/weida-codec';
+import { LEVEL } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError } from '../errors.js';
 import { Message } from '../message.js';
 import type { Peer } from '../peer.js';
 import type { Session, Transfer } from '../session.js';
 import type { Subscription } from '../subscription.js';
+import { MAX_UNSETTLED } from '../subscription-table.js';
 
 const DEFAULT_CREDIT = 32;
 
@@ -67,16 +68,16 @@ export class Delivery extends Message {
   }
 
   async #settle(): Promise<boolean> {
-    const isTaken = await super.endReport();
+    const isReceived = await super.endReport();
     if (!this.transfer.stream.isReadEnded) this.discard();
-    if (isTaken) {
+    if (isReceived) {
       this.#onSettled();
     } else if (this.header.reportId !== undefined) {
       // The queue would wait forever for the failed report. Closing the connection requeues the
       // message.
       this.transfer.session.link.close(new WeidaError('connection-lost'));
     }
-    return isTaken;
+    return isReceived;
   }
 }
 
@@ -93,14 +94,9 @@ export function consume(
   options: ConsumeOptions = {},
 ): Subscription<Delivery> {
   const { filter = '', signal } = options;
-  const credit = checkInteger(
-    'credit',
-    options.credit ?? DEFAULT_CREDIT,
-    1,
-    DEFAULT_BROKER_LIMITS.maxUnsettled,
-  );
+  const credit = checkInteger('credit', options.credit ?? DEFAULT_CREDIT, 1, MAX_UNSETTLED);
   // Credit resets on reconnect, so each session tracks its own limit.
-  const grantAnother = new WeakMap<Session, () => void>();
+  const replenish = new WeakMap<Session, () => void>();
 
   function onSubscribed(session: Session): Promise<void> {
     let limit = credit;
@@ -108,7 +104,7 @@ export function consume(
     const sendCredit = coalesced(() =>
       session.send({ kind: 'CREDIT', endpoint: path, filter, limit }),
     );
-    grantAnother.set(session, () => {
+    replenish.set(session, () => {
       limit++;
       sendCredit().catch((error: unknown) => session.link.close(toWeidaError(error)));
     });
@@ -116,6 +112,6 @@ export function consume(
   }
 
   const toMessage = (transfer: Transfer): Delivery =>
-    new Delivery(transfer, () => grantAnother.get(transfer.session)?.());
+    new Delivery(transfer, () => replenish.get(transfer.session)?.());
   return peer.addSubscriber({ path, filters: [filter], signal, toMessage, onSubscribed });
 }

@@ -26,7 +26,7 @@ export function listenInProcess(
   if (servers.has(name)) {
     throw new WeidaError(
       'unavailable',
-      `a server already listens at weida+inproc://${name}. Choose another name`,
+      `a server is already listening at weida+inproc://${name}. Choose another name`,
     );
   }
   servers.set(name, { name, settings, onLink, links: 0 });

@@ -11,19 +11,19 @@ const REPLACEMENTS_PER_TICK = 32;
 const pause = new Wakeup();
 const replacements: (() => void)[] = [];
 let cancelPause: (() => void) | undefined;
-let cancelLimit: (() => void) | undefined;
+let cancelDeadline: (() => void) | undefined;
 
 /** Call this for each message. Resolves when the current burst ends. */
 export function endOfBurst(): Promise<void> {
   cancelPause?.();
   cancelPause = after(systemTimers, PAUSE_MS, endBurst);
-  cancelLimit ??= after(systemTimers, MAX_BURST_MS, endBurst);
+  cancelDeadline ??= after(systemTimers, MAX_BURST_MS, endBurst);
   return pause.wait();
 }
 
 function endBurst(): void {
-  cancelLimit?.();
-  cancelLimit = undefined;
+  cancelDeadline?.();
+  cancelDeadline = undefined;
   pause.wake();
 }
 

@@ -15,7 +15,7 @@ import type { Cancellation } from '../waiting.js';
 import { CONTROL_FRAME, Link, type LinkHandler, type StreamKind, type StreamUse } from './link.js';
 import { OpenQueue } from './open-queue.js';
 import { QuicLinkStream, type StreamContext } from './quic-stream.js';
-import { SendQueue } from './send-queue.js';
+import { SendWindow } from './send-window.js';
 import type { Stream } from './stream.js';
 
 /** Any other QUIC error becomes `connection-lost`. */
@@ -46,7 +46,7 @@ export class QuicLink extends Link {
   protected override readonly graceMs: number = Infinity;
   readonly #connection: QuicConnection;
   readonly #context: StreamContext;
-  readonly #line = new SendQueue(this.settings, () => this.#updateSoon());
+  readonly #window = new SendWindow(this.settings, () => this.#scheduleUpdate());
   readonly #waiting = { uni: new OpenQueue(), bidi: new OpenQueue() };
   readonly #maxStreams = {
     uni: this.settings.maxConcurrentUniStreams,
@@ -60,7 +60,7 @@ export class QuicLink extends Link {
   /** Open outgoing streams, bounded because a peer could allow any number and acknowledge none. */
   readonly #opened = { uni: 0, bidi: 0 };
   #closeError: WeidaError | undefined;
-  #isUpdateDue = false;
+  #isUpdateScheduled = false;
 
   constructor(settings: Settings, connection: QuicConnection) {
     super(settings, { fingerprint: connection.peerFingerprint, address: connection.remoteAddress });
@@ -73,7 +73,7 @@ export class QuicLink extends Link {
   }
 
   get canOpen(): boolean {
-    return this.#canOpenStream('uni') && this.#line.hasRoom();
+    return this.#canOpenStream('uni') && this.#window.hasRoom();
   }
 
   start(handler: LinkHandler, hello: Uint8Array): void {
@@ -129,12 +129,16 @@ export class QuicLink extends Link {
   }
 
   #tryOpen({ kind, payloadBytes }: StreamUse): Stream | undefined {
-    const joinsLine = kind === 'uni' && payloadBytes > 0;
-    const canOpen = this.#canOpenStream(kind) && (!joinsLine || this.#line.hasRoom());
+    const needsWindow = kind === 'uni' && payloadBytes > 0;
+    const canOpen = this.#canOpenStream(kind) && (!needsWindow || this.#window.hasRoom());
     const quic = canOpen ? this.#connection.tryOpen(kind) : undefined;
     if (quic === undefined) return undefined;
-    const place = joinsLine ? this.#line.add(payloadBytes) : undefined;
-    return this.#count(new QuicLinkStream(quic, 'reply', this.#context, place), this.#opened, kind);
+    const reservation = needsWindow ? this.#window.add(payloadBytes) : undefined;
+    return this.#count(
+      new QuicLinkStream(quic, 'reply', this.#context, reservation),
+      this.#opened,
+      kind,
+    );
   }
 
   #update(): void {
@@ -154,11 +158,11 @@ export class QuicLink extends Link {
   }
 
   /** Batches updates, which also keeps close listeners from running reentrantly. */
-  #updateSoon(): void {
-    if (this.#isUpdateDue) return;
-    this.#isUpdateDue = true;
+  #scheduleUpdate(): void {
+    if (this.#isUpdateScheduled) return;
+    this.#isUpdateScheduled = true;
     queueMicrotask(() => {
-      this.#isUpdateDue = false;
+      this.#isUpdateScheduled = false;
       this.#update();
     });
   }
@@ -180,7 +184,7 @@ export class QuicLink extends Link {
     counts[kind]++;
     stream.onClose(() => {
       counts[kind]--;
-      this.#updateSoon();
+      this.#scheduleUpdate();
     });
     return this.track(stream);
   }

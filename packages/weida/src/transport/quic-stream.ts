@@ -2,7 +2,7 @@ import type { QuicConnection, QuicError, QuicStream } from '@aepkit/quic';
 import { APPLICATION_CODE, type StreamRole } from '@aepkit/weida-codec';
 
 import { type Failure, WeidaError } from '../errors.js';
-import type { Place } from './send-queue.js';
+import type { Reservation } from './send-window.js';
 import { type Next, Stream, WINDOW_BYTES } from './stream.js';
 
 /** Size of the first read from an incoming stream, which is enough for most headers. */
@@ -26,18 +26,23 @@ export interface StreamContext {
 export class QuicLinkStream extends Stream {
   readonly #quic: QuicStream;
   readonly #context: StreamContext;
-  readonly #place: Place | undefined;
+  readonly #reservation: Reservation | undefined;
   readonly #sendsOnly: boolean;
   /** Reads start small, so that an unread payload stays subject to QUIC's flow control. */
   #readBytes: number;
   #isPaused = false;
   #unsent: { bytes: Uint8Array; readonly next: Next } | undefined;
 
-  constructor(quic: QuicStream, role: StreamRole, context: StreamContext, place?: Place) {
+  constructor(
+    quic: QuicStream,
+    role: StreamRole,
+    context: StreamContext,
+    reservation?: Reservation,
+  ) {
     super(role, context.idleTimeoutMs);
     this.#quic = quic;
     this.#context = context;
-    this.#place = place;
+    this.#reservation = reservation;
     this.#sendsOnly = role === 'reply' && quic.kind === 'uni';
     this.#readBytes = role === 'reply' ? WINDOW_BYTES : FIRST_READ_BYTES;
     quic.onChange = () => this.#update();
@@ -65,7 +70,7 @@ export class QuicLinkStream extends Stream {
   protected sendReset(code: number): void {
     this.#unsent = undefined;
     this.#quic.reset(code);
-    this.#place?.onWritten();
+    this.#reservation?.onWritten();
   }
 
   protected override sendStop(code: number): void {
@@ -131,13 +136,13 @@ export class QuicLinkStream extends Stream {
     if (unsent === undefined) return false;
     const taken = this.#quic.tryWrite(unsent.bytes, unsent.next === 'fin');
     unsent.bytes = unsent.bytes.subarray(taken);
-    this.#place?.onWrite(taken, unsent.bytes.length > 0);
+    this.#reservation?.onWrite(taken, unsent.bytes.length > 0);
     if (unsent.bytes.length > 0) return false;
 
     this.#unsent = undefined;
     if (unsent.next === 'more') return true;
     this.mayHaveArrived = true;
-    this.#place?.onWritten();
+    this.#reservation?.onWritten();
     return false;
   }
 }

@@ -11,13 +11,13 @@ import {
   QuicError,
 } from '@aepkit/quic';
 import { systemTimers, withDeadline } from '@aepkit/utils';
+import { ALPN } from '@aepkit/weida-codec';
 
 import { WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import type { Connector, Link, Listener } from './link.js';
 import { fromQuic, QuicLink } from './quic-link.js';
 
-const ALPN = 'weida/0';
 const ADDRESS =
   /^weida:\/\/(?:(?<pin>[^@/]+)@)?(?:\[(?<ipv6>[^\]]+)\]|(?<name>[\w.-]+)):(?<port>\d{1,5})$/;
 
@@ -71,7 +71,7 @@ export function quicConnector(address: string, settings: Settings): Connector {
   if (pin === undefined || port === 0) {
     throw new WeidaError(
       'invalid-argument',
-      'a client needs the fingerprint and the port of the server. Use weida://FINGERPRINT@HOST:PORT',
+      'a client address needs a fingerprint and a port. Use weida://FINGERPRINT@HOST:PORT',
     );
   }
   const client = new QuicClient({
@@ -113,7 +113,7 @@ function toTrust(
   if (!Array.isArray(clients) || !clients.every(isFingerprint)) {
     throw new WeidaError(
       'invalid-argument',
-      `say who may connect to ${ip}. Set clients to a list of fingerprints, to any-key or to anyone`,
+      `specify who may connect to ${ip}. Set clients to a list of fingerprints, any-key or anyone`,
     );
   }
   const pins = new Set(clients);

@@ -71,14 +71,14 @@ async function removeStale(path: string): Promise<void> {
   if (code === 'EACCES') {
     throw new WeidaError(
       'unavailable',
-      `you have no permission to open the existing socket ${path}. Run as its owner, or choose another path`,
+      `you do not have permission to open the existing socket ${path}. Run as its owner, or choose another path`,
     );
   }
   // Only this code proves that nobody listens. A busy server causes other errors.
   if (code !== 'ECONNREFUSED') {
     throw new WeidaError(
       'unavailable',
-      `a server already listens at ${path}. Stop it, or choose another path`,
+      `a server is already listening at ${path}. Stop it, or choose another path`,
     );
   }
   removeIfSame(path, found);

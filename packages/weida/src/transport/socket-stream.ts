@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
 
 import { after, backgroundTimers } from '@aepkit/utils';
-import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-codec';
+import type { StreamRole } from '@aepkit/weida-codec';
+import { encodePipeChunk, PipeReader } from '@aepkit/weida-codec/local';
 
 import { fromWire, toWeidaError, type WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
@@ -14,7 +15,7 @@ import { writeNow } from './system-calls.js';
  */
 export type Framing = 'chunks' | 'plain';
 
-export const NOTHING: Uint8Array = new Uint8Array(0);
+export const EMPTY: Uint8Array = new Uint8Array(0);
 const FIN = encodePipeChunk({ type: 'fin' });
 
 /** Chunks start with 0, 1 or 2, and a plain stream with 0x57. */
@@ -31,7 +32,7 @@ const PROBE_INTERVAL_MS = 1000;
 export function onPeerGone(socket: Socket, mayBeFin: () => boolean, callback: () => void): void {
   const probe = (): void => {
     if (socket.destroyed) return;
-    socket.write(NOTHING);
+    socket.write(EMPTY);
     after(backgroundTimers, PROBE_INTERVAL_MS, probe);
   };
   const onEnd = (): void => (mayBeFin() ? probe() : callback());
@@ -44,14 +45,14 @@ export function toWire(
   framing: Framing,
   parts: readonly Uint8Array[],
   next: Next,
-  prefix: Uint8Array = NOTHING,
+  prefix: Uint8Array = EMPTY,
 ): Buffer {
   if (framing === 'plain') return Buffer.concat([prefix, ...parts]);
   // A payload chunk starts with the byte 0, and its length in four bytes.
   const length = parts.reduce((sum, part) => sum + part.length, 0);
   const head = Buffer.alloc(5);
   head.writeUInt32LE(length, 1);
-  return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : NOTHING]);
+  return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : EMPTY]);
 }
 
 /** A stream with a dedicated socket (weida §2.1). The owner feeds incoming bytes to `push`. */
@@ -62,7 +63,7 @@ export class SocketStream extends Stream {
    * Identifies a client socket's group and role. It's sent with the first write to save a system
    * call.
    */
-  preamble: Uint8Array = NOTHING;
+  preamble: Uint8Array = EMPTY;
   /** Called before the first incoming bytes are handled. */
   onFirstBytes: ((framing: Framing) => void) | undefined;
   /** Defers closing a successful stream's socket, which otherwise happens on the next tick. */
@@ -91,7 +92,7 @@ export class SocketStream extends Stream {
       const events =
         this.framing === 'plain' ? [{ type: 'payload', bytes } as const] : this.#reader.push(bytes);
       const parts = events.filter((event) => event.type === 'payload').map((event) => event.bytes);
-      const payload = parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NOTHING);
+      const payload = parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? EMPTY);
       const hasSpace = this.receive(payload, bytes.length);
 
       const last = events.at(-1);
@@ -113,7 +114,7 @@ export class SocketStream extends Stream {
     if (this.isClosed) return;
     // Probe with an empty write, which succeeds after a half-close but clears `writable` if the
     // peer is gone.
-    if (this.#socket.writable) this.#socket.write(NOTHING);
+    if (this.#socket.writable) this.#socket.write(EMPTY);
     // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
@@ -128,13 +129,13 @@ export class SocketStream extends Stream {
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
     const socket = this.#socket;
     const bytes = toWire(this.framing ?? 'chunks', parts, next, this.preamble);
-    const hasLeft = writeNow(socket, bytes, (error) => {
+    const isFlushed = writeNow(socket, bytes, (error) => {
       if (error) this.fail('connection-lost');
       else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
     });
-    this.preamble = NOTHING;
+    this.preamble = EMPTY;
     if (next === 'fin' && this.framing === 'plain') socket.end();
-    return hasLeft;
+    return isFlushed;
   }
 
   protected sendReset(code: number): void {

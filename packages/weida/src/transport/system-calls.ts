@@ -68,7 +68,7 @@ async function load(): Promise<Identify> {
   const { default: koffi } = await import('koffi').catch((cause: unknown) => {
     throw new WeidaError(
       'unavailable',
-      'Unix sockets need the package koffi to identify peers, and it did not load. Install it where aepkit is installed, with -g if that is global: npm install koffi',
+      'Unix sockets need the koffi package to identify peers, and it did not load. Install it where aepkit is installed, with -g if that is global: npm install koffi',
       { cause },
     );
   });

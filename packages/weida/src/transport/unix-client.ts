@@ -9,7 +9,8 @@
 import { createConnection, type Socket } from 'node:net';
 
 import { backgroundTimers, delay } from '@aepkit/utils';
-import { encodeLocalPreamble, GROUP_TOKEN_BYTES, type StreamRole } from '@aepkit/weida-codec';
+import type { StreamRole } from '@aepkit/weida-codec';
+import { encodeLocalPreamble, GROUP_TOKEN_BYTES } from '@aepkit/weida-codec/local';
 
 import { ignoreError, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
@@ -19,7 +20,7 @@ import { endOfBurst, nextReplacementTick } from './pacing.js';
 import {
   detectFraming,
   type Framing,
-  NOTHING,
+  EMPTY,
   onPeerGone,
   SocketStream,
   toWire,
@@ -83,20 +84,20 @@ function connectError(path: string, cause: NodeJS.ErrnoException): WeidaError {
   if (code === 'EACCES') {
     return new WeidaError(
       'unavailable',
-      `you have no permission to open ${path}. Run as its owner, or set socketMode on the server`,
+      `you do not have permission to open ${path}. Run as its owner, or set socketMode on the server`,
       { cause },
     );
   }
   if (code === 'ENOENT' || code === 'ECONNREFUSED') {
     return new WeidaError(
       'unreachable',
-      `no server listens at ${path}. Start it, or check the path`,
+      `no server is listening at ${path}. Start it, or check the path`,
       { cause },
     );
   }
   return new WeidaError(
     'unreachable',
-    `cannot connect to ${path} (${code}). Check the path, the load of the server, and ulimit -n`,
+    `cannot connect to ${path} (${code}). Check the path, the server load and ulimit -n`,
     { cause },
   );
 }
@@ -125,7 +126,7 @@ class ClientLink extends Link {
    */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
-  #token: Uint8Array = NOTHING;
+  #token: Uint8Array = EMPTY;
 
   constructor(control: Connection, open: () => Promise<Connection>, settings: Settings) {
     super(settings, control.identity);

@@ -5,25 +5,23 @@ import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { after, checkInteger, systemTimers } from '@aepkit/utils';
+import { APPLICATION_CODE } from '@aepkit/weida-codec';
 import {
-  APPLICATION_CODE,
-  belongsToGroup,
   decodeLocalPreamble,
   encodePipeChunk,
   GROUP_TOKEN_BYTES,
-  type LocalCredentials,
-  type LocalGroup,
   type LocalPreamble,
-} from '@aepkit/weida-codec';
+} from '@aepkit/weida-codec/local';
 
 import { toApplicationCode, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Cancellation, Semaphore } from '../waiting.js';
 import { Link, type LinkHandler, type StopListening, type UnixPeer } from './link.js';
+import { belongsToGroup, type LocalCredentials, type LocalGroup } from './local-group.js';
 import { OpenQueue } from './open-queue.js';
 import { endOfBurst } from './pacing.js';
 import { bindSocketFile } from './socket-file.js';
-import { NOTHING, onPeerGone, SocketStream, toWire } from './socket-stream.js';
+import { EMPTY, onPeerGone, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify } from './system-calls.js';
 
@@ -100,7 +98,7 @@ class Acceptor {
 
     const pending: PendingSocket = {
       socket,
-      rest: NOTHING,
+      rest: EMPTY,
       cancelTimer: after(systemTimers, this.#settings.helloTimeoutMs, () => this.#expire(pending)),
     };
     const onData = (bytes: Buffer): void => {
@@ -215,7 +213,7 @@ class Acceptor {
         pending,
         new WeidaError(
           'limit-exceeded',
-          'closed a connection that found no free slot. Raise maxConnections or maxLocalStreams',
+          'closed a connection that timed out waiting for a slot. Raise maxConnections or maxLocalStreams',
         ),
       );
     }
@@ -281,7 +279,7 @@ class ServerLink extends Link implements LocalGroup {
   start(handler: LinkHandler, hello: Uint8Array): void {
     const { socket } = this.#control;
     // The protocol has no goodbye, so a client that dies looks like one that leaves. Neither is an
-    // error (OPEN-20).
+    // error (NOTE-20).
     const onGone = (): void => this.end(new WeidaError('shutdown'));
     this.handler = handler;
     socket.write(this.token);
@@ -313,13 +311,13 @@ class ServerLink extends Link implements LocalGroup {
     this.#parked.add(socket);
     // `end` fires for both a close and a half-close, but an empty write only fails after a close.
     socket.on('end', () => {
-      if (this.#parked.has(socket)) socket.write(NOTHING);
+      if (this.#parked.has(socket)) socket.write(EMPTY);
     });
     socket.on('close', () => {
       if (this.#parked.delete(socket)) this.slots.release();
     });
     socket.resume();
-    if (socket.readableEnded) socket.write(NOTHING);
+    if (socket.readableEnded) socket.write(EMPTY);
     this.#waiting.retry();
     if (this.live) this.handler?.onCapacity();
     else socket.destroy();

@@ -1,16 +1,13 @@
+import { APPLICATION_CODE, encodeFrame } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
 import {
-  APPLICATION_CODE,
   type Dispatch,
   dispatch,
-  encodeFrame,
-  ERROR_CODE,
   NO_REPLY,
   type Registration,
   type TransferKind,
-} from '../src/index.js';
-import { toHex } from './support.js';
+} from '../src/dispatch.js';
 
 const REGISTRATIONS: Registration[] = [
   'puller',
@@ -33,13 +30,8 @@ const exchange = (stopCode: number, error: number): Dispatch =>
 describe('a uni stream with DATA', () => {
   it('DATA on a one-way stream is accepted by pullers, subscribers and acceptors [W-369, W-370]', () => {
     for (const path of ['puller', 'subscriber', 'acceptor'] as const) {
-      expect(dispatch('uni', path)).toEqual({ action: 'accept', expectsReply: false });
+      expect(dispatch('uni', path)).toEqual({ action: 'accept' });
     }
-  });
-
-  it('DATA on a one-way stream is accepted by a queue without confirmation, unless it is full [W-371, W-372]', () => {
-    expect(dispatch('uni', 'queue')).toEqual({ action: 'accept', expectsReply: false });
-    expect(dispatch('uni', 'queue', { queueFull: true })).toEqual(stop(7));
   });
 
   it('DATA on a one-way stream is rejected as UNSUPPORTED by repliers and publishers [W-365, W-373, W-374]', () => {
@@ -52,30 +44,15 @@ describe('a uni stream with DATA', () => {
   });
 
   it('DATA on a one-way stream is REJECTED without permission [W-363]', () => {
-    expect(dispatch('uni', 'puller', { authorization: 'rejected' })).toEqual(stop(7));
+    expect(dispatch('uni', 'puller', 'rejected')).toEqual(stop(7));
   });
 });
 
 describe('an exchange', () => {
   it('exchange is accepted by repliers and acceptors [W-376]', () => {
     for (const path of ['replier', 'acceptor'] as const) {
-      expect(dispatch('bidi', path)).toEqual({ action: 'accept', expectsReply: true });
+      expect(dispatch('bidi', path)).toEqual({ action: 'accept' });
     }
-  });
-
-  it('exchange is accepted by a queue and confirmed with achieved 2, unless it is full [W-228, W-377, W-378]', () => {
-    const taken = dispatch('bidi', 'queue');
-    expect(taken).toEqual({
-      action: 'accept',
-      expectsReply: true,
-      confirm: { kind: 'DATA', achieved: 2 },
-    });
-    if (taken.action === 'accept') expect(toHex(encodeFrame(taken.confirm!))).toBe('570103a10802');
-    expect(dispatch('bidi', 'queue', { queueFull: true })).toEqual({
-      action: 'reject',
-      code: 7,
-      reply: { kind: 'ERROR', code: 2 },
-    });
   });
 
   it('exchange is rejected as UNSUPPORTED on both halves by pullers, subscribers and publishers [W-379]', () => {
@@ -84,41 +61,36 @@ describe('an exchange', () => {
     }
   });
 
-  it('exchange is rejected as UNKNOWN_ENDPOINT on both halves if nothing is registered [W-380]', () => {
+  it('exchange is rejected as UNKNOWN_ENDPOINT on both halves if nothing is registered [W-380, W-386]', () => {
     expect(dispatch('bidi', undefined)).toEqual(exchange(8, 1));
   });
 });
 
 describe('over a local transport', () => {
-  it('local transfer: the path decides whether there is an answer [W-015, W-016, W-017, W-018]', () => {
+  it('local transfer: the path alone decides the outcome [W-015]', () => {
     expect(REGISTRATIONS.map((path) => dispatch('local', path))).toEqual([
-      { action: 'accept', expectsReply: false },
-      { action: 'accept', expectsReply: false },
-      { action: 'accept', expectsReply: true },
-      { action: 'accept', expectsReply: true, confirm: { kind: 'DATA', achieved: 2 } },
-      { action: 'accept', expectsReply: true },
+      { action: 'accept' },
+      { action: 'accept' },
+      { action: 'accept' },
+      { action: 'accept' },
+      { action: 'accept' },
       { action: 'reject', code: 9 },
       { action: 'reject', code: 8, reply: { kind: 'ERROR', code: 1 } },
     ]);
   });
 
-  it('local transfer: a rejection is sent only if the path replies, and never as a code (OPEN-27) [W-019, W-059]', () => {
-    expect(dispatch('local', 'replier', { authorization: 'rejected' })).toEqual({
+  it('local transfer: a rejection is sent only if the path replies, and never as a code (NOTE-27) [W-019, W-059]', () => {
+    expect(dispatch('local', 'replier', 'rejected')).toEqual({
       action: 'reject',
       code: 7,
       reply: { kind: 'ERROR', code: 2 },
     });
-    expect(dispatch('local', 'puller', { authorization: 'rejected' })).toEqual({
+    expect(dispatch('local', 'puller', 'rejected')).toEqual({
       action: 'reject',
       code: 7,
-    });
-    expect(dispatch('local', 'queue', { queueFull: true })).toEqual({
-      action: 'reject',
-      code: 7,
-      reply: { kind: 'ERROR', code: 2 },
     });
     for (const path of REGISTRATIONS) {
-      expect(dispatch('local', path, { authorization: 'rejected' })).not.toHaveProperty('stop');
+      expect(dispatch('local', path, 'rejected')).not.toHaveProperty('stop');
     }
   });
 });
@@ -126,8 +98,8 @@ describe('over a local transport', () => {
 describe('rejections', () => {
   const all = (['uni', 'bidi', 'local'] as const).flatMap((kind) =>
     REGISTRATIONS.flatMap((path) =>
-      ([undefined, 'rejected', 'hidden'] as const).flatMap((authorization) =>
-        [false, true].map((queueFull) => dispatch(kind, path, { authorization, queueFull })),
+      ([undefined, 'rejected', 'hidden'] as const).map((authorization) =>
+        dispatch(kind, path, authorization),
       ),
     ),
   );
@@ -157,52 +129,24 @@ describe('rejections', () => {
     }
   });
 
+  it('unknown authorization never grants access', () => {
+    expect(dispatch('uni', 'puller', 'denied' as never)).toEqual(stop(7));
+  });
+
   it('peer without permission gets REJECTED, or the same answer as for a missing path [W-387, W-388]', () => {
-    expect(dispatch('bidi', 'replier', { authorization: 'rejected' })).toEqual({
+    expect(dispatch('bidi', 'replier', 'rejected')).toEqual({
       action: 'reject',
       code: 7,
       reply: { kind: 'ERROR', code: 2 },
     });
     for (const kind of ['uni', 'bidi', 'local'] as const) {
       for (const path of REGISTRATIONS) {
-        expect(dispatch(kind, path, { authorization: 'hidden', queueFull: true })).toEqual(
-          dispatch(kind, undefined),
-        );
+        expect(dispatch(kind, path, 'hidden')).toEqual(dispatch(kind, undefined));
       }
     }
-  });
-
-  it('path without a queue gets the same answer as a missing path [W-386]', () => {
-    expect(dispatch('bidi', undefined, { queueFull: true })).toEqual(dispatch('bidi', undefined));
-    expect(dispatch('uni', undefined, { queueFull: true })).toEqual(stop(8));
-  });
-});
-
-describe('codes', () => {
-  it('transport has eleven codes [W-345, W-346]', () => {
-    expect(APPLICATION_CODE).toEqual({
-      noError: 0,
-      internal: 1,
-      protocolViolation: 2,
-      canceled: 3,
-      negotiationFailed: 4,
-      limitExceeded: 5,
-      shutdown: 6,
-      rejected: 7,
-      unknownEndpoint: 8,
-      unsupported: 9,
-      restarting: 10,
-    });
-  });
-
-  it('ERROR codes have the same names but other numbers [W-347]', () => {
-    for (const name of ['unknownEndpoint', 'rejected', 'unsupported', 'internal'] as const) {
-      expect(ERROR_CODE[name]).not.toBe(APPLICATION_CODE[name]);
-    }
-    expect(APPLICATION_CODE).not.toHaveProperty('noReply');
   });
 });
 
 it('exchange that is dropped without an answer gets NO_REPLY [W-367, W-392]', () => {
-  expect(toHex(encodeFrame(NO_REPLY))).toBe('570203a10005');
+  expect(Buffer.from(encodeFrame(NO_REPLY)).toString('hex')).toBe('570203a10005');
 });

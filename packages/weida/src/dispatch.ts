@@ -1,7 +1,10 @@
 // Decides whether the pattern registered at a path accepts an incoming transfer (weida §9.4).
-import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE } from './errors.js';
-import type { DataFrame, ErrorFrame } from './frames.js';
-import { LEVEL } from './reports.js';
+import {
+  APPLICATION_CODE,
+  type ApplicationCode,
+  ERROR_CODE,
+  type ErrorFrame,
+} from '@aepkit/weida-codec';
 
 /**
  * The pattern that is registered at a path, or `undefined` for nothing.
@@ -25,31 +28,12 @@ export type TransferKind = 'uni' | 'bidi' | 'local';
  */
 export type Authorization = 'allowed' | 'rejected' | 'hidden';
 
-export interface DispatchOptions {
-  /**
-   * Whether the queue is full.
-   *
-   * @defaultValue false
-   */
-  readonly queueFull?: boolean | undefined;
-  /**
-   * The application's decision, based on the verified identity and the path.
-   *
-   * @defaultValue `allowed`
-   */
-  readonly authorization?: Authorization | undefined;
-}
-
-/** Action for a transfer. It never affects the connection. */
+/** What to do with a transfer. A rejection never affects the connection. */
 export type Dispatch =
-  /**
-   * Pass it to the pattern. `confirm` is the whole reply that a queue sends after it has stored the
-   * message.
-   */
-  | { readonly action: 'accept'; readonly expectsReply: boolean; readonly confirm?: DataFrame }
+  | { readonly action: 'accept' }
   /**
    * If `stop` is set, ask the sender to stop with this code (`STOP_SENDING` in QUIC). If `reply` is
-   * set, send it and end the stream. `code` is the reason for statistics.
+   * set, send it and end the stream. `code` is the reason, even if neither is sent.
    */
   | {
       readonly action: 'reject';
@@ -71,45 +55,20 @@ const SERVES: Readonly<Record<NonNullable<Registration>, readonly TransferKind[]
   publisher: [],
 };
 
-/**
- * Decides what to do with a transfer (weida §9.4; §2.1 for local transports). On a local
- * connection, the path determines whether a reply is expected.
- *
- * @throws `TypeError` for an unknown transfer, registration or authorization, so that a typing
- *   error never grants access
- */
 export function dispatch(
   transfer: TransferKind,
   registration: Registration,
-  options: DispatchOptions = {},
+  authorization: Authorization = 'allowed',
 ): Dispatch {
-  if (!TRANSFERS.includes(transfer)) throw new TypeError('transfer must be uni, bidi or local');
-  if (![undefined, 'allowed', 'rejected', 'hidden'].includes(options.authorization)) {
-    throw new TypeError('authorization must be allowed, rejected or hidden');
-  }
-  if (registration !== undefined && !Object.hasOwn(SERVES, registration)) {
-    throw new TypeError(`registration must be one of ${Object.keys(SERVES).join(', ')}`);
-  }
   // A hidden path must look exactly like one that does not exist.
-  if (registration === undefined || options.authorization === 'hidden') {
+  if (registration === undefined || authorization === 'hidden') {
     return reject(transfer, undefined, 'unknownEndpoint');
   }
   if (!SERVES[registration].includes(transfer)) {
     return reject(transfer, registration, 'unsupported');
   }
-  const isQueue = registration === 'queue';
-  if (options.authorization === 'rejected' || (isQueue && options.queueFull === true)) {
-    return reject(transfer, registration, 'rejected');
-  }
-  // A pattern that takes requests answers every local transfer, because it cannot tell them from
-  // one-way messages.
-  const accepted = {
-    action: 'accept',
-    expectsReply: transfer !== 'uni' && SERVES[registration].includes('bidi'),
-  } as const;
-  return isQueue && accepted.expectsReply
-    ? { ...accepted, confirm: { kind: 'DATA', achieved: LEVEL.accepted } }
-    : accepted;
+  if (authorization !== 'allowed') return reject(transfer, registration, 'rejected');
+  return { action: 'accept' };
 }
 
 function reject(
@@ -126,7 +85,7 @@ function reject(
     return { action: 'reject', code, stop: code, reply };
   }
   // A local connection cannot carry a stop code. If the path is also one-way, it writes no ERROR
-  // either, so the sender gets no code (OPEN-27).
+  // either, so the sender gets no code (NOTE-27).
   const isOneWayPath = registration !== undefined && !SERVES[registration].includes('bidi');
   return isOneWayPath ? { action: 'reject', code } : { action: 'reject', code, reply };
 }

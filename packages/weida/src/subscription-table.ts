@@ -1,9 +1,15 @@
 // A client subscribes with a path (`endpoint`) and a topic filter. For a queue, it also grants
 // "credit": the number of messages it will accept. A delivery is "unsettled" until the client has
 // processed or released it.
-import { isUint, type Uint } from './integers.js';
-import { DEFAULT_BROKER_LIMITS, DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
-import { TopicFilter, type TopicFilterEntry, TopicFilterIndex } from './topic-filter.js';
+import {
+  TopicFilter,
+  type TopicFilterEntry,
+  TopicFilterIndex,
+  type Uint,
+} from '@aepkit/weida-codec';
+
+/** Maximum number of unsettled deliveries per subscription (weida §10). */
+export const MAX_UNSETTLED = 256;
 
 /**
  * A subscription's credit (weida §6.6): a cumulative limit that starts at 0 and only increases, so
@@ -21,12 +27,11 @@ export class Credit {
 
   /** Whether {@link deliver} would succeed. */
   get available(): boolean {
-    return this.#delivered < this.#limit && this.#unsettled < DEFAULT_BROKER_LIMITS.maxUnsettled;
+    return this.#delivered < this.#limit && this.#unsettled < MAX_UNSETTLED;
   }
 
   /** Handles a CREDIT frame. Returns whether it raised the limit. */
   grant(limit: Uint): boolean {
-    if (!isUint(limit)) throw new RangeError('the limit must be an unsigned 64-bit integer');
     if (limit <= this.#limit) return false;
     this.#limit = limit;
     return true;
@@ -51,20 +56,11 @@ export class Credit {
   }
 }
 
-export interface StoredSubscription {
+interface StoredSubscription {
   readonly endpoint: string;
   readonly filter: TopicFilter;
   /** Credit for a queue at the path. Publishers ignore it. */
   readonly credit: Credit;
-}
-
-export interface SubscriptionTableOptions {
-  /**
-   * Maximum number of filters on all paths. `Infinity` turns the limit off.
-   *
-   * @defaultValue 256
-   */
-  readonly maxSubscriptions?: number | undefined;
 }
 
 const subscriptionKey = (endpoint: string, filter: string): string =>
@@ -73,7 +69,7 @@ const subscriptionKey = (endpoint: string, filter: string): string =>
 /**
  * One connection's subscriptions (weida §6.4, §6.6), regardless of what's registered at their
  * paths. A CREDIT that overtakes its SUBSCRIBE is kept, for up to `maxSubscriptions` filters
- * (OPEN-17).
+ * (NOTE-17).
  */
 export class SubscriptionTable {
   readonly #max: number;
@@ -85,12 +81,8 @@ export class SubscriptionTable {
    */
   readonly #earlyCredit = new Map<string, Uint>();
 
-  constructor(options: SubscriptionTableOptions = {}) {
-    this.#max = resolveLimit(
-      'maxSubscriptions',
-      options.maxSubscriptions,
-      DEFAULT_CONNECTION_LIMITS.maxSubscriptions,
-    );
+  constructor(maxSubscriptions: number) {
+    this.#max = maxSubscriptions;
   }
 
   /** Number of filters on all paths. */
@@ -142,7 +134,7 @@ export class SubscriptionTable {
 
   /**
    * Returns the subscriptions at a path that match a topic. Publishers send one copy if there is
-   * any (OPEN-16).
+   * any (NOTE-16).
    */
   match(endpoint: string, topic: string): StoredSubscription[] {
     return this.#index.match(topic).filter((each) => each.endpoint === endpoint);

@@ -14,7 +14,7 @@ import type { Settings } from '../options.js';
 const LIVE_AFTER_MS = 1000;
 
 /** A one-way message's share of the window, which its stream keeps up to date. */
-export interface Place {
+export interface Reservation {
   /** Records how many bytes QUIC accepted, and whether the write is now blocked. */
   onWrite(bytes: number, isBlocked: boolean): void;
   /** Records that the message needs no more of the window. */
@@ -30,7 +30,7 @@ interface Entry {
 }
 
 /** Tracks a connection's one-way messages, starting at the oldest unfinished one. */
-export class SendQueue {
+export class SendWindow {
   readonly #entries = new Set<Entry>();
   readonly #streamWindowBytes: number;
   readonly #maxBytes: number;
@@ -51,12 +51,12 @@ export class SendQueue {
 
   /** Returns whether another message may start. */
   hasRoom(): boolean {
-    if (this.#bytes >= this.#maxBytes) this.#passLiveStream();
+    if (this.#bytes >= this.#maxBytes) this.#skipLiveStream();
     return this.#bytes < this.#maxBytes;
   }
 
   /** Adds a message. The size of a streamed one is `Infinity`. */
-  add(payloadBytes: number): Place {
+  add(payloadBytes: number): Reservation {
     const bytes = Math.min(payloadBytes + MESSAGE_OVERHEAD_BYTES, this.#streamWindowBytes);
     const entry = { bytes, isWritten: false, blockedAt: performance.now() };
     this.#entries.add(entry);
@@ -80,7 +80,7 @@ export class SendQueue {
     };
   }
 
-  #passLiveStream(): void {
+  #skipLiveStream(): void {
     const [first] = this.#entries;
     if (first !== undefined && performance.now() - first.blockedAt >= LIVE_AFTER_MS) {
       for (const entry of this.#entries) if (entry.isWritten) this.#remove(entry);

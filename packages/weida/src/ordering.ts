@@ -1,18 +1,20 @@
 // Each message has its own stream, so messages can overtake each other. If ordering was negotiated,
 // the sender numbers them separately for each "scope": an endpoint and a topic (weida §6.2).
-import type { DataFrame } from './frames.js';
-import { ascending, MAX_UINT, normalizeUint, type Uint } from './integers.js';
-import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
+import type { DataFrame, Uint } from '@aepkit/weida-codec';
+
+// `max_sequence_scopes` and `max_reorder_hold` in weida §10.
+const MAX_SCOPES = 1024;
+const MAX_WAITING = 256;
 
 export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 'topic'>): string {
   return JSON.stringify([endpoint, topic]);
 }
 
 /** Inserts a value into an LRU map, and returns the evicted value, if any. */
-function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T | undefined {
+function remember<T>(map: Map<string, T>, key: string, value: T): T | undefined {
   map.delete(key);
   map.set(key, value);
-  if (map.size <= max) return undefined;
+  if (map.size <= MAX_SCOPES) return undefined;
 
   const [oldest] = map;
   if (oldest === undefined) return undefined;
@@ -22,7 +24,7 @@ function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T
 }
 
 /**
- * Numbers each scope's messages from 0 (OPEN-15). Beyond `MAX_SCOPES`, the least recently used
+ * Numbers each scope's messages from 0 (NOTE-15). Beyond `MAX_SCOPES`, the least recently used
  * scope is evicted and restarts at 0.
  */
 export class SequenceCounter {
@@ -34,7 +36,7 @@ export class SequenceCounter {
   use<T>(scope: string, start: (sequence: number) => T): T {
     const sequence = this.#next.get(scope) ?? 0;
     const result = start(sequence);
-    remember(this.#next, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes, scope, sequence + 1);
+    remember(this.#next, scope, sequence + 1);
     return result;
   }
 }
@@ -42,19 +44,8 @@ export class SequenceCounter {
 /** A message that leaves a {@link ReorderBuffer}. */
 export interface Released<T> {
   readonly value: T;
-  readonly scope: string;
-  readonly sequence: Uint;
   /** How many messages in its scope were skipped just before this one. They may still arrive. */
-  readonly missed: Uint;
-}
-
-export interface ReorderBufferOptions {
-  /**
-   * Maximum number of messages held back across all scopes. 0 only detects gaps.
-   *
-   * @defaultValue 256
-   */
-  readonly maxWaiting?: number | undefined;
+  readonly missed: number;
 }
 
 interface Waiting<T> {
@@ -64,7 +55,6 @@ interface Waiting<T> {
 }
 
 interface Scope<T> {
-  readonly name: string;
   /** The number that is expected next. */
   next: bigint;
   /** Early messages by number. A sender can use a number twice, and both messages are passed on. */
@@ -82,11 +72,9 @@ export class ReorderBuffer<T> {
   /** In order of arrival. */
   readonly #waiting = new Set<Waiting<T>>();
 
-  constructor(options: ReorderBufferOptions = {}) {
-    this.#maxWaiting =
-      options.maxWaiting === 0
-        ? 0
-        : resolveLimit('maxWaiting', options.maxWaiting, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
+  /** @param maxWaiting how many messages to hold back across all scopes. 0 only detects gaps. */
+  constructor(maxWaiting: number = MAX_WAITING) {
+    this.#maxWaiting = maxWaiting;
   }
 
   /** Number of waiting messages. */
@@ -96,32 +84,27 @@ export class ReorderBuffer<T> {
 
   /**
    * Adds a message and returns those that are now deliverable, in order. A scope starts at the
-   * first number seen (OPEN-15), and late messages are released immediately.
+   * first number seen (NOTE-15), and late messages are released immediately.
    */
   push(scope: string, sequence: Uint, value: T): Released<T>[] {
     const number = BigInt(sequence);
     const state: Scope<T> = this.#scopes.get(scope) ?? {
-      name: scope,
       next: number,
       waiting: new Map(),
     };
-    const forgotten = remember(
+    const evicted = remember(
       this.#scopes,
-      DEFAULT_CONNECTION_LIMITS.maxSequenceScopes,
+
       scope,
       state,
     );
-    const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
+    const released = evicted === undefined ? [] : this.#skipGaps(evicted, Infinity);
 
     if (number === state.next) state.next++;
     // The message is on time or late. Only a new scope causes an eviction, and its first message
     // always takes this branch, so `released` is never lost.
     if (number < state.next) {
-      return [
-        ...released,
-        { value, scope, sequence: normalizeUint(sequence), missed: 0 },
-        ...this.#releaseFrom(state, state.next),
-      ];
+      return [...released, { value, missed: 0 }, ...this.#releaseFrom(state, state.next)];
     }
 
     const item: Waiting<T> = { value, scope: state, sequence: number };
@@ -135,13 +118,15 @@ export class ReorderBuffer<T> {
 
   /** Returns all waiting messages, in order within each scope. */
   flush(): Released<T>[] {
-    return [...this.#scopes.values()].flatMap((scope) => this.#skipGaps(scope, MAX_UINT));
+    return [...this.#scopes.values()].flatMap((scope) => this.#skipGaps(scope, Infinity));
   }
 
   /** Releases the messages of a scope up to a number, and those that follow directly. */
-  #skipGaps(scope: Scope<T>, last: bigint): Released<T>[] {
+  #skipGaps(scope: Scope<T>, last: Uint): Released<T>[] {
     const numbers = [...scope.waiting.keys()].filter((number) => number <= last);
-    return numbers.sort(ascending).flatMap((number) => this.#releaseFrom(scope, number));
+    return numbers
+      .sort((a, b) => Number(a - b))
+      .flatMap((number) => this.#releaseFrom(scope, number));
   }
 
   /** Releases the waiting messages from a number up to the next gap. */
@@ -150,12 +135,7 @@ export class ReorderBuffer<T> {
     for (let number = first; scope.waiting.has(number); number++) {
       for (const item of scope.waiting.get(number) ?? []) {
         this.#waiting.delete(item);
-        released.push({
-          value: item.value,
-          scope: scope.name,
-          sequence: normalizeUint(number),
-          missed: normalizeUint(number - scope.next),
-        });
+        released.push({ value: item.value, missed: Number(number - scope.next) });
         // Only the first message with this number reports the gap.
         scope.next = number;
       }
@@ -163,44 +143,5 @@ export class ReorderBuffer<T> {
       scope.next = number + 1n;
     }
     return released;
-  }
-}
-
-/** Detects duplicates among recent messages, by an id that you choose (weida §10). */
-export class DedupWindow {
-  readonly #windowMs: number;
-  readonly #maxEntries: number;
-  /** Time at which each identity was first seen, oldest first. */
-  readonly #seen = new Map<string, number>();
-
-  /**
-   * @param windowMs how long to remember an id
-   * @throws RangeError if the window is negative or `maxEntries` is invalid
-   */
-  constructor(windowMs: number, options: { readonly maxEntries?: number | undefined } = {}) {
-    if (!(windowMs >= 0)) throw new RangeError('windowMs must not be negative');
-    this.#windowMs = windowMs;
-    this.#maxEntries = resolveLimit(
-      'maxEntries',
-      options.maxEntries,
-      DEFAULT_CONNECTION_LIMITS.maxDedupEntries,
-    );
-  }
-
-  /** Number of remembered identities. */
-  get size(): number {
-    return this.#seen.size;
-  }
-
-  /** Returns whether the identity is new, and remembers it. */
-  admit(identity: string): boolean {
-    const now = performance.now();
-    for (const [old, since] of this.#seen) {
-      if (now - since < this.#windowMs) break;
-      this.#seen.delete(old);
-    }
-    if (this.#seen.has(identity)) return false;
-    remember(this.#seen, this.#maxEntries, identity, now);
-    return true;
   }
 }

@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Credit, Cursor, MAX_UINT, SubscriptionTable } from '../src/index.js';
-import { errorOf } from './support.js';
+import { DEFAULT_LIMITS } from '../src/limits.js';
+import { Credit, SubscriptionTable } from '../src/subscription-table.js';
+
+const MAX_UINT = 2n ** 64n - 1n;
 
 const deliverAll = (credit: Credit, settle = true): number => {
   let count = 0;
@@ -56,8 +58,6 @@ describe('credit', () => {
     expect(credit.grant(MAX_UINT)).toBe(false);
     expect(credit.grant(2n ** 64n - 2n)).toBe(false);
     expect(deliverAll(credit)).toBe(10_000);
-    expect(() => credit.grant(2n ** 64n)).toThrow(RangeError);
-    expect(() => credit.grant(-1)).toThrow(RangeError);
   });
 
   it('credit need not be used up [W-328]', () => {
@@ -81,43 +81,9 @@ describe('credit', () => {
   });
 });
 
-describe('a cursor', () => {
-  it('cursor keeps the largest offset of each level [W-336, W-337, W-338]', () => {
-    const cursor = new Cursor([2, 17]);
-    expect(cursor.record({ level: 2, offset: 64 })).toBe(true);
-    expect([64, 10, 0].map((offset) => cursor.record({ level: 2, offset }))).toEqual([
-      false,
-      false,
-      false,
-    ]);
-    expect(cursor.record({ level: 2, offset: 2n ** 61n })).toBe(true);
-    expect(cursor.record({ level: 17, offset: 0 })).toBe(true);
-    expect([cursor.at(2), cursor.at(17), cursor.at(3)]).toEqual([2n ** 61n, 0, undefined]);
-  });
-
-  it('cursor ignores levels that were not requested [W-339]', () => {
-    const cursor = new Cursor([2]);
-    expect(cursor.record({ level: 3, offset: 5 })).toBe(false);
-    expect(cursor.at(3)).toBeUndefined();
-  });
-
-  it('cursor accepts that a level is never reached [W-240]', () => {
-    const cursor = new Cursor([2, 4]);
-    cursor.record({ level: 2, offset: 10 });
-    expect([cursor.at(2), cursor.at(4)]).toEqual([10, undefined]);
-  });
-
-  it('cursor accepts levels of any width', () => {
-    const cursor = new Cursor([16n, 2n ** 60n]);
-    expect(cursor.record({ level: 16, offset: 3n })).toBe(true);
-    expect(cursor.record({ level: 2n ** 60n, offset: 1 })).toBe(true);
-    expect([cursor.at(16n), cursor.at(2n ** 60n)]).toEqual([3, 1]);
-  });
-});
-
 describe('the subscriptions of a connection', () => {
   it('repeated SUBSCRIBE has no effect [W-279]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     expect(table.subscribe('/md', 'a.*')).toBe('added');
     table.grant('/md', 'a.*', 5);
     expect(table.subscribe('/md', 'a.*')).toBe('unchanged');
@@ -126,7 +92,7 @@ describe('the subscriptions of a connection', () => {
   });
 
   it('UNSUBSCRIBE for an unknown subscription has no effect [W-280]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     table.subscribe('/md', 'a');
     for (const [path, filter] of [
       ['/md', 'b'],
@@ -142,23 +108,23 @@ describe('the subscriptions of a connection', () => {
   });
 
   it('subscription is stored even if nothing is registered at the path [W-281, W-282]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     expect(table.subscribe('/later', '#')).toBe('added');
     expect(table.match('/later', 'x').map(({ filter }) => filter.text)).toEqual(['#']);
   });
 
   it('connection can have 256 subscriptions on all paths, and then returns LIMIT_EXCEEDED [W-283, W-284, W-405]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     for (let i = 0; i < 256; i++) expect(table.subscribe(`/p${i % 3}`, `f${i}`)).toBe('added');
     expect(table.subscribe('/new', 'x')).toBe('limit-exceeded');
     expect(table.subscribe('/p0', 'f0')).toBe('unchanged');
     table.unsubscribe('/p0', 'f0');
     expect(table.subscribe('/new', 'x')).toBe('added');
-    expect(new SubscriptionTable({ maxSubscriptions: 1 }).subscribe('/a', '')).toBe('added');
+    expect(new SubscriptionTable(1).subscribe('/a', '')).toBe('added');
   });
 
   it('paths are compared as a whole [W-390]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     table.subscribe('/md', '');
     for (const path of ['/md/', '/MD', '/md/x', '/', '/m', '/md?x', '/x/../md', '*', '#']) {
       expect(table.match(path, 'a')).toEqual([]);
@@ -166,7 +132,7 @@ describe('the subscriptions of a connection', () => {
   });
 
   it('credit is granted per path and filter [W-319]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     for (const [path, filter] of [
       ['/q', ''],
       ['/q', 'a'],
@@ -185,7 +151,7 @@ describe('the subscriptions of a connection', () => {
   });
 
   it('CREDIT for a path without a queue has no effect [W-138]', () => {
-    const table = new SubscriptionTable();
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
     table.subscribe('/md', 'px.eur');
     expect(table.grant('/jobs', 'px.eur', 5)).toBe(false);
     expect([
@@ -195,8 +161,8 @@ describe('the subscriptions of a connection', () => {
     ]).toEqual([1, [], 0]);
   });
 
-  it('CREDIT that arrives before its SUBSCRIBE is kept, within the same limit (OPEN-17)', () => {
-    const table = new SubscriptionTable({ maxSubscriptions: 2 });
+  it('CREDIT that arrives before its SUBSCRIBE is kept, within the same limit (NOTE-17)', () => {
+    const table = new SubscriptionTable(2);
     expect(table.grant('/q', 'a', 5)).toBe(false);
     expect(table.grant('/q', 'a', 3)).toBe(false);
     table.subscribe('/q', 'a');
@@ -217,7 +183,7 @@ describe('the subscriptions of a connection', () => {
 
   it('all matching subscriptions are found, so that each subscriber gets one copy [W-384]', () => {
     const tables = ['a.*', '#', 'b'].map((filter) => {
-      const table = new SubscriptionTable();
+      const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
       table.subscribe('/md', filter);
       return table;
     });
@@ -229,8 +195,8 @@ describe('the subscriptions of a connection', () => {
   });
 
   it('invalid filter is rejected', () => {
-    const table = new SubscriptionTable();
-    expect(errorOf(() => table.subscribe('/md', 'a*')).code).toBe('filter-wildcard');
+    const table = new SubscriptionTable(DEFAULT_LIMITS.maxSubscriptions);
+    expect(() => table.subscribe('/md', 'a*')).toThrow('W-275');
     expect(table.size).toBe(0);
   });
 });
