@@ -18,7 +18,7 @@ interface Issue {
   readonly severity: 'error' | 'warning';
 }
 
-// Codes that are missing here are warnings, or concern the limits of the validator.
+// Unlisted codes are either warnings or about the validator's own limits.
 const FINDINGS: Readonly<Partial<Record<StreamIssueCode, StreamFinding>>> = {
   'id-collision': 'id-collision',
   'position-taken': 'order',
@@ -40,7 +40,7 @@ const FINDINGS: Readonly<Partial<Record<StreamIssueCode, StreamFinding>>> = {
   'ungated-answer': 'answer',
 };
 
-/** The packages of this workspace, as an implementation for the corpus. */
+/** aepkit's own packages, adapted for `runCorpus`. */
 export const aepkit: Implementation = {
   name: 'aepkit',
   envelope: (bytes) => judgeByError(() => parseEvent(bytes), EnvelopeError),

@@ -1,4 +1,4 @@
-// Entry `@aepkit/conformance/binding`: checks any binding of aepkit through its client.
+// Entry `@aepkit/conformance/binding`: checks any aepkit binding through its client.
 export { checkBinding } from './binding/check-binding.js';
 
 export type { Binding, Caller, CollectorSettings, RunningCollector } from './binding/binding.js';

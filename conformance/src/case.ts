@@ -1,12 +1,11 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-/** Common members of all cases. */
+/** Fields shared by all cases. */
 export interface CaseBase {
   /** Unique in the corpus. Starts with the area, for example `envelope/type-upper-case`. */
   readonly id: string;
   /**
-   * Clauses of the specification that a wrong answer violates. Empty if only our interpretation
-   * requires the answer.
+   * The clauses that a wrong answer violates. Empty if the case only reflects our interpretation.
    */
   readonly clauses: readonly string[];
   /** A sentence with the expected outcome, followed by the clauses in brackets. */
@@ -38,7 +37,7 @@ export type ExtensionsCase = CaseBase & {
 export type AttrMatchCase = CaseBase &
   EventInput & { readonly filter: string; readonly verdict: 'match' | 'no-match' | 'reject' };
 
-/** What does an endpoint without redaction deliver of this Event at the given capture level? */
+/** What does an endpoint without redaction deliver for this Event under the given ceiling? */
 export type CaptureCase = CaseBase &
   EventInput & {
     readonly ceiling: 'none' | 'metadata' | 'redacted' | 'full';
@@ -48,7 +47,7 @@ export type CaptureCase = CaseBase &
     readonly verbatim?: true;
   };
 
-/** Issues that a stream validator can find; `STREAM_FINDINGS` explains them. */
+/** The kinds of issue that a stream validator can find. */
 export const STREAM_FINDINGS = [
   'id-collision',
   'order',
@@ -61,13 +60,13 @@ export const STREAM_FINDINGS = [
   'ack',
 ] as const;
 
-/** A kind of issue, however often it occurs. */
+/** One of {@link STREAM_FINDINGS}. */
 export type StreamFinding = (typeof STREAM_FINDINGS)[number];
 
-/** Which issues does the stream have, in the order in which it was emitted? */
+/** Which issues do these Events have, taken in emission order? */
 export type StreamCase = CaseBase & {
   readonly events: readonly JsonValue[];
-  /** The issues, each once. */
+  /** Each kind is listed once, however often it occurs. */
   readonly expected: readonly StreamFinding[];
 };
 
@@ -76,7 +75,11 @@ export type DigestCase = CaseBase & { readonly text: string; readonly expected: 
 
 /** What an operator has configured for the redaction pipeline (AEP-0003 §9.4). */
 export interface RedactionSettings {
-  /** Values of the variables and keys that are listed as secret. Default: none. */
+  /**
+   * Values of the variables and keys that are listed as secret.
+   *
+   * @defaultValue none
+   */
   readonly secretValues?: readonly string[];
   /** The user's home directory. */
   readonly home?: string;
@@ -84,7 +87,7 @@ export interface RedactionSettings {
   readonly pii?: false;
 }
 
-/** What becomes of free text at the level `redacted`? A pipeline may remove more than it must. */
+/** How is this free text redacted? A pipeline may remove more than is required. */
 export type RedactionCase = CaseBase & {
   readonly text: string;
   readonly settings?: RedactionSettings;
@@ -114,7 +117,7 @@ export type LastEventIdCase = CaseBase & {
   readonly expected: (Position & { readonly session: string }) | null;
 };
 
-/** The cases of each area. */
+/** Maps each area to its case type. */
 export interface Areas {
   readonly envelope: EnvelopeCase;
   readonly payload: PayloadCase;
@@ -130,10 +133,9 @@ export interface Areas {
   readonly 'last-event-id': LastEventIdCase;
 }
 
-/** Name of an area and of its folder. */
+/** An area of the corpus, which is also its folder name. */
 export type Area = keyof Areas;
 
-/** Every area. */
 export const AREAS: readonly Area[] = [
   'envelope',
   'payload',

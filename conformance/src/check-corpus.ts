@@ -20,7 +20,7 @@ const verdict = oneOf('accept', 'reject');
 const findings: Check = (value) => Array.isArray(value) && value.every(oneOf(...STREAM_FINDINGS));
 
 interface Shape {
-  /** Exactly one of these members exists. */
+  /** Exactly one of these fields must be present. */
   readonly input?: Readonly<Record<string, Check>>;
   readonly required: Readonly<Record<string, Check>>;
   readonly optional?: Readonly<Record<string, Check>>;
@@ -71,8 +71,8 @@ const COMMON: readonly string[] = ['id', 'clauses', 'title', 'reason'];
 const ID = /^[a-z-]+\/[a-z0-9]+(?:-[a-z0-9]+)*$/;
 
 /**
- * Checks the structure of a corpus: members and types, unique ids, and clauses that exist and match
- * the title. Returns one line per problem.
+ * Validates a corpus: field types, unique ids, and clauses that exist and match the title. Returns
+ * one message per problem.
  */
 export function checkCorpus(
   files: readonly CorpusFile[],

@@ -1,18 +1,16 @@
 import type { Position, RedactionSettings, StreamFinding } from './case.js';
 
-/** Result of a check. */
 export type Verdict = 'accept' | 'reject';
 
 /**
- * The implementation to test: one function per area. Cases of an area without a function are
- * skipped. Events are passed as JSON text, so that the implementation can be in any language.
- * Functions may be asynchronous.
+ * The implementation under test, with one sync or async function per area. Areas without a function
+ * are skipped. Events are passed as JSON text, so it can be written in any language.
  */
 export interface Implementation {
   readonly name: string;
-  /** Returns whether the bytes are an Event of AEP 0.1. */
+  /** Returns whether the bytes are a valid AEP 0.1 Event. */
   envelope?(bytes: Uint8Array): Answer<Verdict>;
-  /** Returns whether the payload of a valid Event matches the schema of its type. */
+  /** Returns whether a valid Event's payload matches its type's schema. */
   payload?(event: string): Answer<Verdict>;
   /** Returns whether an emitter may send this valid Event. Recommendations do not count. */
   emission?(event: string): Answer<Verdict>;
@@ -21,13 +19,13 @@ export interface Implementation {
   /** Returns whether a filter matches a valid Event, or `reject` if the filter is invalid. */
   attrMatch?(filter: string, event: string): Answer<'match' | 'no-match' | 'reject'>;
   /**
-   * Returns the JSON text that an endpoint without redaction delivers of a valid Event at a capture
-   * level.
+   * Returns the JSON that an endpoint without redaction delivers for a valid Event under this
+   * ceiling.
    */
   capture?(event: string, ceiling: 'none' | 'metadata' | 'redacted' | 'full'): Answer<string>;
-  /** Returns free text as it is after the redaction pipeline. */
+  /** Runs free text through the redaction pipeline. */
   redaction?(text: string, settings: RedactionSettings): Answer<string>;
-  /** Returns the issues of a stream of valid Events, in emission order. */
+  /** Returns the issues in a stream of valid Events, given in emission order. */
   stream?(events: readonly string[]): Answer<readonly StreamFinding[]>;
   /** Returns the digest of a JSON value, as in `*_digest` members. */
   digest?(value: string): Answer<string>;
@@ -39,5 +37,4 @@ export interface Implementation {
   lastEventId?(text: string): Answer<(Position & { readonly session: string }) | null>;
 }
 
-/** A value or a promise of it. */
 export type Answer<V> = V | Promise<V>;

@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { type Area, AREAS, type CorpusCase } from './case.js';
 
-/** A file of the corpus. */
 export interface CorpusFile {
   readonly area: Area;
   /** For example `envelope/time.json`. */
@@ -10,10 +9,14 @@ export interface CorpusFile {
   readonly cases: readonly unknown[];
 }
 
-/** Folder with the corpus of this package. */
+/** The location of the bundled corpus. */
 export const CORPUS_FOLDER: URL = new URL('../corpus/', import.meta.url);
 
-/** Reads all files of a corpus. Throws if a folder is not an area. */
+/**
+ * Reads every file in a corpus.
+ *
+ * @throws Error if a subfolder isn't a known area, or a file isn't a JSON array
+ */
 export function readCorpus(folder: URL = CORPUS_FOLDER): readonly CorpusFile[] {
   const areas = readdirSync(folder).sort();
   return areas.flatMap((area) => readArea(folder, area));
@@ -31,7 +34,7 @@ function readArea(corpus: URL, area: string): CorpusFile[] {
   });
 }
 
-/** Returns all cases of a corpus. `checkCorpus` checks their structure. */
+/** Returns every case in a corpus, unvalidated. Use `checkCorpus` to validate them. */
 export function loadCorpus(folder: URL = CORPUS_FOLDER): readonly CorpusCase[] {
   return readCorpus(folder).flatMap(({ area, cases }) =>
     cases.map((item) => ({ area, case: item }) as CorpusCase),

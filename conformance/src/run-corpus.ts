@@ -4,33 +4,37 @@ import { loadCorpus } from './load-corpus.js';
 import { sameJson } from './same-json.js';
 
 /**
- * Outcome of a case. `expected-failure`: failed, as listed. `unexpected-pass`: passed although it
- * is listed as a failure, so the list is wrong. `skipped`: the implementation has no function for
- * the area.
+ * A case's outcome. Besides `passed` and `failed`:
+ *
+ * - `expected-failure`: it failed, and is listed in `expectedFailures`.
+ * - `unexpected-pass`: it's listed but passed, so the list is stale.
+ * - `skipped`: the implementation has no function for its area.
  */
 export type Outcome = 'passed' | 'failed' | 'expected-failure' | 'unexpected-pass' | 'skipped';
 
-/** The result of one case. */
 export interface CaseResult {
   readonly id: string;
   readonly area: CorpusCase['area'];
   readonly title: string;
   readonly outcome: Outcome;
   readonly expected: unknown;
-  /** The answer of the implementation, or the error that it threw. */
+  /** What the implementation returned or threw. */
   readonly actual: unknown;
 }
 
-/** Options of {@link runCorpus}. */
 export interface RunOptions {
   readonly implementation: Implementation;
-  /** Default: the corpus of this package. */
+  /** @defaultValue the bundled corpus */
   readonly cases?: readonly CorpusCase[];
-  /** Ids of cases that are known to fail, with the reason. Throws for unknown ids. */
+  /** Maps the ids of cases that are known to fail to the reason. */
   readonly expectedFailures?: Readonly<Record<string, string>>;
 }
 
-/** Runs all cases. A case fails if the implementation throws. */
+/**
+ * Runs the cases against an implementation. An exception from it fails that case.
+ *
+ * @throws Error if `expectedFailures` lists an unknown id
+ */
 export async function runCorpus(options: RunOptions): Promise<readonly CaseResult[]> {
   const { implementation, cases = loadCorpus(), expectedFailures = {} } = options;
   const listed = new Set(Object.keys(expectedFailures));

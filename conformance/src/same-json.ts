@@ -1,6 +1,6 @@
 /**
- * Returns whether two JSON texts have the same value. Ignores the order of members and white space.
- * Compares numbers by their exact decimal value, so rounded numbers differ.
+ * Compares two JSON texts, ignoring whitespace and key order. Numbers are compared by exact decimal
+ * value, so rounding is detected.
  */
 export function sameJson(a: string, b: string): boolean {
   return normalize(a) === normalize(b);
@@ -35,7 +35,7 @@ function stringifySorted(value: unknown): string {
   return `{${texts.join(',')}}`;
 }
 
-/** Returns a unique notation for each decimal value: significant digits and a power of ten. */
+/** Canonicalizes a number as its significant digits and a power of ten. */
 function exactDecimal(token: string): string {
   const parts = DECIMAL.exec(token)?.groups ?? {};
   const { sign = '', integer = '', fraction = '', power = '0' } = parts;

@@ -1,14 +1,13 @@
-// Checks that a binding passes the true caller to the hub, which then enforces its rights.
+// Checks that a binding passes the real caller to the hub, which enforces permissions.
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
 import type { BindingCheck } from './trial.js';
 
-/** A token with the rate 1 needs more than a minute for this many calls with this many Events. */
+/** At a rate of 1, sending this many Events would take over a minute. */
 const BURSTS = 5;
 const BURST_EVENTS = 30;
-/** Time for which a client may try to send beyond its rate, in milliseconds. */
+/** A send that takes this long counts as throttled. */
 const LIMITED_MS = 500;
 
-/** The checks of tokens, senders and limits. */
 export const ACCESS_CHECKS: readonly BindingCheck[] = [
   {
     name: 'authentication',
@@ -70,7 +69,7 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       const second = trial.event();
       await trial.connect().send(first);
       await trial.expectRejected('an Event of a rival', trial.connect('rival').send(forged));
-      // The session belongs to the token, and not to its connection.
+      // The session belongs to the token, not to a connection.
       await trial.connect().send(second);
       await trial.expectStored([first, second]);
     },
@@ -100,7 +99,7 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       await client.send(trial.event());
       try {
         for (let burst = 0; burst < BURSTS; burst += 1) {
-          // A good client waits and tries again, so only a time limit ends its call.
+          // A well-behaved client backs off and retries, so the call needs a timeout.
           await client.send(trial.events(BURST_EVENTS), {
             signal: AbortSignal.timeout(LIMITED_MS),
           });

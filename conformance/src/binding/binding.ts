@@ -11,14 +11,14 @@ export interface CollectorSettings {
   readonly buffer: number;
 }
 
-/** The part of the result of `startCollector` that the checks use. */
+/** What the checks need from `startCollector`'s result. */
 export interface RunningCollector {
   readonly url: string;
   reload(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Options for a client. They are those of `connect` in all clients of aepkit. */
+/** The client options that the checks set, named as in every aepkit client's `connect`. */
 export interface Caller {
   /** Undefined for a caller without a token. */
   readonly token: string | undefined;
@@ -29,25 +29,29 @@ export interface Caller {
 /** A binding to check. */
 export interface Binding {
   /**
-   * Name under which its plugin advertises its address. Leave it out if its client takes the base
-   * URL of the collector.
+   * The name under which the plugin advertises its address. Omit it if the client connects to the
+   * collector's base URL.
    */
   readonly name?: string;
   /**
-   * Starts a collector with the plugin of the binding. It is called again for a restart.
+   * Starts a collector with the binding's plugin. Called again to test restarts.
    *
-   * @param port for the binding: 0 at first, and then the port of its first address
+   * @param port the port for the binding: 0 the first time, and its previous port on a restart
    */
   start(settings: CollectorSettings, port: number): Promise<RunningCollector>;
-  /** Creates a client for the address of the binding. */
+  /** Creates a client for the binding's address. */
   connect(url: string, caller: Caller): Client;
   /**
-   * For a transport that proves its callers by keys, and sends no token. Returns the entry for the
-   * key that `connect` will use in place of a token, such as `key:sha256:…`.
+   * For transports that authenticate with keys instead of tokens. Returns the token file entry,
+   * such as `key:sha256:…`, for the key that `connect` will use in place of this token.
    */
   identify?(token: string): string | Promise<string>;
-  /** Names of the checks to skip, each with the reason. Default: none. */
+  /** Maps the names of checks to skip to the reason. */
   readonly skip?: Readonly<Record<string, string>>;
-  /** Longest time for one check, in milliseconds. Default: 60,000. */
+  /**
+   * Timeout per check, in milliseconds.
+   *
+   * @defaultValue 60_000
+   */
   readonly timeoutMs?: number;
 }

@@ -9,16 +9,15 @@ import { type BindingCheck, Trial } from './trial.js';
 
 const CHECKS = [...SEND_CHECKS, ...SUBSCRIBE_CHECKS, ...ACCESS_CHECKS];
 const DEFAULT_TIMEOUT_MS = 60_000;
-/** Maximum length of the explanation of a failure. It can quote large Events. */
+/** Failure details can quote large Events, so they're truncated. */
 const MAX_DETAIL_CHARS = 2000;
 
 /**
- * Starts a collector with a binding, runs all checks through the client of that binding, and yields
- * their results. The collector has a temporary folder, which is removed at the end.
+ * Starts a collector in a temporary folder, runs every check through the binding's client, and
+ * yields the results. Errors from `start` are rethrown.
  *
- * @throws {@link ConformanceError} `not-advertised`; TypeError if `skip` names an unknown check;
- *   and the error of `start`
- *
+ * @throws {@link ConformanceError} `not-advertised` if discovery doesn't list the binding
+ * @throws TypeError if `skip` names an unknown check
  * @example
  * const results = checkBinding({
  *   name: 'mqtt',
@@ -50,7 +49,7 @@ export async function* checkBinding(binding: Binding): AsyncGenerator<CheckResul
   }
 }
 
-/** Runs a check, and returns why it has failed. */
+/** Runs a check and returns why it failed, or `undefined` if it passed. */
 async function findFailure(
   run: BindingCheck['run'],
   testbed: Testbed,

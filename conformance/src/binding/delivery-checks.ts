@@ -1,4 +1,4 @@
-// Checks that Events get in and out: whole, once, and in order.
+// Checks that Events are sent and delivered intact, once and in order.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
@@ -6,18 +6,17 @@ import { expectEqual, expectMembers } from '../endpoint/expect.js';
 import { BUFFER, MAX_EVENT_BYTES } from './testbed.js';
 import type { BindingCheck, Trial } from './trial.js';
 
-/** Returns an Event whose text changes if it is parsed and written again, or split at U+2028. */
+/** Returns an Event whose text wouldn't survive being reserialized or split at U+2028. */
 function createAwkwardEvent(trial: Trial): WireEvent {
   const data = String.raw`{ "n": 9007199254740993, "x": 1.50, "text": "\u0041 ${'\u2028'} 日本 😀" }`;
   return parseEvent(trial.event({ data: {} }).json.replace('"data":{}', `"data":${data}`));
 }
 
-/** Returns an Event with another text, which a client does not check again. */
+/** Tampers with an Event's JSON, which clients don't revalidate. */
 function withText({ event, json }: WireEvent, from: string, to: string): WireEvent {
   return { event, json: json.replace(from, to) };
 }
 
-/** The checks of sending. */
 export const SEND_CHECKS: readonly BindingCheck[] = [
   {
     name: 'send',
@@ -80,7 +79,6 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
   },
 ];
 
-/** The checks of subscribing. */
 export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
   {
     name: 'subscribe',
@@ -158,7 +156,7 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
     section: 'AEP-0003 §8.4',
     async run(trial) {
       const inbox = await trial.subscribe(trial.connect(), { from: 'all' });
-      // About 10 MB: more than the queue in the hub, and the buffers of most sockets.
+      // About 10 MB, which exceeds the hub's queue and most socket buffers.
       const events = trial.events(160, { data: { text: 'x'.repeat(MAX_EVENT_BYTES - 1024) } });
       for (let at = 0; at < events.length; at += 8) await trial.post(events.slice(at, at + 8));
       await inbox.expect(events);

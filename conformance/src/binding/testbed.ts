@@ -9,12 +9,11 @@ import { replaceFile } from '@aepkit/utils/files';
 import { ConformanceError } from '../endpoint/errors.js';
 import type { Binding, RunningCollector } from './binding.js';
 
-/** Size limit of an Event in the checks, in bytes. */
 export const MAX_EVENT_BYTES = 65_536;
-/** Number of Events of a session that the collector can replay. */
+/** How many Events the collector can replay per session. */
 export const BUFFER = 200;
 
-/** Scopes and limits of the callers in the checks, as the token file has them. */
+/** Each caller's scopes and limits, in token file syntax. */
 const CALLERS = {
   member: ['emit,observe'],
   rival: ['emit,observe'],
@@ -26,18 +25,17 @@ const CALLERS = {
   hasty: ['emit', 'rate=1'],
 } as const;
 
-/** A caller that the collector knows. */
 export type CallerName = keyof typeof CALLERS;
 
-/** Name of the caller that sends and reads over HTTP, to compare with the binding. */
+/** The caller that sends and reads over plain HTTP, to cross-check the binding. */
 export const WITNESS = 'witness';
 
-/** A collector with the binding, and with a token for each kind of caller. */
+/** A collector running the binding, with a token for each kind of caller. */
 export class Testbed {
   readonly binding: Binding;
-  /** Address of the binding. */
+  /** The binding's address. */
   address = '';
-  /** Base URL of the collector. */
+  /** The collector's base URL. */
   url = '';
   readonly #folder: string;
   readonly #secret = randomBytes(16).toString('hex');
@@ -50,7 +48,7 @@ export class Testbed {
     this.#folder = folder;
   }
 
-  /** Starts the collector in a temporary folder. Rejects with the error of its start. */
+  /** Starts the collector in a temporary folder. */
   static async open(binding: Binding): Promise<Testbed> {
     const testbed = new Testbed(binding, await mkdtemp(join(tmpdir(), 'aep-conformance-')));
     try {
@@ -63,7 +61,7 @@ export class Testbed {
     }
   }
 
-  /** Returns the token of a caller. The collector does not know that of `stranger`. */
+  /** Returns a caller's token. The one for `stranger` isn't registered. */
   token(name: CallerName | typeof WITNESS | 'stranger'): string {
     return `${name}-${this.#secret}`;
   }
@@ -74,7 +72,7 @@ export class Testbed {
     await this.#collector?.reload();
   }
 
-  /** Stops the collector, and starts it again at the same addresses. */
+  /** Restarts the collector on the same ports. */
   async restart(): Promise<void> {
     await this.#collector?.close();
     await this.#start();

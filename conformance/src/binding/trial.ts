@@ -12,7 +12,7 @@ export interface BindingCheck extends Omit<Check, 'run'> {
   readonly run: (trial: Trial) => Promise<void>;
 }
 
-/** Codes which say that the endpoint has rejected a call, and that a retry is useless. */
+/** Error codes for a permanent rejection. */
 const FINAL_CODES: readonly string[] = [
   'unauthorized',
   'forbidden',
@@ -22,13 +22,13 @@ const FINAL_CODES: readonly string[] = [
 ] satisfies ClientErrorCode[];
 
 /**
- * The clients and the session of one check. It compares what a client says with what plain HTTP
- * requests see, so that a mistake of the client cannot hide one of its server.
+ * One check's clients and session. Results are verified over plain HTTP, so that a client bug can't
+ * mask a server bug.
  */
 export class Trial {
   readonly session: string = `conformance-${createId()}`;
   readonly testbed: Testbed;
-  /** The step that the check waits for. It explains a timeout. */
+  /** Describes the current step in a timeout message. */
   waitingFor = 'the client';
   readonly #clients: Client[] = [];
   #seq = 0;
@@ -50,7 +50,7 @@ export class Trial {
     await Promise.all(this.#clients.map((client) => client.close()));
   }
 
-  /** Returns the next Event of the session. It is a `notice`, which no endpoint may drop. */
+  /** Creates the session's next Event, as a `notice` so that no endpoint may drop it. */
   event(members: Message = {}): WireEvent {
     const { session } = this;
     const event = {
@@ -84,7 +84,7 @@ export class Trial {
     expectEqual('status of POST /events', response.status, 202);
   }
 
-  /** Throws unless the collector has stored exactly these Events of the session, byte for byte. */
+  /** Asserts that exactly these Events were stored, byte for byte. */
   async expectStored(
     events: readonly WireEvent[],
     filter: Message = { session: this.session },
@@ -100,7 +100,7 @@ export class Trial {
     );
   }
 
-  /** Subscribes, by default to the session, and waits until the endpoint has accepted that. */
+  /** Subscribes, by default to this check's session, and waits for the endpoint to accept. */
   async subscribe(client: Client, options: SubscribeOptions = {}): Promise<Inbox> {
     const subscription = client.subscribe({ filter: { session: this.session }, ...options });
     this.waitingFor = 'the subscription to open';
@@ -108,7 +108,7 @@ export class Trial {
     return new Inbox(subscription.items(), this);
   }
 
-  /** Throws unless the call rejects with a final code. */
+  /** Asserts that the call is rejected permanently. */
   async expectRejected(subject: string, call: Promise<unknown>): Promise<void> {
     this.waitingFor = `the rejection of ${subject}`;
     const outcome = await call.then(
@@ -133,7 +133,7 @@ export class Trial {
     await this.expectRejected(subject, subscription[Symbol.asyncIterator]().next());
   }
 
-  /** A connection that is kept open would be dead after a restart. */
+  /** Disables keep-alive, because a pooled connection would be dead after a restart. */
   get #headers(): Record<string, string> {
     return { ...bearer(this.testbed.token(WITNESS)), connection: 'close' };
   }
@@ -141,7 +141,7 @@ export class Trial {
 
 /** Reads the items of a subscription. */
 export class Inbox {
-  /** The items so far that were not Events. */
+  /** Everything received so far, other than Events. */
   readonly others: ResumeItem[] = [];
   readonly #items: AsyncIterator<ResumeItem, void>;
   readonly #trial: Trial;

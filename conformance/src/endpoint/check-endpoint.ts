@@ -23,11 +23,13 @@ const CHECKS = [
 const DEFAULT_TIMEOUT_MS = 10_000;
 
 /**
- * Runs all checks, one after the other, and yields their results. The checks store Events of the
- * agent `aep-conformance` at the endpoint.
+ * Runs the checks in order and yields their results. They leave Events from the agent
+ * `aep-conformance` at the endpoint.
  *
- * @throws {@link ConformanceError} `unreachable`, `not-admitted`, `unknown-check`; TypeError or
- *   RangeError for invalid options
+ * @throws {@link ConformanceError} if the endpoint is unreachable or rejects the token, or `only`
+ * names an unknown check
+ * @throws TypeError if the URL is invalid
+ * @throws RangeError if the timeout is invalid
  */
 export async function* checkEndpoint(options: Target): AsyncGenerator<CheckResult> {
   const target = resolveTarget(options);
@@ -42,7 +44,7 @@ function resolveTarget({ url, timeoutMs = DEFAULT_TIMEOUT_MS, ...target }: Targe
     throw new TypeError('url must be a full URL that starts with http or https');
   }
   checkDuration('timeoutMs', timeoutMs);
-  // Without the slash, routes would resolve beside a prefix such as `/aep` instead of below it.
+  // Without a trailing slash, relative routes would replace a prefix such as `/aep`.
   base.pathname = base.pathname.replace(/\/?$/, '/');
   return { ...target, url: base.href, timeoutMs };
 }
@@ -73,13 +75,9 @@ function resultOf(error: unknown): CheckResult['result'] {
   return error instanceof Warning ? 'warning' : 'failed';
 }
 
-/**
- * Returns the discovery document, in which the endpoint lists its routes. An empty POST tests the
- * token.
- */
+/** Fetches the discovery document, and tests the token with an empty POST. */
 async function discover(target: ResolvedTarget): Promise<Message | undefined> {
-  // A probe takes its routes from the discovery document, which is not loaded yet. So this probe
-  // gets a stand-in with the only route that it needs.
+  // Probes get their routes from the discovery document, so bootstrap this one with a stub.
   const probe = new Probe({ target, discovery: { endpoints: { events: 'events' } } });
   const [document, post] = await Promise.all([probe.get(probe.url('events')), probe.post([])])
     .catch((cause: unknown) => {
@@ -88,14 +86,14 @@ async function discover(target: ResolvedTarget): Promise<Message | undefined> {
     })
     .finally(() => probe.close());
 
-  // A missing right says nothing about the endpoint, but would fail nearly all checks.
+  // A missing permission would fail almost every check without saying anything about conformance.
   if (post.status === 401 || post.status === 403) {
     throw new ConformanceError('not-admitted', `${target.url} answered ${post.status}`);
   }
   return document.body;
 }
 
-/** `fetch` puts the reason into the cause of its error. That cause may have only a code. */
+/** `fetch` hides the real reason in `cause`, which may have a code but no message. */
 function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const cause = error.cause instanceof Error ? error.cause : error;

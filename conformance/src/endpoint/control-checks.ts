@@ -9,7 +9,7 @@ import type { Socket } from './reader.js';
 const CONTROL = { accepts: ['control.cancel'], ack_window_ms: 5000, aepkitextra: true };
 const POLL_INTERVAL_MS = 50;
 
-/** Checks of claims, and of the commands that follow them. */
+/** Covers session claims and command routing. */
 export const CONTROL_CHECKS: readonly Check[] = [
   {
     name: 'roster',

@@ -9,7 +9,7 @@ import { expectEqual, expectMembers, expectRefusal, type Message } from './expec
 import { AGENT, type Check, type Probe } from './probe.js';
 import type { Reader } from './reader.js';
 
-/** Checks of what consumers get live, on each binding that the endpoint has. */
+/** Covers live delivery, on each of the endpoint's bindings. */
 export const DELIVERY_CHECKS: readonly Check[] = [
   {
     name: 'fan-out',
@@ -62,7 +62,7 @@ async function checkFanOut(probe: Probe): Promise<void> {
   await probe.emit(single);
   await probe.emit(...batch);
   if (probe.has('socket')) {
-    // Nothing orders two connections, so wait for each before using the other.
+    // There's no ordering across connections, so wait for delivery before switching.
     for (const reader of readers) await reader.receive(batch[1]);
     const last = probe.event();
     (await probe.hello('emitter')).send(last);
@@ -95,7 +95,7 @@ async function checkSseFields(probe: Probe): Promise<void> {
 async function checkIdentity(probe: Probe): Promise<void> {
   const readers = await probe.subscribe();
   const event = probe.event({ aepkitextra: true, time: '2001-02-03T04:05:06.123456+05:30' });
-  // Parsing and writing this again changes the numbers, the escape or the order.
+  // Reserializing this would change the numbers, the escape or the key order.
   const data = '{"z":12345678901234567890,"1":1.50,"text":"\\u00e9 é \u2028"}';
   const text = `{"data":${data},${JSON.stringify(event).slice(1)}`;
   await probe.emit(text);
@@ -143,7 +143,7 @@ const FILTERS: readonly FilterCase[] = [
     ['notice', 'warning', 'error'].map(severity),
     [undefined, 'debug', 'critical'].map(severity),
   ],
-  // These have defaults. The Events are small and few, so no endpoint needs to drop them.
+  // These attributes have defaults. With so little traffic, no endpoint should drop `info` Events.
   [{ severity: 'info', capture: 'metadata', epoch: 0 }, [severity(undefined)], [{}]],
   [{ run: 'r1', subject: 's' }, [{ run: 'r1', subject: 's' }], [{ run: 'r1' }, { subject: 's' }]],
   [{ subject: 'ab' }, [{ subject: 'ab' }], [{ subject: 'AB' }, { subject: 'abc' }, {}]],
@@ -208,7 +208,7 @@ async function checkInvalidSubscriptions(probe: Probe): Promise<void> {
 const SECRET = 'tQ7vLx2Rk9mW';
 const FREE_TEXT = `log in with password=${SECRET}`;
 
-/** Returns Events with text at the top of `data` and further down, and one without text. */
+/** Returns Events with free text at the top level of `data`, nested, and absent. */
 export function eventsWithText(probe: Probe): Message[] {
   const run = createId();
   const error = { type: 'Timeout', message: FREE_TEXT };
@@ -222,7 +222,7 @@ export function eventsWithText(probe: Probe): Message[] {
 const rankOf = (level: unknown): number => CAPTURES.findIndex((each) => each === level);
 
 /**
- * Throws unless the Events arrive within the ceiling, and their content fits their label. Any hop
+ * Asserts that the Events respect the ceiling and that their content matches their label. Any hop
  * may lower them further (AEP-0001 §8.2).
  */
 export async function expectCeiling(

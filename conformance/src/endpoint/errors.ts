@@ -1,13 +1,13 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Why no check could run.
+ * Why the checks couldn't run.
  *
- * - `unreachable`: the endpoint does not answer. `cause` has the error.
- * - `not-admitted`: the endpoint answers 401 or 403. The token needs the scopes `emit`, `observe`
- *   and `control`.
- * - `unknown-check`: `only` names a check that does not exist.
- * - `not-advertised`: the plugin of a binding has not added its address to the discovery document.
+ * - `unreachable`: the endpoint doesn't respond. `cause` has the details.
+ * - `not-admitted`: the endpoint responds with 401 or 403. The token needs the `emit`, `observe`
+ *   and `control` scopes.
+ * - `unknown-check`: `only` names a check that doesn't exist.
+ * - `not-advertised`: a binding's plugin didn't add its address to the discovery document.
  */
 export type ConformanceErrorCode =
   'unreachable' | 'not-admitted' | 'unknown-check' | 'not-advertised';
@@ -20,5 +20,5 @@ export class ConformanceError extends CodedError<ConformanceErrorCode> {
 /** Thrown if a check does not apply to the endpoint. */
 export class Skipped extends Error {}
 
-/** Thrown by a check as its last step, if the endpoint only departs from a recommendation. */
+/** Thrown at the end of a check if the endpoint merely ignores a recommendation. */
 export class Warning extends Error {}

@@ -5,7 +5,6 @@ import { own } from '@aepkit/utils';
 /** An Event, a frame or another JSON object. */
 export type Message = Readonly<Record<string, unknown>>;
 
-/** Throws unless the values are equal. */
 export function expectEqual(subject: string, actual: unknown, expected: unknown): void {
   if (isDeepStrictEqual(actual, expected)) return;
   throw new Error(`${subject}: expected ${formatValue(expected)}, got ${formatValue(actual)}`);
@@ -27,12 +26,11 @@ function formatValue(value: unknown): string {
   return value === undefined ? 'nothing' : JSON.stringify(value);
 }
 
-/** Throws unless the status is a 4xx. For refusals whose exact status is left open. */
+/** Accepts any 4xx, for cases where the specification doesn't fix the status. */
 export function expectRefusal(subject: string, status: number): void {
   if (!isRefusal(status)) throw new Error(`status for ${subject}: expected 4xx, got ${status}`);
 }
 
-/** Returns whether a status is a 4xx. */
 export function isRefusal(status: number): boolean {
   return status >= 400 && status < 500;
 }

@@ -4,7 +4,7 @@ import { Skipped, Warning } from './errors.js';
 import { expectEqual, expectRefusal, expectVersions, type Message } from './expect.js';
 import type { Check, Credentials, Probe } from './probe.js';
 
-/** Checks of discovery, of sending, and of who is let in. */
+/** Covers discovery, ingestion and authentication. */
 export const HTTP_CHECKS: readonly Check[] = [
   {
     name: 'discovery',
@@ -139,7 +139,7 @@ async function checkTolerance(probe: Probe): Promise<void> {
   await probe.expectEvents('valid Events', readers, events, last);
 }
 
-/** For each binding that the endpoint has, whether it lets a caller in. */
+/** Whether each of the endpoint's bindings admits a caller. */
 type Admissions = Readonly<Record<string, boolean>>;
 
 async function mayRead(probe: Probe, credentials: Credentials): Promise<Admissions> {
@@ -199,7 +199,7 @@ async function checkWrongTokens(probe: Probe): Promise<void> {
   }
 }
 
-/** On localhost, a token is only recommended. But one that guards some bindings guards nothing. */
+/** A token is optional on localhost, but it's useless unless every binding requires it. */
 async function checkAnonymous(probe: Probe): Promise<void> {
   needToken(probe);
   const rights = { read: await mayRead(probe, {}), send: await maySend(probe, {}) };

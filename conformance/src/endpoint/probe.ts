@@ -7,13 +7,12 @@ import { expectEqual, expectMembers, type Message } from './expect.js';
 import { type Reader, Socket, Stream, wait } from './reader.js';
 import type { CheckResult, Target } from './target.js';
 
-/** `agent` of the Events that the checks send. */
 export const AGENT = 'aep-conformance';
-/** Time until we assume that a stream sends its headers only with its first message. */
+/** After this long, assume that the stream withholds its headers until its first message. */
 const HEADERS_PATIENCE_MS = 500;
-/** Time between the Events that wake up such a stream. */
+/** How often to emit an Event to wake such a stream. */
 const WAKE_INTERVAL_MS = 25;
-/** Requests for one batch while the endpoint says that it is busy. */
+/** Attempts per batch while the endpoint is busy. */
 const MAX_ATTEMPTS = 5;
 
 /** A target whose URL ends in a slash. */
@@ -24,7 +23,7 @@ export interface Check extends Omit<CheckResult, 'result' | 'detail'> {
   readonly run: (probe: Probe) => Promise<void>;
 }
 
-/** What the checks of one run know about the endpoint. */
+/** Endpoint state shared by all checks in a run. */
 export interface Endpoint {
   readonly target: ResolvedTarget;
   readonly discovery: Message | undefined;
@@ -32,31 +31,33 @@ export interface Endpoint {
   delaysHeaders?: true;
 }
 
-/** A token for the header or for `access_token`. Neither means anonymous. */
+/**
+ * A token for the `Authorization` header or the `access_token` parameter. Omit both to be
+ * anonymous.
+ */
 export interface Credentials {
   readonly header?: string | undefined;
   readonly query?: string;
 }
 
-/** Options of a request. */
 export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
-  /** Default: the token of the target. */
+  /** Defaults to the target's token. */
   readonly credentials?: Credentials;
 }
 
 /** A subscription, for either binding. */
 export interface SubscribeRequest {
-  /** Default for `session`: that of the probe. */
+  /** `session` defaults to the probe's. */
   readonly filter?: Message;
   readonly from?: unknown;
   readonly capture?: string;
   readonly live?: 0;
-  /** Members that an Event needs to pass the filter, if the usual one doesn't. */
+  /** Attributes that a wake-up Event needs to pass the filter. */
   readonly matching?: Message;
 }
 
-/** A response with its JSON body. A stream has no body here. */
+/** `body` is the parsed JSON, or `undefined` for a stream. */
 export interface ProbeResponse {
   readonly status: number;
   /** Media type, without parameters. */
@@ -65,16 +66,13 @@ export interface ProbeResponse {
   readonly retryAfterMs?: number | undefined;
 }
 
-/**
- * The connections and the session of one check. The session is new, so other traffic at the
- * endpoint does not disturb the check.
- */
+/** One check's connections. Each probe uses a fresh session to isolate it from other traffic. */
 export class Probe {
   readonly session: string = `conformance-${createId()}`;
-  /** A second session of the check. */
+  /** A second session, for checks that need two. */
   readonly other: string = `${this.session}-other`;
   readonly target: ResolvedTarget;
-  /** The session of the Events that wake up streams. Checks ignore them. */
+  /** The session for wake-up Events, which checks ignore. */
   readonly #wakeSession = `${this.session}-wake`;
   readonly #endpoint: Endpoint;
   readonly #end = new AbortController();
@@ -86,7 +84,6 @@ export class Probe {
     this.target = endpoint.target;
   }
 
-  /** Closes all connections. */
   close(): void {
     this.#end.abort();
     for (const socket of this.#sockets) socket.close();
@@ -111,10 +108,7 @@ export class Probe {
     return this.stated('endpoints', route) !== undefined;
   }
 
-  /**
-   * Returns the next Event of a session. It is a `notice`, because an endpoint may drop lower
-   * severities.
-   */
+  /** Creates a session's next Event, as a `notice` because endpoints may drop lower severities. */
   event(members: Message = {}): Message {
     const { session = this.session } = members;
     const seq = 'seq' in members ? members.seq : (this.#nextSeq.get(session) ?? 0);
@@ -135,13 +129,13 @@ export class Probe {
     };
   }
 
-  /** Returns the URL of a route. Parameters that are not strings become JSON. */
+  /** Builds a route's URL, JSON-encoding any non-string parameters. */
   url(route: 'events' | 'stream' | 'socket', parameters: Message = {}): URL {
     const address = String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:');
     // Behind a proxy, an endpoint may not know its prefix, and call itself `/events` (O-30).
     const isRelative = this.stated('endpoints', 'events') === '/events';
     const url = new URL(isRelative ? address.replace(/^\/(?!\/)/, '') : address, this.target.url);
-    // The token is for the address that the user named.
+    // Never send the token to an origin that the user didn't specify.
     if (url.origin !== new URL(this.target.url).origin) {
       throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
     }
@@ -152,12 +146,11 @@ export class Probe {
     return url;
   }
 
-  /** Sends a GET, and returns the response. */
   async get(url: URL, options: RequestOptions = {}): Promise<ProbeResponse> {
     return await this.#readResponse(url, await this.#fetch(url, options));
   }
 
-  /** Posts Events, and returns the response. A string is sent as it is. */
+  /** Strings are sent verbatim. */
   async post(
     events: readonly (Message | string)[],
     options: RequestOptions = {},
@@ -176,7 +169,9 @@ export class Probe {
     return await this.#readResponse(url, await this.#fetch(url, { ...options, headers }, body));
   }
 
-  /** Posts Events that the endpoint must accept, within its own limits for size and rate. */
+  /**
+   * Posts Events that must be accepted, splitting and retrying to respect the endpoint's limits.
+   */
   async emit(...events: readonly (Message | string)[]): Promise<void> {
     let response = await this.post(events);
     for (let attempt = 1; attempt < MAX_ATTEMPTS && isBusy(response); attempt += 1) {
@@ -203,8 +198,9 @@ export class Probe {
   }
 
   /**
-   * Emits a last Event in each session, and returns a function that lists what a reader got before
-   * those. So a check needs no timeout to see that an Event did not come.
+   * Emits a sentinel Event per session and waits for it, which proves without a timeout that
+   * earlier Events aren't still on their way. Returns a function that lists what else a reader
+   * received.
    */
   async drain(
     readers: readonly Reader[],
@@ -247,8 +243,8 @@ export class Probe {
   }
 
   /**
-   * Requests an SSE stream. Many servers send the headers only with the first message, so if they
-   * are late, we ask again for one more session, and emit Events there until they arrive.
+   * Requests an SSE stream. Many servers only flush the headers with the first message, so if
+   * they're late, we retry with an extra session and emit Events to it until they arrive.
    */
   async requestStream(
     { matching, ...request }: SubscribeRequest,
@@ -351,7 +347,9 @@ export class Probe {
   }
 }
 
-/** Returns `epoch:seq` of Events, session by session. Sessions have no order among each other. */
+/**
+ * Lists each Event's `epoch:seq`, grouped by session because there's no ordering across sessions.
+ */
 function positions(events: readonly Message[]): string[] {
   return events
     .toSorted((a, b) => String(a.session).localeCompare(String(b.session)))

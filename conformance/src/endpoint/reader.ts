@@ -1,5 +1,5 @@
-// The checks have their own clients. Those of our bindings retry, remove duplicates and forgive
-// mistakes, which would hide what the checks look for.
+// The checks use these minimal clients because our real ones retry, deduplicate and tolerate
+// mistakes, which would hide failures.
 import { once } from 'node:events';
 
 import { ignoreErrors, isObject, systemTimers, Wakeup, within } from '@aepkit/utils';
@@ -8,7 +8,7 @@ import { type ClientOptions, WebSocket } from 'ws';
 
 import type { Message } from './expect.js';
 
-/** No check reads more from one stream or WebSocket. */
+/** Read limit per connection. */
 const MAX_BYTES = 67_108_864;
 /** Frames that can answer a request. Any others may arrive at any time (AEP-0003 §2). */
 const ANSWERS = new Set<unknown>([
@@ -35,7 +35,7 @@ export async function wait<T>(subject: string, timeoutMs: number, result: Promis
   return result;
 }
 
-/** Everything that has arrived on a stream or a WebSocket. */
+/** Records everything received on an SSE stream or a WebSocket. */
 export abstract class Reader {
   /** Name of the binding, for errors. */
   abstract readonly name: 'SSE' | 'WebSocket';
@@ -60,7 +60,10 @@ export abstract class Reader {
     return this.events.filter((event) => event.id === id && event.source === source).length;
   }
 
-  /** Waits for a message from index `start` on. Returns undefined if the connection ends first. */
+  /**
+   * Waits for a matching message at or after index `start`. Returns undefined if the connection
+   * ends first.
+   */
   find(
     subject: string,
     test: (message: Message) => boolean,
@@ -148,7 +151,7 @@ export class Stream extends Reader {
   }
 }
 
-/** A WebSocket. It answers pings by itself. */
+/** A WebSocket that answers pings automatically. */
 export class Socket extends Reader {
   readonly name = 'WebSocket';
   readonly #socket: WebSocket;
@@ -175,7 +178,7 @@ export class Socket extends Reader {
     this.#socket.terminate();
   }
 
-  /** Sends a string as it is, and bytes as a binary message. */
+  /** Sends objects as JSON, strings verbatim, and buffers as binary messages. */
   send(message: Message | string | Buffer): void {
     const isEncoded = typeof message === 'string' || Buffer.isBuffer(message);
     this.#socket.send(isEncoded ? message : JSON.stringify(message));

@@ -5,12 +5,12 @@ import type { Check, Probe } from './probe.js';
 import type { Reader } from './reader.js';
 
 const BATCH_EVENTS = 500;
-/** Smallest replay buffer that holds the Events of any one step, even if it counts globally. */
+/** Enough for any single step's Events, even if the buffer is shared across sessions. */
 const MIN_BUFFER = 8;
-/** Largest replay buffer that the option `exhaust` overfills. */
+/** The largest replay buffer that `exhaust` will overfill. */
 const MAX_BUFFER = 100_000;
 
-/** Checks of the replay buffer, on each binding that the endpoint has. */
+/** Covers the replay buffer, on each of the endpoint's bindings. */
 export const REPLAY_CHECKS: readonly Check[] = [
   {
     name: 'resume',
@@ -67,7 +67,7 @@ function needBuffer(probe: Probe): number {
   return buffer;
 }
 
-/** Emits Events, and waits until they were delivered, because a 202 may come before that. */
+/** Emits Events and waits for their delivery, which can come after the 202. */
 async function store(probe: Probe, ...events: readonly Message[]): Promise<void> {
   needBuffer(probe);
   const session = [...new Set(events.map((event) => event.session))];
@@ -243,7 +243,7 @@ async function checkExhaustion(probe: Probe): Promise<void> {
   expectNoMarker('from=all', readers);
 }
 
-/** Throws unless a replay after seq 0 is complete, or says first where it starts. */
+/** Asserts that a replay after seq 0 is either complete or preceded by `replay-exhausted`. */
 function expectMarker({ name, received, events }: Reader, session: string, newest: number): void {
   const seqs = new Set(events.filter((event) => event.session === session).map(({ seq }) => seq));
   const [seq] = seqs;

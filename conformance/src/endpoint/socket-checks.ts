@@ -3,7 +3,6 @@ import { own } from '@aepkit/utils';
 import { expectEqual, expectMembers, expectVersions, type Message } from './expect.js';
 import type { Check, Probe } from './probe.js';
 
-/** Checks of the WebSocket and its frames. */
 export const SOCKET_CHECKS: readonly Check[] = [
   {
     name: 'hello',
@@ -25,7 +24,7 @@ export const SOCKET_CHECKS: readonly Check[] = [
   },
 ];
 
-/** It runs last, because an endpoint that fails it may have crashed. */
+/** Runs last, because an endpoint that fails it may have crashed. */
 export const SURVIVAL_CHECK: Check = {
   name: 'survival',
   rule: 'invalid frames harm no other connection',
@@ -79,7 +78,7 @@ async function checkFrames(probe: Probe): Promise<void> {
   const pong = await socket.ask({ type: 'ping', t: 7 });
   expectMembers('answer to an unknown frame and a ping', pong, { type: 'pong', t: 7 });
 
-  // The form of the rejection is open. It can be an error frame, or the end of the connection.
+  // The endpoint may reject it with an error frame or by closing the connection.
   const consumer = await probe.socketSubscription();
   const emitter = await probe.hello('emitter');
   emitter.send(Buffer.from(JSON.stringify(probe.event())));

@@ -1,4 +1,4 @@
-// The public types. They import nothing, so that users don't need the types of `ws`.
+// These types import nothing, so that users don't need `@types/ws`.
 
 /** An endpoint, and how to check it. */
 export interface Target {
@@ -6,14 +6,23 @@ export interface Target {
   readonly url: string;
   /** Token with the scopes `emit`, `observe` and `control`. Without it, some checks are skipped. */
   readonly token?: string | undefined;
-  /** Longest wait for one response, in milliseconds. Default: 10 s. */
+  /**
+   * Timeout per response, in milliseconds.
+   *
+   * @defaultValue 10_000
+   */
   readonly timeoutMs?: number | undefined;
   /**
-   * Whether a check may overfill the replay buffer of the endpoint. That can evict other Events.
-   * Default: `false`.
+   * Allows a check to overfill the replay buffer, which can evict unrelated Events.
+   *
+   * @defaultValue false
    */
   readonly exhaust?: boolean;
-  /** Names of the checks to run. Default: all. */
+  /**
+   * Names of the checks to run.
+   *
+   * @defaultValue all
+   */
   readonly only?: readonly string[] | undefined;
 }
 
@@ -22,10 +31,10 @@ export interface CheckResult {
   readonly name: string;
   /** What the check verifies, in one sentence. */
   readonly rule: string;
-  /** Where the specification says so, such as `AEP-0003 §6.5`. */
+  /** The relevant section of the specification, such as `AEP-0003 §6.5`. */
   readonly section: string;
   /** `warning`: the endpoint conforms, but does something that isn't recommended. */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
-  /** The reason for any result but `passed`. It can contain text of the endpoint. */
+  /** Explains any result other than `passed`. May contain untrusted text from the endpoint. */
   readonly detail?: string;
 }

@@ -9,7 +9,7 @@ import type { Trial } from './trial.js';
 export interface LogCheck {
   readonly name: string;
   readonly rule: string;
-  /** The optional members that it's about. */
+  /** Optional log members without which the check is skipped. */
   readonly needs?: readonly (keyof EventLog)[];
   readonly run: (log: EventLog, trial: Trial) => Promise<void>;
 }

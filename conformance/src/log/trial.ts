@@ -4,21 +4,24 @@ import { delay, systemTimers } from '@aepkit/utils';
 
 const POLL_INTERVAL_MS = 10;
 
-/** A log, with the method that closes it if it has one. */
 export type OpenLog = EventLog & { close?(): Promise<void> };
 
 /** The log that {@link checkLog} tests. */
 export interface LogTarget {
   /**
-   * Opens the log, always on the same storage, which the checks fill. A `durable` log is closed and
-   * opened again, and one with `sync` is opened twice at once.
+   * Opens the log on the same storage each time. The checks write to it, reopen a `durable` log,
+   * and open one with `sync` twice concurrently.
    */
   readonly open: () => OpenLog | Promise<OpenLog>;
-  /** Time for each check, in milliseconds. Default: 60,000. */
+  /**
+   * Timeout per check, in milliseconds.
+   *
+   * @defaultValue 60_000
+   */
   readonly timeoutMs?: number;
 }
 
-/** One check's logs, and a session of its own. */
+/** One check's logs and session. */
 export class Trial {
   readonly session: string = createId();
   readonly #target: LogTarget;
@@ -70,7 +73,7 @@ export class Trial {
     return events.filter(({ event }) => event.session === this.session);
   }
 
-  /** Returns a list that the log's commits are added to. */
+  /** Returns an array that collects the log's commits. */
   watch(log: EventLog): CommittedBatch[] {
     const batches: CommittedBatch[] = [];
     log.onCommit((batch) => batches.push(batch));

@@ -23,37 +23,35 @@ import {
   STREAM_TOPIC,
 } from './protocol.js';
 
-/** Time for the CONNECT of a new connection, in milliseconds. */
 const CONNECT_MS = 10_000;
-/** Room for the topic and id of a message, in bytes. */
+/** Allowance for a message's topic and id. */
 const HEADER_BYTES = 1024;
-/** Room for the headers of a packet, and for the rest of the read in which it ends, in bytes. */
+/** Allowance for a packet's headers, plus whatever follows it in the same read. */
 const SLACK_BYTES = 196_608;
-/** Memory that a waiting message needs besides its topic and payload, in bytes. An estimate. */
+/** Estimated memory per queued message, excluding its topic and payload. */
 const OVERHEAD_BYTES = 2048;
 /**
- * Maximum number of QoS 2 messages that await their PUBREL. The broker hangs up above it, so it has
- * to exceed the window of stock clients. It keeps no payloads.
+ * Maximum number of QoS 2 messages awaiting PUBREL. The broker hangs up above this, so it must
+ * exceed the window of stock clients. Their payloads aren't retained.
  */
 const MAX_UNRELEASED = 1024;
-/** Return codes of CONNACK. */
+/** CONNACK return codes. */
 const SERVER_UNAVAILABLE = 3;
 const NOT_AUTHORIZED = 5;
 
-/** The parts that all connections share. */
+/** State shared by all connections. */
 export interface Shared {
   readonly host: Host;
   readonly values: EndpointValues;
-  /** Divides the connections among the callers. */
+  /** Connections per caller. */
   readonly callers: FairBudget;
-  /** Divides the bytes of the messages that are being read or stored. */
+  /** Bytes being read or stored per caller. */
   readonly pendingBytes: FairBudget;
 }
 
 /**
- * Serves one socket until it closes. It gets a broker of its own, because the hub decides who
- * receives what. In a shared broker, one caller could read the messages of another, or take over
- * its client id.
+ * Serves one socket until it closes. Each socket gets its own broker, because routing is the hub's
+ * job: a shared broker would let callers read each other's messages or hijack client ids.
  */
 export async function serve(socket: Socket, shared: Shared): Promise<void> {
   const broker = await Aedes.createBroker({
@@ -101,18 +99,18 @@ function maxMessageBytes(values: EndpointValues): number {
   return Math.max(MESSAGE_BYTES, values['max-event-bytes']);
 }
 
-/** Turns the packets of one client into calls of the hub. */
+/** Translates one client's packets into hub calls. */
 class MqttConnection {
   readonly #socket: Socket;
   readonly #outbox: Outbox;
   readonly #shared: Shared;
   readonly #inOrder = serial();
-  /** Token and address of the caller. Each packet is checked with them, like a request. */
+  /** The caller's token and address, which are rechecked for every packet. */
   #caller: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
-  /** Undefined until the caller is known. */
+  /** Set once the caller has authenticated. */
   #principal: Principal | undefined;
   #stream: { readonly topic: string; readonly connection: Connection } | undefined;
-  /** Maximum size of a message in bytes. It is 0 until the caller is known. */
+  /** Maximum message size, or 0 before authentication. */
   #maxBytes = 0;
   #packetBytes = 0;
   /** The part of `#packetBytes` that came after CONNECT, and so counts towards the budget. */
@@ -129,7 +127,9 @@ class MqttConnection {
     });
   }
 
-  /** The parser of the broker would buffer a packet of up to 256 MiB, even before CONNECT. */
+  /**
+   * Bounds packet size, since the broker's parser would buffer up to 256 MiB even before CONNECT.
+   */
   countBytes(length: number): void {
     this.#packetBytes += length;
     if (this.#socket.destroyed) return;
@@ -151,7 +151,7 @@ class MqttConnection {
     this.#packetBytes = 0;
   }
 
-  /** Returns the return code for a caller that is not admitted. */
+  /** Returns a CONNACK error code, or `undefined` on success. */
   authenticate(token: string | undefined): number | undefined {
     const { host, values, callers } = this.#shared;
     const socket = this.#socket;
@@ -181,10 +181,10 @@ class MqttConnection {
     if (!this.#take(bytes)) throw new Error('too many messages wait');
     const { topic } = packet;
     const message = Buffer.from(packet.payload);
-    // The broker would keep the message, or pass it on.
+    // Blank the packet, so that the broker doesn't retain or forward it.
     Object.assign(packet, { topic: EVENTS_TOPIC, payload: '', retain: false });
     await this.#inOrder(async () => {
-      // The client sends the rejected message again. Later ones must not overtake it.
+      // The client will resend the rejected message, and later ones must not overtake it.
       if (this.#hasFailed) throw new Error('an earlier message was rejected');
       await this.#ingest(topic, message).catch(async (error: unknown) => {
         const rejection = this.#reject(error);
@@ -217,8 +217,8 @@ class MqttConnection {
   }
 
   /**
-   * Takes bytes from the budget of the caller. Without room, it closes the connection immediately:
-   * until a client had read the reason, it could send more.
+   * Charges the caller's budget. If it's exhausted, hang up without sending a reason, since the
+   * client could keep sending until it read it.
    */
   #take(bytes: number): boolean {
     const { host, pendingBytes } = this.#shared;
@@ -286,7 +286,7 @@ class MqttConnection {
     if (isTextWithheld(principal, capture)) this.#outbox.sendWithheld();
   }
 
-  /** Returns the error for the client, and logs it. */
+  /** Logs an error and converts it for the client. */
   #reject(error: unknown): RouteError {
     const { host } = this.#shared;
     const rejection = toRejection(error);

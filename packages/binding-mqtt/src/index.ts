@@ -10,11 +10,10 @@ import { definePlugin } from '@aepkit/plugin';
 
 import { serve } from './connection.js';
 
-/** Time for the handshake of TLS, in milliseconds. */
 const HANDSHAKE_MS = 10_000;
-/** Open sockets for each of `max-connections`: for the owner, for others, and for new callers. */
+/** Allows `max-connections` sockets each for the owner, other callers and unauthenticated ones. */
 const SOCKETS_PER_CONNECTION = 3;
-/** Size of all messages that are being read or stored, in bytes: 256 MiB, as over HTTP. */
+/** Total size of messages being read or stored: 256 MiB, as over HTTP. */
 const MAX_PENDING_BYTES = 268_435_456;
 
 /** Accepts and delivers Events over MQTT 3.1.1. */
@@ -68,7 +67,7 @@ const mqttPlugin = definePlugin({
   },
 });
 
-// The setting `plugins` loads the default export of a package.
+// The `plugins` setting loads a package's default export.
 export { mqttPlugin as default };
 
 async function readTls({ 'tls-cert': cert, 'tls-key': key }: EndpointValues) {

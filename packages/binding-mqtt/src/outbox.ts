@@ -6,23 +6,23 @@ import type { Client } from 'aedes';
 
 import { type Status, STATUS_TOPIC } from './protocol.js';
 
-/** With this many characters in flight, the sink is full, and Events wait in the hub. */
+/** The sink's high-water mark, above which Events queue in the hub. */
 const FULL_CHARS = 65_536;
 
-/** Publishes Events and reasons to one client, in order. */
+/** Publishes Events and status messages to one client, in order. */
 export class Outbox {
-  /** Whether the client has subscribed to the topic for reasons. */
+  /** Whether the client has subscribed to the status topic. */
   wantsStatus = false;
   readonly #client: Client;
   #charsInFlight = 0;
-  /** Resolves when the socket has taken the latest message, or has closed. */
+  /** Resolves once the latest message is written or the socket closes. */
   #written = Promise.resolve();
 
   constructor(client: Client) {
     this.#client = client;
   }
 
-  /** Returns the sink through which the hub delivers the Events of a topic. */
+  /** Returns a hub sink that publishes to this topic. */
   sink(topic: string): Sink {
     return {
       write: ({ deliveries }) => {
@@ -42,7 +42,7 @@ export class Outbox {
     };
   }
 
-  /** Resolves when the socket has taken the error. */
+  /** Resolves once the error is written. */
   sendError({ code, status, message: detail, members, headers }: RouteError): Promise<void> {
     const index = isCount(members.index) ? members.index : undefined;
     const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
@@ -50,7 +50,7 @@ export class Outbox {
     return this.#written;
   }
 
-  /** Tells the client that its Events come without their text. */
+  /** Tells the client that text is being withheld from its Events. */
   sendWithheld(): void {
     this.#sendStatus({ type: 'withheld' });
   }

@@ -1,5 +1,6 @@
-// MQTT clients resend a message until it's acknowledged, so hanging up on one that's too large
-// would lock its sender out for good. The broker can't skip a packet, so that happens before it.
+// MQTT clients resend a message until it's acknowledged, so hanging up on an oversized one would
+// lock its sender out for good. The broker can't skip packets, so we filter them out in front of
+// it.
 import { Transform } from 'node:stream';
 
 /** The topic of the empty message that stands in for one that was too large. */

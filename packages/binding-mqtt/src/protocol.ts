@@ -1,7 +1,7 @@
-// The topics and messages on which server and client agree. The README describes them.
+// The topics and messages shared by server and client, as described in the README.
 import type { Position } from '@aepkit/envelope';
 
-/** A client publishes Events here, one on each line. */
+/** Clients publish Events here, one per line. */
 export const EVENTS_TOPIC = 'aep/events';
 /** A client subscribes to this topic, or to a query below it, such as `aep/stream/from=all`. */
 export const STREAM_TOPIC = 'aep/stream';
@@ -10,47 +10,47 @@ export const STREAM_TOPIC = 'aep/stream';
  */
 export const STATUS_TOPIC = 'aep/status';
 
-/** Size of a message with Events that every endpoint accepts, in bytes. */
+/** Every endpoint accepts messages up to this size. */
 export const MESSAGE_BYTES = 1_048_576;
 
-/** A rejection. `code` and `status` are those of the same request over HTTP. */
+/** A rejection, with the same `code` and `status` as over HTTP. */
 interface ErrorStatus {
   readonly type: 'error';
   readonly code: string;
   readonly status: number;
   readonly detail: string;
-  /** Place of the rejected Event in its message, from 0. */
+  /** Zero-based index of the rejected Event in its message. */
   readonly index?: number | undefined;
   /** `Retry-After`, in milliseconds. */
   readonly retryAfterMs?: number | undefined;
 }
 
-/** A message of {@link STATUS_TOPIC}. */
+/** A message on {@link STATUS_TOPIC}. */
 export type Status =
   | ErrorStatus
-  /** The endpoint has no earlier Events of a session than this position (AEP-0003 §5). */
+  /** The session's Events before this position are no longer available (AEP-0003 §5). */
   | ({ readonly type: 'replay-exhausted' } & Position)
-  /** The stream has had everything up to this cursor. Empty if that of its topic is stale. */
+  /** Everything up to this cursor has been sent. Empty if the requested cursor is stale. */
   | { readonly type: 'cursor'; readonly cursor: string }
-  /** Events come without their text, because the client has no token. */
+  /** Text is withheld because the client has no token. */
   | { readonly type: 'withheld' }
-  /** The endpoint ends the connection. `reason` is a `CloseReason` of the hub. */
+  /** The endpoint is closing the connection, with one of the hub's `CloseReason`s. */
   | { readonly type: 'closing'; readonly reason: string };
 
-/** The parameters of a subscription, as `GET /stream` has them (AEP-0003 §3.3). */
+/** The same parameters as for `GET /stream` (AEP-0003 §3.3). */
 export type StreamQuery = Readonly<
   Partial<Record<'filter' | 'from' | 'capture' | 'live' | 'cursor', string>>
 >;
 
-/** Returns the topic of a subscription. Percent-encoding leaves no `/`, `+` or `#` in its query. */
+/** Percent-encoding keeps `/`, `+` and `#` out of the query. */
 export function toStreamTopic(query: StreamQuery): string {
   const pairs = Object.entries(query).map(([name, text]) => `${name}=${encodeURIComponent(text)}`);
   return pairs.length === 0 ? STREAM_TOPIC : `${STREAM_TOPIC}/${pairs.join('&')}`;
 }
 
 /**
- * Returns the parameters in a topic. Undefined for any other topic, and for an unknown or repeated
- * parameter: if a misspelt `filter` were ignored, the client would get all Events.
+ * Returns `undefined` for other topics, and for unknown or repeated parameters, because ignoring a
+ * misspelled `filter` would deliver every Event.
  */
 export function parseStreamTopic(topic: string): StreamQuery | undefined {
   if (topic === STREAM_TOPIC) return {};

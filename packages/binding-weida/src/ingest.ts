@@ -1,4 +1,3 @@
-// The path `/events`.
 import type { Principal } from '@aepkit/access';
 import { type Hub, HubError } from '@aepkit/hub';
 import { type EventBounds, readEvents, toRejection } from '@aepkit/hub/batch';
@@ -13,8 +12,8 @@ interface IngestDeps {
 }
 
 /**
- * Returns a function that stores the Events of a request, all or none. It resolves to their number
- * after the commit.
+ * Creates the `/events` handler, which stores a request's Events atomically and resolves to their
+ * count after the commit.
  */
 export function createIngest({
   hub,

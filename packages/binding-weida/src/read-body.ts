@@ -4,22 +4,30 @@ import { after, LineBuffer, systemTimers } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 import { type IncomingRequest, WeidaError } from '@aepkit/weida';
 
-/** Default limits of the payloads of requests. */
 export const BODY_LIMITS = {
-  /** Maximum size of a request in bytes. Default: 16 MiB. */
+  /**
+   * Maximum size of a request in bytes.
+   *
+   * @defaultValue 16 MiB
+   */
   maxBodyBytes: 16_777_216,
   /**
-   * Maximum size of all requests that are being read, in bytes. One caller gets only a share of
-   * it. Default: 256 MiB.
+   * Total size of requests being read, in bytes, shared fairly among callers.
+   *
+   * @defaultValue 256 MiB
    */
   maxPendingBytes: 268_435_456,
-  /** Time for the payload of a request, in milliseconds. Default: 60 s. */
+  /**
+   * Timeout for receiving a request's payload, in milliseconds.
+   *
+   * @defaultValue 60_000
+   */
   bodyTimeoutMs: 60_000,
 };
 
 /**
- * Reads the payload of a request, and calls `use` with it. It counts towards the limit of the
- * caller until that settles. Rejects with RouteError.
+ * Reads a request's payload and passes it to `use`, charging the caller's budget until that
+ * settles. Rejects with a `RouteError` if it can't be read.
  */
 export type ReadBody = <T>(
   request: IncomingRequest,
@@ -32,7 +40,7 @@ export function createBodyReader(limits: typeof BODY_LIMITS): ReadBody {
   const budget = new FairBudget(limits.maxPendingBytes, { minShare: limits.maxBodyBytes });
   return async (request, { caller, maxBytes }, use) => {
     if ((request.header.contentLen ?? 0) > maxBytes) throw tooLarge(maxBytes);
-    // One growing buffer, because a list of tiny chunks would take far more memory than is counted.
+    // Grow a single buffer, because a list of tiny chunks would use far more memory than we charge.
     const body = new LineBuffer(maxBytes);
     try {
       await readChunks(request, limits.bodyTimeoutMs, (chunk) => {
@@ -54,7 +62,7 @@ export function createBodyReader(limits: typeof BODY_LIMITS): ReadBody {
   };
 }
 
-/** weida limits only the silence between chunks, so a trickle would last for ever. */
+/** Adds an overall deadline, since weida's idle timeout would let a slow trickle run forever. */
 async function readChunks(
   request: IncomingRequest,
   timeoutMs: number,

@@ -1,12 +1,10 @@
-// The reply of `/stream` is JSON lines. An object is an Event, and an array is a notice.
+// `/stream` replies with JSON lines, where objects are Events and arrays are notices.
 import type { WireEvent } from '@aepkit/envelope';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
-/** The sink is full if this many bytes wait for weida. */
 const FULL_BYTES = 65_536;
 
-/** Returns the line of a notice: its name, and a value for some names. */
 function encodeNotice(
   name: 'withheld' | 'exhausted' | 'cursor' | 'ping' | 'closing',
   ...value: [unknown?]
@@ -23,7 +21,7 @@ const encoder: Encoder = Object.assign((wire: WireEvent) => Buffer.from(toLine(w
   text: toLine,
 });
 
-/** Passes what the hub writes to weida, which reads it as fast as the client does. */
+/** Exposes the hub's output as an async iterable, which weida pulls at the client's pace. */
 export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   readonly #pingIntervalMs: number;
   readonly #written = new Wakeup();
@@ -39,8 +37,8 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   }
 
   /**
-   * @param signal aborts when the client has gone
-   * @param onEnd called once, when the client has gone or weida has taken the last byte
+   * @param signal aborts when the client disconnects
+   * @param onEnd called once, on disconnect or after the last byte is written
    */
   start(signal: AbortSignal, onEnd: () => void): void {
     this.#onEnd = onEnd;
@@ -65,7 +63,7 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
     if (this.#bytes < FULL_BYTES || cursor === '') this.#push(encodeNotice('cursor', cursor));
   }
 
-  /** Says that the Events lack their text, because the caller is not known. */
+  /** Tells an unauthenticated client that text is being withheld from its Events. */
   withheld(): void {
     this.#push(encodeNotice('withheld'));
   }

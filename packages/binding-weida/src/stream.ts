@@ -1,4 +1,3 @@
-// The path `/stream`.
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
 import { isTextWithheld } from '@aepkit/access/principal';
@@ -11,21 +10,23 @@ import type { IncomingRequest } from '@aepkit/weida';
 import type { ReadBody } from './read-body.js';
 import { StreamSink } from './stream-sink.js';
 
-/** Default limits of streams. */
 export const STREAM_LIMITS = {
   /**
-   * Maximum number of streams. It includes those that the hub has ended, but whose last bytes wait
-   * for their reader. One caller gets only a share. Default: 10,000.
+   * Maximum number of streams, shared fairly among callers. A closed stream counts until it's
+   * flushed.
+   *
+   * @defaultValue 10_000
    */
   maxConnections: 10_000,
   /**
-   * Time without data until a `ping` is sent, in milliseconds. It must be below the
-   * `idleTimeoutMs` of clients. Default: 10 s.
+   * Idle time before a `ping` is sent, in milliseconds. Keep it below the clients' `idleTimeoutMs`.
+   *
+   * @defaultValue 10_000
    */
   pingIntervalMs: 10_000,
 };
 
-/** Maximum size of a request for a stream in bytes. It has room for thousands of positions. */
+/** Enough for thousands of positions. */
 const MAX_REQUEST_BYTES = 1_048_576;
 const MEMBERS = ['filter', 'capture', 'from', 'live', 'cursor'];
 
@@ -36,7 +37,7 @@ interface StreamDeps {
   readonly limits: typeof STREAM_LIMITS;
 }
 
-/** Returns a function that subscribes as a request says, and resolves to the reply. */
+/** Creates the `/stream` handler, which subscribes and resolves to the streamed reply. */
 export function createStreams({
   hub,
   readBody,
@@ -68,9 +69,7 @@ export function createStreams({
   };
 }
 
-/**
- * The hub checks the values. An unknown member could be a misspelt `capture`, so it is an error.
- */
+/** Rejects unknown fields, which could be a misspelled `capture`. The hub validates the values. */
 function parseRequest(body: Buffer): SubscribeRequest {
   const value = body.length === 0 ? {} : ignoreErrors(() => parseJson(body));
   if (!isObject(value) || !Object.keys(value).every((name) => MEMBERS.includes(name))) {
@@ -97,7 +96,7 @@ function connect(hub: StreamDeps['hub'], sink: StreamSink, principal: Principal)
   }
 }
 
-/** The request is not at fault, so it gets a status after which clients try again. */
+/** Uses a retryable status, because the request itself is fine. */
 function tooManyStreams(): RouteError {
   const detail =
     'this caller has too many connections. Close one, or have the operator raise max-connections (maxConnections in code)';

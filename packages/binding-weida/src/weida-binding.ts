@@ -13,7 +13,7 @@ type Limits = typeof EVENT_LIMITS & typeof BODY_LIMITS & typeof STREAM_LIMITS;
 
 const LIMITS: Limits = { ...EVENT_LIMITS, ...BODY_LIMITS, ...STREAM_LIMITS };
 
-/** Options of {@link weidaBinding}. `Infinity` means no limit. */
+/** Set a limit to `Infinity` to disable it. */
 export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
   readonly hub: Pick<Hub, 'connect' | 'ingest'>;
   /** Decides what a user or a key may do. */
@@ -25,10 +25,11 @@ export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
 }
 
 /**
- * Adds the paths `/events` and `/stream` to a weida server. They follow the rules of `POST /events`
- * and `GET /stream` (AEP-0003 §3.2, §3.3). Close the hub before the server, so that each stream can
- * say why it ends.
- * @throws RangeError for an invalid limit
+ * Adds `/events` and `/stream` to a weida server, following the rules of `POST /events` and
+ * `GET /stream` (AEP-0003 §3.2, §3.3). Close the hub before the server, so that each stream can
+ * report why it ended.
+ *
+ * @throws RangeError if a limit is invalid
  * @example
  * weidaBinding(await serve(unixAddress('/run/aep.sock')), { hub, access });
  */

@@ -9,32 +9,29 @@ import {
   WeidaError,
 } from '@aepkit/weida';
 
-/**
- * Time between pings over QUIC, in milliseconds. A client that only waits learns of a restarted
- * server from the response to its next packet.
- */
+/** Ping often, because an idle QUIC client only notices a server restart when it sends a packet. */
 const KEEP_ALIVE_MS = 2000;
 const MAX_REPLY_BYTES = 65_536;
 
-/** A server, and the key for it. */
+/** A server's address, and the client key to present there. */
 export interface Target {
   readonly address: string;
   readonly identity: Identity | undefined;
 }
 
-/** A reply that is not a stream: a receipt, or a rejection with the members that HTTP has. */
+/** A receipt or a rejection, shaped like its HTTP equivalent. */
 export interface Reply {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
   readonly retryAfterMs: number | undefined;
 }
 
-/** Returns the target for an address or the path of a socket. Throws `TypeError`. */
+/** Accepts a weida address or a socket path, and throws a `TypeError` if it's unusable. */
 export function toTarget(given: string, identity: Identity | undefined): Target {
   const address = given.includes('://') ? given : unixAddress(given);
   const target = { address, identity };
   try {
-    // weida checks the address here, and connects only at the first request.
+    // This only validates the address, since weida connects lazily.
     dial(target);
   } catch (cause) {
     throw cause instanceof WeidaError ? new TypeError(cause.message, { cause }) : cause;
@@ -45,7 +42,7 @@ export function toTarget(given: string, identity: Identity | undefined): Target 
   return target;
 }
 
-/** Returns a weida client that does not wait for its server, because ours reports each attempt. */
+/** Disables weida's reconnects, because our client retries and reports each attempt itself. */
 export function dial({ address, identity }: Target): Peer {
   return connect(address, { identity, reconnect: false, keepAliveMs: KEEP_ALIVE_MS });
 }
@@ -63,7 +60,7 @@ export async function readReply(message: Message): Promise<Reply> {
   };
 }
 
-/** Returns the error for a failure of weida after which another attempt is of no use. */
+/** Converts a permanent weida failure, or returns `undefined` if it's worth retrying. */
 export function toFinalError(cause: unknown, { identity }: Target): ClientError | undefined {
   if (!(cause instanceof WeidaError)) return undefined;
   const details = { cause, reason: cause.code };

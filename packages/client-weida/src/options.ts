@@ -1,7 +1,7 @@
 import type { BatchOptions, ClientOptions, StreamLimits } from '@aepkit/client/resume';
 import type { Identity } from '@aepkit/weida';
 
-/** Options of `connect`. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export interface WeidaClientOptions
   extends Omit<ClientOptions, 'token' | 'headers' | 'endpoints'>, BatchOptions, StreamLimits {
   /** The key that identifies this client at a `weida://` address. A Unix socket needs none. */

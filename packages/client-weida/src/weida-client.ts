@@ -36,10 +36,11 @@ export class WeidaClient extends RequestClient<WeidaSubscription> {
 }
 
 /**
- * Creates a client. It connects on first use. Throws `RangeError` or `TypeError` for an invalid
- * address or option.
- * @param address the path of a Unix socket, or a weida address such as
- *   `weida://FINGERPRINT@HOST:PORT`
+ * Creates a client that connects on first use.
+ *
+ * @param address a Unix socket path, or a weida address such as `weida://FINGERPRINT@HOST:PORT`
+ * @throws TypeError if the address is invalid, or needs an `identity`
+ * @throws RangeError if an option is out of range
  * @example
  * await using client = connect('/run/aep.sock');
  * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);

@@ -24,18 +24,16 @@ import {
 import { dial, readReply, type Target, toFinalError } from './dial.js';
 
 const LF = 0x0a;
-/** Maximum size of a request for a stream at our endpoints, in bytes. */
+/** The largest `/stream` request that aepkit endpoints accept. */
 const MAX_REQUEST_BYTES = 1_048_576;
 
 /**
- * Reads the reply of `/stream`. It reconnects, and either resumes where it left off or reports a
- * gap.
+ * Reads from `/stream`. After a reconnect, it either resumes where it left off or reports a gap.
  */
 export class WeidaSubscription extends StreamSubscription {
   readonly #target: Target;
   readonly #options: StreamOptions;
 
-  /** Throws `RangeError` or `TypeError` for invalid options. */
   constructor(target: Target, options: StreamOptions & StreamLimits) {
     super(options);
     this.#target = target;
@@ -90,7 +88,7 @@ export class WeidaSubscription extends StreamSubscription {
     };
   }
 
-  /** The filter keeps its text, so that large numbers stay exact. */
+  /** Splices in the filter's original text, so that large numbers stay exact. */
   #encodeRequest({ resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
     const { capture, live = true } = this.#options;
     const from = { live: undefined, all: 'all', positions }[resume];

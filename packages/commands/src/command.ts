@@ -1,4 +1,4 @@
-// Parts that all commands share: exit codes, errors and flags.
+// Exit codes, errors and flags shared by all commands.
 import { type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
 import { isRfc3339 } from '@aepkit/envelope/internal';
 import { isObject, tryParseJson } from '@aepkit/utils';
@@ -15,13 +15,12 @@ import {
  */
 export const EXIT = {
   ok: 0,
-  /** The command failed, or its answer is no. */
+  /** The command failed, or its result is negative. */
   failure: 1,
-  /** Wrong flags, arguments or settings. */
+  /** Invalid flags, arguments or settings. */
   usage: 2,
   /** An agent or the endpoint rejected a command. */
   rejected: 3,
-  /** No answer came in time. */
   timeout: 4,
   /** Ctrl-C ended the command early. */
   interrupted: 130,
@@ -38,33 +37,28 @@ export class CliError extends Error {
   }
 }
 
-/** Values of the flags of the command that a function creates. */
+/** The parsed flags of the command that a factory creates. */
 export type FlagsOf<Create extends (...args: never[]) => { opts(): object }> = Readonly<
   ReturnType<ReturnType<Create>['opts']>
 >;
 
-/** Flag that selects a collector. */
 export const URL_FLAG = [
   '--url <url>',
   'URL of the collector (default: AEP_URL, or your own collector)',
 ] as const;
-/** Flag that selects a token. */
 export const TOKEN_FLAG = [
   '--token-file <file>',
   'File with a token that has the scope control (default: AEP_TOKEN, or the owner token of your collector)',
 ] as const;
-/** Flag that selects a data folder. */
 export const DATA_FLAG = [
   '--data <folder>',
   'Data folder (default: the one of your collector)',
 ] as const;
-/** Flags that select a period. */
 export const SINCE_FLAG = [
   '--since <time>',
   'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d',
   pastTime,
 ] as const;
-/** See {@link SINCE_FLAG}. */
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
 const atLeast =
@@ -91,8 +85,7 @@ const UNITS_MS: Readonly<Record<string, number | undefined>> = {
 };
 
 /**
- * Parses a flag value as an RFC 3339 time, a date (midnight, local time) or a duration ago. Returns
- * milliseconds since the Unix epoch.
+ * Parses an RFC 3339 time, a date (local midnight) or an age such as `2h` into epoch milliseconds.
  */
 export function pastTime(text: string): number {
   return Math.max(0, parseTime(text, -1));
@@ -141,12 +134,12 @@ export function addSubcommands(
   });
 }
 
-/** Creates a command that talks to a collector. It has the flags `--url` and `--json`. */
+/** Creates a command that talks to a collector, with the `--url` and `--json` flags. */
 export function clientCommand(name: string) {
   return new Command(name).option(...URL_FLAG).option('--json', 'Print JSON, one object per line');
 }
 
-/** Creates a command with the flags that filter Events, and with `--url`. */
+/** Creates a command with `--url` and the Event filter flags. */
 export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
   return new Command(name)
     .option(
@@ -170,8 +163,10 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
 }
 
 /**
- * Returns the filter of the flags as JSON text, in the language of `@aepkit/attr-match`.
- * Without other flags, `--filter` is returned unchanged, and the collector checks it.
+ * Combines the filter flags into an `@aepkit/attr-match` filter, as JSON text. On its own,
+ * `--filter` is passed through for the collector to validate.
+ *
+ * @throws {@link CliError} if the flags conflict
  */
 export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefined {
   const clauses: Record<string, JsonObject[string]> = {};
@@ -194,7 +189,11 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
   return JSON.stringify({ ...base, ...clauses });
 }
 
-/** Parses a flag value as a JSON object. Throws CliError. */
+/**
+ * Parses a flag's value as a JSON object.
+ *
+ * @throws {@link CliError} if it's anything else
+ */
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
   const value = tryParseJson(text);
   if (!isObject(value)) {

@@ -22,7 +22,6 @@ A warning is about something that the specification allows, but doesn't recommen
 
 Example: aep conformance http://127.0.0.1:8787`;
 
-/** `aep conformance`. */
 export function conformanceCommand(context: Context) {
   const command = new Command('conformance')
     .description('Check whether a server follows AEP 0.1, using only its public routes.')

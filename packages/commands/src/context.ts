@@ -48,7 +48,7 @@ export class Context {
     this.local = local;
   }
 
-  // Getters, because Node opens a standard stream when it is first accessed.
+  // The streams are getters, because Node opens them lazily on first access.
   get stdin(): Input {
     return this.host.stdin;
   }
@@ -65,13 +65,17 @@ export class Context {
     return this.host.env;
   }
 
-  /** The argument for the functions of `@aepkit/config/folders`. */
+  /** The environment to pass to `@aepkit/config/folders`. */
   get user(): UserEnvironment {
     const home = this.variable(process.platform === 'win32' ? 'USERPROFILE' : 'HOME');
     return { platform: process.platform, env: this.env, home: home ?? homedir() };
   }
 
-  /** Returns the working folder. Throws CliError if it was removed, so call it up front. */
+  /**
+   * Returns the working directory.
+   *
+   * @throws {@link CliError} if it was removed, so call this before doing any work
+   */
   cwd(): string {
     const folder = this.findCwd();
     if (folder !== undefined) return folder;
@@ -107,7 +111,7 @@ export class Context {
     this.#reported.set(topic, true);
   }
 
-  /** Shows a progress line, in a terminal only. An empty text removes it, as does {@link say}. */
+  /** Shows a progress line if stderr is a terminal. An empty string or {@link say} clears it. */
   showProgress(text: string): void {
     if (text !== this.#progress && this.stderr.isTTY) this.stderr.write(`\r\u001b[K${text}`);
     this.#progress = text;

@@ -1,6 +1,7 @@
-// Finds the endpoint of a command, which is a collector or a relay, and explains why it cannot be
-// reached. A collector writes the owner token into its data folder at each start. It can read
-// and send Events. For all other rights, a command proves that it can write in that folder.
+// Resolves a command's endpoint (a collector or relay), and explains connection failures.
+//
+// On startup, a collector writes an owner token to its data folder. That token can read and send
+// Events. For anything else, a command must prove that it can write to the folder.
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { ClientError } from '@aepkit/client/http';
 import { isLoopback } from '@aepkit/spool/target-name';
@@ -10,9 +11,8 @@ import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 import { CliError, EXIT } from './command.js';
 import type { Context } from './context.js';
 
-/** Address and token of a collector. */
 export interface Endpoint {
-  /** Base URL. It ends in a slash. */
+  /** Base URL, with a trailing slash. */
   readonly url: string;
   readonly token: string | undefined;
 }
@@ -21,16 +21,20 @@ export interface Endpoint {
 export interface EndpointFlags {
   readonly url?: string | undefined;
   /**
-   * Only commands that control agents, or play one, have this flag. So its token needs the scope
-   * `control`.
+   * Only commands that control or simulate agents have this flag, so the token needs the `control`
+   * scope.
    */
   readonly tokenFile?: string;
 }
 
-/** The user's own collector isn't running, and they have named no other. */
+/** Thrown if the user's own collector isn't running and no other was specified. */
 export class NoCollectorError extends CliError {}
 
-/** Returns the endpoint at a URL that the user has named. The token comes from `AEP_TOKEN`. */
+/**
+ * Returns the endpoint for a user-supplied URL, with the token from `AEP_TOKEN`.
+ *
+ * @throws {@link CliError} if the URL is invalid or contains credentials
+ */
 export function resolveEndpoint(context: Context, text: string): Endpoint {
   const url = URL.parse(text);
   if (url === null || !['http:', 'https:'].includes(url.protocol)) {
@@ -55,11 +59,11 @@ export function resolveEndpoint(context: Context, text: string): Endpoint {
 export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
 
 /**
- * Returns the address of the collector and the token to use there. The first of these counts:
- * `--token-file`, a created token in `AEP_TOKEN`, the owner token, any other `AEP_TOKEN`. The
- * owner token is only sent to the collector that wrote it.
+ * Resolves the collector's URL and token. In order of precedence, the token is `--token-file`, a
+ * created token in `AEP_TOKEN`, the owner token, or any other `AEP_TOKEN`. The owner token is only
+ * ever sent to the collector that wrote it.
  *
- * @throws {@link NoCollectorError}
+ * @throws {@link NoCollectorError} if no URL is given and the user's collector isn't running
  */
 export async function findEndpoint(
   context: Context,
@@ -75,7 +79,7 @@ export async function findEndpoint(
   }
   if (tokenFile !== undefined) {
     const token = await readToken(tokenFile, endpoint.url);
-    // The file may be that of the owner of a relay.
+    // This may be a relay's owner token file.
     return await withAllRights(context, { url: endpoint.url, token }, tokenFile);
   }
 
@@ -88,7 +92,7 @@ export async function findEndpoint(
   // With TLS, keep the host name that the user gave: the certificate may be for that name only.
   const keepsName = named !== undefined && owner.url.startsWith('https:');
   const ownUrl = keepsName ? endpoint.url : new URL(owner.url).href;
-  // A script with a read-only token must not get the rights of the owner.
+  // A script with a read-only token must not gain the owner's rights.
   if (isCreatedToken(endpoint.token)) return { url: ownUrl, token: endpoint.token };
   return await withAllRights(context, { url: ownUrl, token: owner.token }, file);
 }
@@ -106,9 +110,9 @@ async function findUrl({ local }: Context, tokenFile: string | undefined): Promi
 }
 
 /**
- * Trades the token from the file of an owner for the one with all rights, unless an agent runs the
- * command. If that fails, as in a sandbox, the command can still read. The collector explains what
- * else it rejects.
+ * Exchanges an owner token for one with full rights, unless an agent is running the command. If
+ * that fails, as it does in a sandbox, the original token can still read, and the collector
+ * explains any rejection.
  */
 async function withAllRights(
   { local }: Context,
@@ -118,7 +122,7 @@ async function withAllRights(
   return { url, token: (await local?.proveOwner(file, url)) ?? token };
 }
 
-/** Returns the flags with each prefix in `--session` expanded to a whole id. */
+/** Expands each id prefix in `--session` to the full id. */
 export async function withWholeIds<Flags extends EndpointFlags & { readonly session?: string[] }>(
   { local }: Context,
   flags: Flags,
@@ -130,7 +134,7 @@ export async function withWholeIds<Flags extends EndpointFlags & { readonly sess
 
 /** Accepts only what aepkit has written, so that no other secret can be sent to a server. */
 async function readToken(path: string, url: string): Promise<string> {
-  // The token goes only to the address in the file, so a sandbox may as well hide the process.
+  // Skip the liveness check, which a sandbox can defeat. The token only goes to the file's own URL.
   const owner = await readOwnerToken(path, { url, isRunning: true });
   if (owner !== undefined) return owner.token;
 
@@ -152,14 +156,10 @@ async function readToken(path: string, url: string): Promise<string> {
   return token;
 }
 
-/**
- * Returns the token in a line. The line is a created token, or an entry with the scope `control`
- * from a collector's token file.
- */
+/** Accepts a bare created token, or a token file entry with the `control` scope. */
 function parseTokenLine(line: string): string | undefined {
   if (line.startsWith('#')) return undefined;
-  // A line of a token file is NAME SCOPES TOKEN. If it has only the hash of the token, or names
-  // a key or a user, it is of no use here.
+  // Entries are NAME SCOPES TOKEN. Hashes, keys and users contain a colon, and can't be used here.
   const [first, scopes, token = ''] = line.split(/[ \t]+/);
   if (scopes === undefined) return isCreatedToken(first) ? first : undefined;
   const mayControl = scopes === 'all' || scopes.split(',').includes('control');
@@ -179,15 +179,15 @@ const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
   ],
 ];
 
-/** Returns the meaning of an error code of TLS. Undefined for other errors. */
+/** Explains a TLS error code, or returns `undefined` for other errors. */
 export function tlsHint(cause: string): string | undefined {
   return TLS_HINTS.find(([pattern]) => pattern.test(cause))?.[1];
 }
 
-/** Returns the message for a URL that does not answer. */
+/** Formats the error message for an unreachable URL. */
 export function notReached(context: Context, url: string, cause = 'no answer'): string {
   const advice = context.local?.unreachableAdvice() ?? 'Is the endpoint running?';
-  // The client's own advice ends with the system's code, but ours knows how to start the endpoint.
+  // Keep just the system error code from the client's message, since our advice is more specific.
   const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
   const reason = tlsHint(cause) ?? `${problem}. ${advice}`;
   return `cannot reach ${url}: ${reason}`;
@@ -218,18 +218,17 @@ export function sendErrorText(
 }
 
 /**
- * Returns why a request failed, for {@link notReached}. `fetch` puts the reason into the cause of
- * its error.
+ * Extracts the reason for a failed request, which `fetch` hides in `cause`, for {@link notReached}.
  */
 export function describeCause(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const cause = error.cause instanceof Error ? error.cause : error;
   const code = errorCode(cause) ?? '';
-  // `tlsHint` recognises codes, so those are passed on instead of their message.
+  // `tlsHint` matches on the code rather than the message.
   return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
 }
 
-/** End of the message for an error response, by status. */
+/** Appended to the error message, by HTTP status. */
 const ADVICE: Readonly<Record<number, string>> = {
   400: '. Check your arguments and flags with --help',
   401: '. Set AEP_TOKEN to a token of this collector',

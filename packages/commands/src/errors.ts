@@ -1,26 +1,25 @@
-// Turns the errors of our packages into a message and an exit code. A package says what happened.
-// This file adds what to do, since only the CLI knows its flags and commands. Errors are recognised
-// by name and code, because importing their classes would load their packages for every command.
+// Maps library errors to a message and an exit code. Libraries say what happened, and this file
+// adds what to do about it, since only the CLI knows its flags. Errors are matched by name and
+// code, because importing their classes would load every package on startup.
 import { own } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
 
-/** How `aep` reports an error of a package. */
 interface Treatment {
   /** Replaces the message. */
   readonly message?: string;
-  /** Follows the message. */
+  /** Appended to the message. */
   readonly advice?: string;
-  /** Default: that of the class of the error. */
+  /** Overrides the exit code implied by the error's class. */
   readonly exitCode?: number;
 }
 
 const usage = (advice: string): Treatment => ({ advice, exitCode: EXIT.usage });
 
-/** Treatments by the name and the code of an error. */
+/** Keyed by error name, then code. */
 const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> = {
-  // The messages of `@aepkit/access` name options, but people know settings.
+  // `@aepkit/access` refers to its options, but users only know the settings.
   AccessConfigError: {
     'token-required': {
       message:
@@ -62,7 +61,7 @@ const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> 
   },
 };
 
-/** Errors of packages for a wrong flag or setting. */
+/** Errors caused by an invalid flag or setting. */
 const USAGE_ERRORS: ReadonlySet<string> = new Set([
   'ConfigError',
   'AccessConfigError',
@@ -70,7 +69,7 @@ const USAGE_ERRORS: ReadonlySet<string> = new Set([
   'HookError',
 ]);
 
-/** Codes of EndpointError for an unusable setting, or an unusable file that a setting names. */
+/** `EndpointError` codes caused by a setting or the file it points to. */
 const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
   'config-unreadable',
   'token-file-unusable',
@@ -80,7 +79,7 @@ const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
   'upstream-unusable',
 ]);
 
-/** Codes that only files cause. An error of an open file has no path to show that. */
+/** Identifies file errors that have no `path`, because they occurred on an open descriptor. */
 const FILE_CODES: ReadonlySet<string> = new Set([
   'ENOSPC',
   'EDQUOT',
@@ -110,17 +109,14 @@ function findExitCode(error: Error): number {
   return isUsage ? EXIT.usage : EXIT.failure;
 }
 
-/**
- * Returns whether an error comes from the file system, and no wrapper has put advice of its own
- * after it.
- */
+/** Whether this is a file system error to which no wrapper has appended its own advice. */
 function endsWithFileError(error: Error): boolean {
   const { cause } = error;
   if (cause instanceof Error) {
     return error.message.endsWith(cause.message) && endsWithFileError(cause);
   }
   if (!('syscall' in error)) return false;
-  // Errors of sockets and child processes are system errors too.
+  // Socket and child process errors have a `syscall`, too.
   if ('address' in error || 'spawnargs' in error) return false;
   return 'path' in error || FILE_CODES.has(errorCode(error) ?? '');
 }

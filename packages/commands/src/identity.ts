@@ -16,7 +16,6 @@ import type { Context } from './context.js';
 const DAY_MS = 86_400_000;
 const MAX_DAYS = 3650;
 
-/** `aep identity`. */
 export function identityCommand(context: Context) {
   const command = new Command('identity').description(
     'Sign and verify the documents with which agents prove their names.',
@@ -78,7 +77,7 @@ export function identityCommand(context: Context) {
   return command;
 }
 
-/** Runs a step, and says in its error which file it was about. */
+/** Runs a step, prefixing any error with `context`. */
 async function explain<T>(context: string, step: () => Promise<T>): Promise<T> {
   try {
     return await step();

@@ -1,15 +1,18 @@
 import type { OwnerToken } from '@aepkit/access/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
 
-/** How commands find the user's own collector. The program that lists the commands supplies it. */
+/** Lets commands find the user's own collector. Supplied by the host program. */
 export interface LocalCollector {
-  /** Returns the file to which it writes its address and owner token at each start. */
+  /** Returns the file where the collector writes its URL and owner token on startup. */
   ownerTokenFile(): string;
-  /** Returns the content of that file if the collector is running, and at `url` if there is one. */
+  /**
+   * Reads the owner token file if the collector is running and, when `url` is given, listening
+   * there.
+   */
   findOwner(url?: string): Promise<OwnerToken | undefined>;
   /**
-   * Proves write access to the folder of an owner token file, and returns the token with all
-   * rights. Returns undefined if the proof fails, or if the caller must not have those rights.
+   * Proves write access to an owner token file's folder in exchange for a token with full rights.
+   * Returns undefined if the proof fails or the caller isn't entitled to them.
    */
   proveOwner(file: string, url: string): Promise<string | undefined>;
   /** Returns what to try when a collector doesn't respond. */

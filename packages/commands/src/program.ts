@@ -20,7 +20,8 @@ export interface Program<C extends Context = Context> {
   readonly customize?: (root: Command) => void;
   /**
    * Returns the names of the commands to load for these arguments. An unknown name loads them all.
-   * Default: the first argument.
+   *
+   * @defaultValue the first argument
    */
   readonly select?: (args: readonly string[]) => readonly string[];
 }
@@ -72,13 +73,13 @@ const HELP_ORDER = {
 };
 const PIPE_HELP_COLUMNS = 80;
 
-/** Sets up help and errors of a command and its subcommands. `words` is what you type to run it. */
+/** Recursively configures help and error output. `words` is what you type to run the command. */
 function configure(context: Context, command: CommandUnknownOpts, words = 'aep'): void {
   const width = ({ isTTY, columns }: Context['stdout']) => (isTTY ? columns : PIPE_HELP_COLUMNS);
   command
     .configureHelp(HELP_ORDER)
     .helpOption('-h, --help', 'Print help')
-    // Unless all its ancestors have this, a command takes the flags of its subcommands for itself.
+    // Needed at every level, or a parent would consume its subcommands' flags.
     .enablePositionalOptions()
     .exitOverride()
     .showHelpAfterError(`For help, run: ${words} --help`)
@@ -88,7 +89,7 @@ function configure(context: Context, command: CommandUnknownOpts, words = 'aep')
       getOutHelpWidth: () => width(context.stdout),
       getErrHelpWidth: () => width(context.stderr),
       outputError(message, write) {
-        // Commander has no code for an error before it prints it.
+        // Commander doesn't expose the error code here, so match the message.
         const word = /^error: unknown option '(.*)'/.exec(message)?.[1];
         const takesWords = command.registeredArguments.some(({ variadic }) => variadic);
         const hint = `If it is an argument, put it last, after --: ${words} -- ${word ?? ''}\n`;

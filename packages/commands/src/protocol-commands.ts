@@ -13,7 +13,7 @@ export const protocolCommands = {
   weida: async (context) => (await import('./weida/weida.js')).weidaCommand(context),
 } satisfies Record<string, LoadCommand>;
 
-/** Loads `aep relay` for a relay definition, such as `RELAY` of `@aepkit/relay`. */
+/** Loads `aep relay` for a relay definition, such as `RELAY` from `@aepkit/relay`. */
 export async function loadRelayCommand(context: Context, relay: Server): ReturnType<LoadCommand> {
   return (await import('./server/relay.js')).relayCommand(context, relay);
 }

@@ -1,16 +1,13 @@
 import { createRequire } from 'node:module';
 import { styleText } from 'node:util';
 
-// A terminal obeys control characters, and other programs write the Events. So these are escaped:
-// C0, DEL, C1, line and paragraph separators, marks that change the direction of text, and
-// invisible characters, which make different words look the same. Joiners of emoji stay.
+// Events are untrusted and terminals act on control characters, so we escape C0, DEL, C1, line and
+// paragraph separators, bidi controls, and invisible characters that could disguise a word. Emoji
+// joiners are kept.
 const UNSAFE =
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ud800-\udfff\u{e0000}-\u{e007f}]/gu;
 
-/**
- * Returns text that is safe to print in a terminal: control characters and invisible ones become
- * escapes.
- */
+/** Escapes control and invisible characters, so that text is safe to print in a terminal. */
 export function escapeText(text: string): string {
   return text.replace(UNSAFE, (char) => {
     const code = char.codePointAt(0) ?? 0;
@@ -56,7 +53,7 @@ export function column(text: string, columns: number): string {
 
 const style = (name: Parameters<typeof styleText>[0]) => (text: string) => styleText(name, text);
 
-/** Functions that colour a string if standard output is a terminal, and `NO_COLOR` is not set. */
+/** Text styles, applied only if stdout is a terminal and `NO_COLOR` isn't set. */
 export const paint = {
   dim: style('dim'),
   bold: style('bold'),
@@ -66,9 +63,9 @@ export const paint = {
   cyan: style('cyan'),
 };
 
-/** Returns JSON text with all digits of integers beyond 2^53, which are `bigint` values here. */
+/** Like `JSON.stringify`, but writes `bigint` values as exact numbers. */
 export function exactJson(value: object): string {
-  // Node has `JSON.rawJSON` since version 21, but the types of TypeScript lack it.
+  // `JSON.rawJSON` exists since Node 21, but is missing from TypeScript's types.
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(value, (_name, member: unknown) =>
     typeof member === 'bigint' ? rawJSON(member.toString()) : member,
@@ -80,14 +77,14 @@ export function oneLine(text: string): string {
   return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());
 }
 
-/** Returns a local time as `2026-01-31 08:00:00`, which is the Swedish format. */
+/** Formats a local time as `2026-01-31 08:00:00`, which the Swedish locale happens to produce. */
 export function formatTime(ms: number): string {
   return new Date(ms).toLocaleString('sv-SE');
 }
 
 /**
- * Returns the beginning of a session id, enough to find the session. Some ids need 13 characters:
- * UUIDv7, ULIDs and timestamps begin with the time, `ses_…` with a prefix.
+ * Abbreviates a session id to 8 characters, or 13 if it starts with a timestamp (UUIDv7, ULID) or a
+ * prefix such as `ses_`.
  */
 export function shortId(id: string): string {
   const hasLongPrefix = /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13}|0[\dA-Z]{25}$)/.test(id);

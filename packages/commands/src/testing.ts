@@ -1,4 +1,4 @@
-// Entry `@aepkit/commands/testing`: runs commands in the process of a test.
+// Entry `@aepkit/commands/testing`: runs commands inside the test's process.
 import { EventEmitter } from 'node:events';
 import { PassThrough, Writable } from 'node:stream';
 
@@ -6,15 +6,26 @@ import { Wakeup } from '@aepkit/utils';
 
 import type { Host } from './context.js';
 
-/** Options of {@link createTestHost}. */
 export interface TestHostOptions {
-  /** The whole environment. Default: empty. */
+  /**
+   * The whole environment.
+   *
+   * @defaultValue empty
+   */
   readonly env?: Host['env'] | undefined;
-  /** Default: the working directory of this process. Relative paths always resolve against that. */
+  /**
+   * The reported working directory. Relative paths still resolve against the real one.
+   *
+   * @defaultValue `process.cwd()`
+   */
   readonly cwd?: string | undefined;
   /** Written to standard input, which is then closed. By default, standard input stays open. */
   readonly input?: string | Uint8Array | undefined;
-  /** Whether the three streams are a terminal of 100 columns and 30 rows. Default: false. */
+  /**
+   * Makes the standard streams act as a 100×30 terminal.
+   *
+   * @defaultValue false
+   */
   readonly terminal?: boolean | undefined;
 }
 
@@ -55,7 +66,6 @@ export function createTestHost({
   }) satisfies Host;
 }
 
-/** Result of {@link startInProcess}. */
 export type RunningCommand = ReturnType<typeof startInProcess>;
 
 /** Starts a program with a test host, and follows its output. `main` returns the exit code. */

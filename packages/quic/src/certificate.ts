@@ -1,10 +1,10 @@
-// TLS carries a key inside a certificate, and Node.js cannot create one. Peers read nothing but the
-// key from it, so a fixed template is enough.
+// TLS needs the key wrapped in a certificate, which Node.js can't create. Peers only read the key,
+// so a fixed template is enough.
 import { createPublicKey, type KeyObject, sign, X509Certificate } from 'node:crypto';
 
 import { QuicError } from './errors.js';
 
-// Tags of ASN.1 types.
+// ASN.1 tags.
 const INTEGER = 0x02;
 const BIT_STRING = 0x03;
 const OBJECT_IDENTIFIER = 0x06;
@@ -16,7 +16,7 @@ const SET = 0x31;
 const VERSION = 0xa0;
 
 const COMMON_NAME = '550403';
-/** The hash and the object identifier of the signature, by curve or type of the key. */
+/** Signature algorithms, by curve or key type. */
 const SIGNATURES: Partial<Record<string, { hash: string | undefined; oid: string }>> = {
   prime256v1: { hash: 'sha256', oid: '2a8648ce3d040302' },
   ed25519: { hash: undefined, oid: '2b6570' },
@@ -35,7 +35,7 @@ function encodeLength(length: number): number[] {
 
 const oid = (hex: string): Buffer => der(OBJECT_IDENTIFIER, Buffer.from(hex, 'hex'));
 
-/** Returns a self-signed certificate of version 3 that never expires (RFC 5280 §4.1). */
+/** Creates a self-signed X.509 v3 certificate that never expires (RFC 5280 §4.1). */
 export function selfSign(privateKey: KeyObject): X509Certificate {
   const keyType = privateKey.asymmetricKeyDetails?.namedCurve ?? privateKey.asymmetricKeyType;
   const signature = SIGNATURES[keyType ?? ''];

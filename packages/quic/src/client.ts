@@ -12,26 +12,25 @@ import { type Limits, toLimits } from './limits.js';
 import { type Address, SECRET_BYTES } from './quinn.js';
 import { connectSocket } from './socket.js';
 
-/** Options of {@link QuicClient}. */
 export interface ClientOptions extends Partial<Limits> {
   /** Name of the application protocol. The handshake fails if the server uses a different one. */
   readonly alpn: string;
   /** Decides during the handshake whether to trust a server's key. Only `true` accepts it. */
   readonly isTrusted: (fingerprint: string) => boolean;
-  /** Default: the client has no key. */
+  /** The client's key. Omit it to connect anonymously. */
   readonly identity?: Identity | undefined;
 }
 
 /**
- * Opens connections. All its connections to one address share a socket and an instance of the
- * module, which are released when the last one closes.
+ * Opens QUIC connections. Those to the same address share a socket and a WebAssembly instance,
+ * which are released when the last one closes.
  */
 export class QuicClient {
   readonly #options: ClientOptions;
   readonly #limits: Limits;
   readonly #endpoints = new Map<string, Promise<Endpoint>>();
 
-  /** @throws `RangeError` for an invalid option */
+  /** @throws RangeError if an option is invalid */
   constructor(options: ClientOptions) {
     checkAlpn(options.alpn);
     this.#options = options;
@@ -39,11 +38,12 @@ export class QuicClient {
   }
 
   /**
-   * Connects to a UDP port of an IP address. A server checks the client's key last, so it can still
-   * close the new connection with `untrusted`.
-   * @param signal ends the handshake with `unreachable`
-   * @throws {@link QuicError} `unreachable`, `untrusted`, `wrong-alpn`, `unavailable` and others;
-   *   `RangeError` for an invalid address
+   * Connects to an IP address and UDP port. The server checks the client's key last, so it may
+   * still close the returned connection with `untrusted`.
+   *
+   * @param signal aborts the handshake with `unreachable`
+   * @throws {@link QuicError} if the handshake fails or QUIC is unavailable
+   * @throws RangeError if the address or port is invalid
    */
   async connect(address: string, port: number, signal?: AbortSignal): Promise<QuicConnection> {
     if (isIP(address) === 0) throw new RangeError('address must be an IP address');

@@ -5,18 +5,18 @@ import { toFingerprint } from './identity.js';
 import type { ExportName, Quinn, QuinnEvent } from './quinn.js';
 import { QuicStream, type StreamHost, type StreamKind } from './stream.js';
 
-/** A connection sends this many datagrams, and then lets others work. libuv reads as many. */
+/** Datagrams sent before yielding to other connections, matching libuv's read batch. */
 const BURST_DATAGRAMS = 32;
-/** A timer waits at least a millisecond. Shorter pauses between packets wait for the next tick. */
+/** Timers take at least a millisecond, so shorter pacing delays use the next tick instead. */
 const MIN_TIMER_MS = 0.25;
 const KINDS = ['uni', 'bidi'] as const;
 
-/** Calls from a connection to its endpoint. */
+/** What a connection needs from its endpoint. */
 export interface ConnectionHost {
-  /** Asks for a call of `dispatch`, and then one of `flush`. */
+  /** Schedules `dispatch`, followed by `flush`. */
   wake(connection: QuicConnection): void;
   onClosed(connection: QuicConnection): void;
-  /** The module may give the handle to another connection now. */
+  /** The handle may now be reused. */
   onForgotten(handle: number): void;
 }
 
@@ -28,8 +28,8 @@ interface ConnectionOptions {
 }
 
 /**
- * A connection to one peer. `open` and `accept` wait. If you do not want a promise for each stream,
- * set `onChange`, and call `tryOpen` and `tryAccept` from there.
+ * A connection to one peer. Use `open` and `accept`, or avoid a promise per stream by calling
+ * `tryOpen` and `tryAccept` from `onChange`.
  */
 export class QuicConnection {
   /** The IP address that the peer had during the handshake. */
@@ -50,7 +50,9 @@ export class QuicConnection {
   readonly #streamHost: StreamHost;
   readonly #streams = new Map<number, QuicStream>();
   readonly #changed = new Wakeup();
-  /** Ids that `canOpen` has taken in advance, because quinn can only tell by opening a stream. */
+  /**
+   * Stream ids reserved by `canOpen`, because quinn can only check capacity by opening a stream.
+   */
   readonly #reserved = { uni: -1, bidi: -1 };
   /** Streams that were not accepted when the connection closed. */
   readonly #unaccepted: Record<StreamKind, QuicStream[]> = { uni: [], bidi: [] };
@@ -92,7 +94,11 @@ export class QuicConnection {
     return stream;
   }
 
-  /** Opens a stream, and waits until the peer allows it. Throws `closeReason`. */
+  /**
+   * Opens a stream as soon as the peer allows it.
+   *
+   * @throws {@link QuicError} if the connection closes first
+   */
   async open(kind: StreamKind): Promise<QuicStream> {
     for (;;) {
       const stream = this.tryOpen(kind);
@@ -123,16 +129,16 @@ export class QuicConnection {
   }
 
   /**
-   * Closes now. Bytes that the peer has not acknowledged may be lost (RFC 9000 §10.2).
+   * Closes immediately. Unacknowledged bytes may be lost (RFC 9000 §10.2).
    *
-   * @param applicationCode the reason for the peer. Default: 0
+   * @param applicationCode the reason sent to the peer, 0 if omitted
    */
   close(applicationCode = 0): void {
     checkInteger('applicationCode', applicationCode);
     this.abort(new QuicError('closed', undefined, { applicationCode }));
   }
 
-  /** @internal Closes with an error for this side. */
+  /** @internal Closes with a specific local `closeReason`. */
   abort(reason: QuicError): void {
     if (this.closeReason !== undefined) return;
     // A closed connection sends no more data, so send what is due first.
@@ -147,7 +153,7 @@ export class QuicConnection {
     this.#forget();
   }
 
-  /** @internal Runs the timers of QUIC, and tells the application what has happened. */
+  /** @internal Runs QUIC's timers and delivers pending events. */
   dispatch(): void {
     this.#call('poll');
     for (const event of this.#quinn.takeEvents()) {
@@ -169,7 +175,7 @@ export class QuicConnection {
 
   #wakeAfter(ms: number): void {
     const at = performance.now() + ms;
-    // A timer that comes too early does no harm, and replacing it for each packet takes time.
+    // Keep an earlier timer: firing early is harmless, and resetting it per packet is costly.
     if (this.#timer !== undefined && this.#timer.at <= at) return;
     this.#timer?.cancel();
     const cancel = after(backgroundTimers, ms, () => {
@@ -194,7 +200,7 @@ export class QuicConnection {
 
   #establish(): void {
     const length = this.#call('peer_key');
-    // After a panic, the client must not pass as one without a key.
+    // The module panicked, which must not be mistaken for an anonymous client.
     if (length < 0) return;
     if (length > 0) this.peerFingerprint = toFingerprint(this.#quinn.take(length));
     this.isEstablished = true;
@@ -203,8 +209,8 @@ export class QuicConnection {
   }
 
   /**
-   * The peer counts on every byte that QUIC has acknowledged. So everything that has arrived leaves
-   * the module before that forgets the connection. The receive windows limit its size.
+   * The peer considers acknowledged bytes delivered, so copy them out before the module drops the
+   * connection. The receive windows bound their size.
    */
   #end(reason: QuicError): void {
     if (this.closeReason !== undefined) return;
@@ -217,7 +223,7 @@ export class QuicConnection {
     const streams = [...this.#streams.values()];
     for (const stream of streams) stream.detach(reason);
 
-    // The close must leave before the socket closes.
+    // Send the close frame before `onClosed` closes the socket.
     this.flush();
     this.#cancelHandshakeTimer();
     this.#endpoint.onClosed(this);

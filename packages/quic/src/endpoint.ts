@@ -6,38 +6,36 @@ import { type ConnectionHost, QuicConnection } from './connection.js';
 import { QuicError } from './errors.js';
 import { type Address, Quinn, type QuinnOptions } from './quinn.js';
 
-/** A flood can cause responses faster than the network takes them. Further ones are dropped. */
+/** A flood can trigger responses faster than we can send them, so drop any beyond this. */
 const MAX_QUEUED_BYTES = 4_194_304;
 
-/** Options of {@link Endpoint}. */
 export interface EndpointOptions extends QuinnOptions {
-  /** Called after each handshake that a client has started with this server. */
+  /** Server only: called after each successful handshake. */
   readonly onConnection?: (connection: QuicConnection) => void;
-  /** Called after a panic of the module. */
+  /** Called if the module panics. */
   readonly onError?: ((error: QuicError) => void) | undefined;
   /** Called when the socket has closed. */
   readonly onClose?: () => void;
 }
 
-/** Throws `RangeError` unless TLS can carry this name of a protocol (RFC 7301 §3.1). */
+/** An ALPN token is 1 to 255 bytes long (RFC 7301 §3.1). */
 export function checkAlpn(alpn: string): void {
   checkInteger('the length of alpn', Buffer.byteLength(alpn), 1, 255);
 }
 
-/** A UDP socket with its connections. It decides when each of them works. */
+/** Owns a UDP socket, and schedules the connections that share it. */
 export class Endpoint implements ConnectionHost {
   readonly #socket: Socket;
   readonly #options: EndpointOptions;
-  /** By handle. A closed connection stays for a moment, to answer late packets (RFC 9000 §10.2). */
+  /** Keyed by handle. Closed connections linger briefly to answer late packets (RFC 9000 §10.2). */
   readonly #connections = new Map<number, QuicConnection>();
-  /** The connections that are not closed. */
   readonly #open = new Set<QuicConnection>();
   readonly #dialing = new Set<QuicConnection>();
   #due = new Set<QuicConnection>();
   #quinn: Quinn;
   #state: 'open' | 'closing' | 'closed' = 'open';
 
-  /** Takes over the socket, and closes it if it throws. */
+  /** Takes ownership of the socket, closing it if construction fails. */
   constructor(socket: Socket, options: EndpointOptions) {
     this.#socket = socket;
     this.#options = options;
@@ -51,7 +49,7 @@ export class Endpoint implements ConnectionHost {
     socket.on('error', (error) => this.#failDialing(error));
   }
 
-  /** Connects a client to the address of its socket. */
+  /** Client only: `remote` must be the address that the socket is connected to. */
   async dial(remote: Address, signal: AbortSignal | undefined): Promise<QuicConnection> {
     const canDial = this.#state === 'open' && this.#quinn.setRemote(remote);
     const handle = canDial ? this.#quinn.call('connect') : -1;
@@ -74,7 +72,7 @@ export class Endpoint implements ConnectionHost {
     return connection;
   }
 
-  /** Lets a server refuse new clients, and close its socket after the last connection. */
+  /** Server only: refuses new clients, and closes the socket after the last connection. */
   stopListening(): void {
     if (this.#state !== 'open') return;
     this.#state = 'closing';
@@ -84,8 +82,8 @@ export class Endpoint implements ConnectionHost {
   }
 
   /**
-   * Lets a connection work after this tick, in two steps. Between them, the application reacts to
-   * what has arrived. So its response and our acknowledgement share a datagram.
+   * Schedules dispatch and flush separately, so that the application can react in between and its
+   * response shares a datagram with our acknowledgement.
    */
   wake(connection: QuicConnection): void {
     if (this.#due.size === 0) {
@@ -118,7 +116,7 @@ export class Endpoint implements ConnectionHost {
   #startQuinn(): Quinn {
     const quinn = new Quinn(this.#options, {
       send: (datagram, to) => this.#send(datagram, to),
-      // The panic may have come from a call of the application, which must return first.
+      // Deferred, because the application call that panicked may still be on the stack.
       onPanic: (cause) => queueMicrotask(() => this.#restart(cause)),
     });
     quinn.setAccepting(this.#state === 'open');
@@ -159,16 +157,16 @@ export class Endpoint implements ConnectionHost {
     return connection;
   }
 
-  /** A datagram that cannot be sent counts as lost, and QUIC sends its content again. */
+  /** Send failures are treated as packet loss, which QUIC recovers from. */
   #send(datagram: Uint8Array, { address, port }: Address): void {
     if (this.#state === 'closed' || this.#socket.getSendQueueSize() > MAX_QUEUED_BYTES) return;
     if (this.#options.isServer) this.#socket.send(datagram, port, address);
     else if (this.#dialing.size === 0) this.#socket.send(datagram);
-    // The system reports a closed port to the next use of the socket, which may be this one.
+    // The OS reports a closed port on the socket's next operation, which may be this send.
     else this.#socket.send(datagram, (error) => error && this.#failDialing(error));
   }
 
-  /** An attacker can forge the ICMP message of an error, so it ends no established connection. */
+  /** ICMP errors can be forged, so they never end an established connection. */
   #failDialing(cause: Error): void {
     for (const connection of this.#dialing) {
       if (!connection.isEstablished) {
@@ -181,7 +179,7 @@ export class Endpoint implements ConnectionHost {
     if (this.#state === 'closed' || this.#open.size > 0) return;
     const { isServer, onClose } = this.#options;
     if (isServer && this.#state === 'open') return;
-    // A client answers late packets as long as its process runs. A server must free its port now.
+    // Clients linger to answer late packets, but a server must free its port now.
     if (!isServer && this.#connections.size > 0) {
       this.#socket.unref();
       return;

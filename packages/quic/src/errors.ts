@@ -3,7 +3,6 @@ import { CodedError } from '@aepkit/utils';
 /** Why an operation failed. The README explains each code. */
 export type QuicErrorCode = keyof typeof MESSAGES;
 
-/** The default message of each code. */
 const MESSAGES = {
   unavailable:
     'QUIC is not built yet. Run npm run build:quic in the top folder of your aepkit clone, then try again. It takes about 3 minutes, and on Debian needs neither root nor Rust',
@@ -19,10 +18,10 @@ const MESSAGES = {
   stopped: 'the receiver does not want the rest of the stream',
 };
 
-/** The error of this package. */
+/** Thrown when a QUIC operation fails, and also used to say why a connection or stream ended. */
 export class QuicError extends CodedError<QuicErrorCode> {
   override readonly name = 'QuicError';
-  /** For `closed`, `reset` and `stopped`: the number that the application gave as its reason. */
+  /** The application's reason code for `closed`, `reset` and `stopped`. */
   readonly applicationCode: number | undefined;
 
   constructor(
@@ -35,16 +34,15 @@ export class QuicError extends CodedError<QuicErrorCode> {
   }
 }
 
-/** Codes of RFC 9000 §20.1. */
+/** Transport error codes (RFC 9000 §20.1). */
 const NO_ERROR = 0;
 const CONNECTION_REFUSED = 2;
-/** The code of a TLS alert is this plus its number (RFC 9001 §4.8). */
+/** TLS alerts are mapped to transport codes starting here (RFC 9001 §4.8). */
 const FIRST_ALERT = 256;
-/** Alerts of RFC 8446 §6. The first ones reject a certificate or a signature. */
+/** TLS alerts that reject a certificate or signature (RFC 8446 §6). */
 const KEY_ALERTS = new Set([42, 43, 44, 45, 46, 48, 49, 51, 116]);
 const NO_APPLICATION_PROTOCOL = 120;
 
-/** Creates the error for a code of QUIC itself, which this side or the peer has sent. */
 export function fromTransportCode(code: number, sender: 'local' | 'peer'): QuicError {
   const alert = code - FIRST_ALERT;
   if (code === NO_ERROR) return new QuicError('closed');

@@ -35,11 +35,10 @@ export function toFingerprint(publicKey: Uint8Array): string {
 const generateKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
 
 /**
- * Creates an identity.
+ * Creates an identity from a PEM key, or generates a P-256 key if there is none.
  *
- * @param pem a private key, and optionally its certificate. Only P-256 and Ed25519 keys need none.
- *   Default: a new P-256 key
- * @throws {@link QuicError} `invalid-identity`
+ * @param pem a private key and its certificate, which is optional for P-256 and Ed25519 keys
+ * @throws {@link QuicError} `invalid-identity` if the key or certificate is unusable
  */
 export function createIdentity(pem?: string): Identity {
   const { privateKey, certificate = selfSign(privateKey) } =
@@ -72,11 +71,10 @@ function parsePem(pem: string): {
 }
 
 /**
- * Reads an identity from a PEM file, as {@link createIdentity} describes it.
+ * Reads an identity from a PEM file in the format that {@link createIdentity} accepts.
  *
- * @param options.create if the file is missing, creates it with a new key that only its owner can
- *   read. Default: false
- * @throws {@link QuicError} `invalid-identity`
+ * @param options.create generates an owner-only key file if none exists
+ * @throws {@link QuicError} `invalid-identity` if the file is unreadable or invalid
  */
 export async function loadIdentity(
   path: string,
@@ -96,7 +94,9 @@ export async function loadIdentity(
   return createIdentity(pem);
 }
 
-/** Programs that start together must get the same key. Unlike a rename, a link replaces nothing. */
+/**
+ * Uses `link`, which unlike `rename` never overwrites, so that racing processes get the same key.
+ */
 async function createKeyFile(path: string): Promise<void> {
   const temporary = `${path}.${randomUUID()}`;
   const pem = generateKey().export({ type: 'pkcs8', format: 'pem' });

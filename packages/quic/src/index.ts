@@ -1,5 +1,5 @@
-// From the bottom up: quinn.ts runs the WebAssembly module, an endpoint joins it to a UDP socket,
-// and a connection carries streams. "RFC 9000" is the specification of QUIC.
+// QUIC (RFC 9000), from the bottom up: quinn.ts runs the WebAssembly module, an endpoint attaches
+// it to a UDP socket, and a connection carries streams.
 export { QuicClient } from './client.js';
 export { QuicError } from './errors.js';
 export { createIdentity, isFingerprint, loadIdentity } from './identity.js';

@@ -5,22 +5,24 @@ const DEFAULTS = {
   maxConcurrentUniStreams: 100,
   /** Two-way streams that the peer may have open. */
   maxConcurrentBidiStreams: 100,
-  /** Unread bytes of one stream. */
+  /** Unread bytes per stream. */
   streamReceiveWindowBytes: 1_048_576,
-  /** Unread bytes of all streams of a connection. */
+  /** Unread bytes per connection. */
   connectionReceiveWindowBytes: 16_777_216,
-  /** Time without a packet, after which a connection is lost. The shorter time of both counts. */
+  /**
+   * How long a connection survives without a packet. The lower of the two sides' values applies.
+   */
   idleTimeoutMs: 30_000,
-  /** Interval of a client's pings. At most a third of its `idleTimeoutMs` is used. */
+  /** A client's ping interval, capped at a third of its `idleTimeoutMs`. */
   keepAliveMs: 10_000,
-  /** Time for a handshake. */
   handshakeTimeoutMs: 10_000,
-  /** Connections of a server. It refuses further ones. */
+  /** Connections that a server accepts before refusing more. */
   maxConnections: 1024,
-  /** Handshakes of a server at a time. It refuses further ones. */
+  /** Concurrent handshakes that a server accepts before refusing more. */
   maxHandshakes: 256,
   /**
-   * Number of handshakes from which a new client must first prove its address (RFC 9000 §8.1.2).
+   * With this many handshakes in progress, new clients must validate their address (RFC 9000
+   * §8.1.2).
    */
   retryAboveHandshakes: 64,
 };
@@ -28,10 +30,10 @@ const DEFAULTS = {
 /** quinn reserves memory for each stream that the peer may open. */
 const MAX_STREAMS = 65_536;
 
-/** Limits of a client or server. Times are in milliseconds. The README lists the defaults. */
+/** Resource limits for a client or server. The README lists the defaults. */
 export type Limits = Readonly<typeof DEFAULTS>;
 
-/** Returns the limits with their defaults. Throws `RangeError` for an invalid one. */
+/** Applies defaults, and throws a `RangeError` if a limit is invalid. */
 export function toLimits(options: Partial<Limits>): Limits {
   const limits = resolveLimits(options, DEFAULTS);
   for (const name of ['maxConcurrentUniStreams', 'maxConcurrentBidiStreams'] as const) {

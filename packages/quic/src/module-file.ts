@@ -6,8 +6,8 @@ import { join } from 'node:path';
 export const SOURCES_HASH = '5c7cf25df02d82bfefee421c98b42b65b4f6c684b50b1e9f762a74d0cb7770ef';
 
 /**
- * Returns the file of the WebAssembly module, if there is one. A copy of a clone, such as an
- * installed `aep` or a tarball, may be older than the build, and finds it in the build's cache.
+ * Locates the WebAssembly module. It falls back to the build cache, because an installed `aep` or a
+ * tarball may have been made before the module was built.
  */
 export function findModuleFile(): string | URL | undefined {
   const { XDG_CACHE_HOME = '' } = process.env;

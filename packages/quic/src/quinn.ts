@@ -7,27 +7,27 @@ import { type Identity, toFingerprint } from './identity.js';
 import type { Limits } from './limits.js';
 import { findModuleFile } from './module-file.js';
 
-// The types of Node.js lack it.
+// Missing from `@types/node`.
 declare const WebAssembly: {
   Module: new (bytes: Uint8Array) => object;
   Instance: new (module: object, imports: object) => { exports: unknown };
 };
 
-/** Size of the buffer through which all bytes pass. */
+/** Size of the shared buffer used to exchange bytes with the module. */
 export const BUFFER_BYTES = 65_536;
 /** Size of {@link QuinnOptions.secret}. */
 export const SECRET_BYTES = 40;
-/** The module counts with 32 bits. */
+/** The module's counters are 32-bit. */
 const MAX_COUNT = 2 ** 31 - 1;
 
-// Numbers of WASI.
+// WASI constants.
 const SUCCESS = 0;
 const BAD_FILE = 8;
 const WALL_CLOCK = 0;
 /** The monotonic clock starts far from 0, because quinn subtracts from it. */
 const CLOCK_START_MS = 1e9;
 
-/** `Kind` in rust/src/host.rs has the same order. */
+/** Must match the order of `Kind` in rust/src/host.rs. */
 const EVENTS = [
   'connected',
   'capacity',
@@ -45,7 +45,7 @@ const EVENTS = [
   'drained',
 ] as const;
 
-/** Something that has happened to a connection or a stream. A missing number is -1. */
+/** A connection or stream event. `stream` and `code` are -1 if they don't apply. */
 export interface QuinnEvent {
   readonly kind: (typeof EVENTS)[number] | undefined;
   readonly stream: number;
@@ -58,7 +58,6 @@ export interface Address {
   readonly port: number;
 }
 
-/** The functions of the module. */
 export type ExportName =
   | 'buffer'
   | 'configure'
@@ -78,7 +77,6 @@ type Exports = Record<ExportName, (...numbers: number[]) => number> & {
   readonly memory: { readonly buffer: ArrayBuffer };
 };
 
-/** Options of {@link Quinn}. */
 export interface QuinnOptions {
   readonly isServer: boolean;
   readonly alpn: string;
@@ -90,10 +88,10 @@ export interface QuinnOptions {
   readonly secret: Uint8Array;
 }
 
-/** Calls from the module to its endpoint. Neither function may call the module. */
+/** Callbacks from the module, which must not re-enter it. */
 interface Host {
   send(datagram: Uint8Array, to: Address): void;
-  /** Called once. The instance does nothing afterwards. */
+  /** Called once, after which the instance is inert. */
   onPanic(cause: unknown): void;
 }
 
@@ -110,7 +108,7 @@ function compile(): object {
   return new WebAssembly.Module(readFileSync(file));
 }
 
-/** One instance of the module, which has the state of all connections of a socket. */
+/** An instance of the module, holding the state of every connection on one socket. */
 export class Quinn {
   readonly #host: Host;
   readonly #options: QuinnOptions;
@@ -122,7 +120,7 @@ export class Quinn {
   #destination: Address = { address: '', port: 0 };
   #hasPanicked = false;
 
-  /** @throws {@link QuicError} `unavailable` or `invalid-identity` */
+  /** @throws {@link QuicError} if the module is missing or TLS rejects the identity */
   constructor(options: QuinnOptions, host: Host) {
     this.#host = host;
     this.#options = options;
@@ -133,13 +131,13 @@ export class Quinn {
     this.#start();
   }
 
-  /** Calls a function of the module. Returns -1 if the module has panicked, now or earlier. */
+  /** Calls an export, or returns -1 if the module panics or already has. */
   call(name: ExportName, a = 0, b = 0, c = 0, d = 0): number {
     if (this.#hasPanicked) return -1;
     try {
       return this.#exports[name](a, b, c, d);
     } catch (cause) {
-      // The call has ended halfway, so the state of the instance can no longer be trusted.
+      // The call was interrupted midway, so the instance's state can't be trusted.
       this.#hasPanicked = true;
       this.#events = [];
       this.#host.onPanic(cause);
@@ -147,20 +145,20 @@ export class Quinn {
     }
   }
 
-  /** Returns the events that the calls since the last time have reported. */
+  /** Returns and clears the pending events. */
   takeEvents(): readonly QuinnEvent[] {
     const events = this.#events;
     this.#events = [];
     return events;
   }
 
-  /** Copies bytes into the buffer, and returns their number. */
+  /** Copies bytes into the shared buffer and returns their length. */
   put(bytes: Uint8Array): number {
     this.#view().set(bytes, this.#bufferAt);
     return bytes.length;
   }
 
-  /** Returns a copy of the first bytes of the buffer. */
+  /** Copies bytes out of the shared buffer. */
   take(length: number): Buffer {
     return this.#copy(this.#bufferAt, length);
   }
@@ -175,7 +173,6 @@ export class Quinn {
     return isValid;
   }
 
-  /** Lets a server accept new clients up to its limits, or none. */
   setAccepting(isAccepting: boolean): void {
     const { maxConnections, maxHandshakes, retryAboveHandshakes } = this.#options.limits;
     const counts = [isAccepting ? maxConnections : 0, maxHandshakes, retryAboveHandshakes];
@@ -213,13 +210,13 @@ export class Quinn {
     }
   }
 
-  /** Returns the memory of the module. An old view is empty after the memory has grown. */
+  /** Growing the module's memory detaches the old view, which then has length 0. */
   #view(): Buffer {
     if (this.#memory.length === 0) this.#memory = Buffer.from(this.#exports.memory.buffer);
     return this.#memory;
   }
 
-  /** Addresses from 2 GiB on arrive as negative numbers, which `>>> 0` corrects. */
+  /** Pointers from 2 GiB up arrive as negative numbers, hence `>>> 0`. */
   #copy(at: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     this.#view().copy(bytes, 0, at >>> 0, (at >>> 0) + length);
@@ -228,16 +225,16 @@ export class Quinn {
 
   #isTrusted(publicKey: Uint8Array): boolean {
     try {
-      // Only `true` counts, because an async function returns a promise for every key.
+      // Require exactly `true`, or an async callback's promise would approve every key.
       const result: unknown = this.#options.isTrusted(toFingerprint(publicKey));
       return result === true;
     } catch {
-      // An error that passed through the module would end all its connections.
+      // Throwing through the module would take down all its connections.
       return false;
     }
   }
 
-  /** Returns everything that the module can reach. It has no files, variables or output. */
+  /** Everything the module can reach. It gets no files, environment or output. */
   #imports(): object {
     return {
       host: {

@@ -13,31 +13,42 @@ import { type Limits, toLimits } from './limits.js';
 import { type Address, SECRET_BYTES } from './quinn.js';
 import { bindSocket } from './socket.js';
 
-/** Options of {@link listen}. */
 export interface ListenOptions extends Partial<Limits> {
-  /** IP address. Default: `127.0.0.1`. */
+  /**
+   * IP address.
+   *
+   * @defaultValue `127.0.0.1`
+   */
   readonly address?: string | undefined;
-  /** UDP port. Default: any free port. */
+  /**
+   * UDP port.
+   *
+   * @defaultValue any free port
+   */
   readonly port?: number | undefined;
   /** Name of the application protocol. The handshake fails if the client uses a different one. */
   readonly alpn: string;
   readonly identity: Identity;
   /**
-   * Decides during the handshake whether to trust a client's key. Only `true` lets it in. Default:
-   * every client may connect, even without a key.
+   * Decides during the handshake whether to trust a client's key. Only `true` lets it in.
+   *
+   * @defaultValue every client may connect, even without a key
    */
   readonly isTrusted?: ((fingerprint: string) => boolean) | undefined;
   /** Called after each successful handshake. It must not throw. */
   readonly onConnection: (connection: QuicConnection) => void;
-  /** Called with `internal` if the module has failed. The server then continues with a new one. */
+  /**
+   * Called with an `internal` error if the module crashes. The server restarts it and keeps
+   * listening.
+   */
   readonly onError?: ((error: QuicError) => void) | undefined;
 }
 
-/** A server that listens. */
+/** A listening server. */
 export interface QuicServer {
-  /** Its IP address. */
+  /** The bound IP address. */
   readonly address: string;
-  /** Its UDP port. */
+  /** The bound UDP port. */
   readonly port: number;
   /** Refuses new clients, and frees the port as soon as all its connections are closed. */
   close(): void;
@@ -46,7 +57,9 @@ export interface QuicServer {
 /**
  * Starts a server.
  *
- * @throws {@link QuicError} `unavailable` or `invalid-identity`; `RangeError` for an invalid option
+ * @throws {@link QuicError} `unavailable` if the module is missing or the port can't be bound, or
+ * `invalid-identity` if TLS rejects the key
+ * @throws RangeError if an option is invalid
  */
 export async function listen(options: ListenOptions): Promise<QuicServer> {
   const { address = '127.0.0.1', port = 0, isTrusted } = options;
@@ -75,9 +88,9 @@ export async function listen(options: ListenOptions): Promise<QuicServer> {
 }
 
 /**
- * A restarted server gets the same secret, so its old clients learn of the restart with their next
- * packet. Another server with the same key must get another secret, or an attacker could use it to
- * end the connections of this one (RFC 9000 §21.11).
+ * The secret survives a restart, so old clients get a stateless reset on their next packet. It must
+ * differ between servers that share a key, or an attacker could use one to reset the other's
+ * connections (RFC 9000 §21.11).
  */
 function deriveSecret({ privateKey }: Identity, { address, port }: Address): Uint8Array {
   const key = privateKey.export({ type: 'pkcs8', format: 'der' });

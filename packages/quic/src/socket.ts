@@ -2,7 +2,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 
-/** With the usual 200 KB, a busy process loses datagrams. The system may grant less. */
+/** With the usual 200 KB, a busy process drops datagrams. The OS may grant less. */
 const RECEIVE_BUFFER_BYTES = 4_194_304;
 
 /** Opens a UDP socket at an IP address. Port 0 is any free port. */
@@ -24,12 +24,14 @@ export async function bindSocket(address: string, port: number): Promise<Socket>
   try {
     socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES);
   } catch {
-    // Linux reduces a size that is too large, but macOS rejects it.
+    // Linux clamps an oversized value, but macOS rejects it.
   }
   return socket;
 }
 
-/** Opens a UDP socket for one server. Only such a socket learns that nothing listens there. */
+/**
+ * Opens a connected UDP socket, which unlike an unconnected one receives "port unreachable" errors.
+ */
 export async function connectSocket(address: string, port: number): Promise<Socket> {
   const socket = await bindSocket(isIPv6(address) ? '::' : '0.0.0.0', 0);
   try {

@@ -6,7 +6,7 @@ import { BUFFER_BYTES, type ExportName, type Quinn, type QuinnEvent } from './qu
 /** On a `uni` stream, only the side that has opened it sends. On a `bidi` stream, both do. */
 export type StreamKind = 'uni' | 'bidi';
 
-/** Calls from a stream to its connection. */
+/** What a stream needs from its connection. */
 export interface StreamHost {
   readonly quinn: Quinn;
   call(name: ExportName, id: number, a?: number, b?: number): number;
@@ -17,9 +17,8 @@ export interface StreamHost {
 }
 
 /**
- * Ordered bytes in one or two directions, which end separately (RFC 9000 §2). `write`, `end` and
- * `for await` wait. If you do not want a promise for each chunk, set `onChange`, and call `tryRead`
- * and `tryWrite` from there.
+ * An ordered byte stream whose directions end separately (RFC 9000 §2). Use `write`, `end` and
+ * `for await`, or avoid a promise per chunk by calling `tryRead` and `tryWrite` from `onChange`.
  */
 export class QuicStream implements AsyncIterable<Uint8Array> {
   readonly kind: StreamKind;
@@ -51,10 +50,10 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   }
 
   /**
-   * Returns bytes that have arrived, or `undefined`. Check `readEnd` afterwards in both cases. The
-   * sender waits while a receive window of bytes is unread.
+   * Returns the available bytes, or `undefined`. Either way, check `readEnd` afterwards. Leaving a
+   * full receive window unread blocks the sender.
    *
-   * @param maxBytes default and maximum: 65,536
+   * @param maxBytes at most 65,536, which is also the default
    */
   tryRead(maxBytes: number = BUFFER_BYTES): Uint8Array | undefined {
     checkInteger('maxBytes', maxBytes, 1, BUFFER_BYTES);
@@ -77,9 +76,10 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   }
 
   /**
-   * Hands QUIC as many bytes as the peer has room for, and returns how many that was.
-   * @param isLast ends our direction after these bytes, if all are taken. Default: false
-   * @throws `TypeError` if our direction was finished before, or does not exist
+   * Writes as many bytes as flow control allows, and returns that count.
+   *
+   * @param isLast finishes the stream if all of these bytes are written
+   * @throws TypeError if the stream is already finished, or is receive-only
    */
   tryWrite(bytes: Uint8Array, isLast = false): number {
     if (this.#hasWrittenLast || this.writeEnd === 'fin') {
@@ -98,7 +98,11 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     }
   }
 
-  /** Writes bytes, and waits while the peer has no room. Writes must not overlap. */
+  /**
+   * Writes bytes, waiting for flow control. Writes must not overlap.
+   *
+   * @throws {@link QuicError} if the stream is stopped or reset, or the connection closes
+   */
   async write(bytes: Uint8Array): Promise<void> {
     await this.#writeAll(bytes, false);
   }
@@ -122,7 +126,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
       }
       if (this.readEnd !== 'fin') throw this.readEnd;
     } finally {
-      // This matters if the loop was left early.
+      // In case the consumer stopped early.
       this.stop(0);
     }
   }
@@ -135,7 +139,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     this.#changed.wake();
   }
 
-  /** Declines the rest of the other direction. The peer gets `stopped` with this code. */
+  /** Asks the peer to stop sending. It gets `stopped` with this code. */
   stop(applicationCode: number): void {
     checkInteger('applicationCode', applicationCode);
     if (this.readEnd !== undefined) return;

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { EnvelopeError, type JsonValue } from '@aepkit/envelope';
 import { parseJson } from '@aepkit/envelope/internal';
 import {
@@ -23,46 +22,57 @@ import {
 import { isDeliveryMode, MAX_DEPTH, type Routable } from './message.js';
 import { compilePattern, patternIssue, type TypePattern } from './type-pattern.js';
 
-/** Limits of a filter. Each is a positive integer or `Infinity`. */
+/** Each limit is a positive integer or `Infinity`. */
 export interface FilterLimits {
-  /** Maximum size as JSON text in bytes, including ignored fields. Default: 64 KiB. */
+  /**
+   * Maximum size as JSON text in bytes, including ignored fields.
+   *
+   * @defaultValue 64 KiB
+   */
   readonly maxFilterBytes?: number;
-  /** Maximum number of values in all fields. Default: 1,000. */
+  /**
+   * Maximum number of values in all fields.
+   *
+   * @defaultValue 1_000
+   */
   readonly maxValues?: number;
-  /** Maximum number of segments in a type pattern. Default: 32. */
+  /**
+   * Maximum number of segments in a type pattern.
+   *
+   * @defaultValue 32
+   */
   readonly maxSegments?: number;
 }
 
-/** Adds defaults. Throws RangeError. */
 export function resolveFilterLimits(limits: FilterLimits): Required<FilterLimits> {
   return resolveLimits(limits, { maxFilterBytes: 65_536, maxValues: 1_000, maxSegments: 32 });
 }
 
-/** Options of {@link compileFilter}. */
 export interface CompileOptions extends FilterLimits {
   /**
    * Accepts a filter without a criterion, and invalid type patterns (§2.2, S-O3). `{}` and an
-   * invalid pattern then match nothing. Default: false.
+   * invalid pattern then match nothing.
+   *
+   * @defaultValue false
    */
   readonly lenient?: boolean;
 }
 
 /**
- * Compiles the payload of a `subscription.requested` (§2, §3.1).
+ * Compiles a `subscription.requested` payload (§2, §3.1).
  *
- * @throws {@link FilterError} with the path of the invalid value; RangeError for an invalid limit
- *
+ * @throws {@link FilterError} if the filter is invalid
+ * @throws RangeError if a limit is invalid
  * @example
  * const filter = compileFilter({ types: ['memory.*'], target: 'agent:researcher' });
  * filter.matches(message);
  */
 export function compileFilter(value: unknown, options: CompileOptions = {}): Filter {
-  // JSON text omits inherited fields, so a filter that has some would match more than its author
-  // wants.
+  // Serializing would drop inherited fields, making the filter broader than intended.
   if (!isPlainObject(value)) {
     throw new FilterError('not-an-object', '$', 'a filter must be an object');
   }
-  // The text is a copy, so later changes by the caller have no effect.
+  // Round-trip through JSON, so that later mutations have no effect.
   const text = ignoreErrors(() => JSON.stringify(value));
   // A cycle or a bigint also makes JSON.stringify fail, and gets the same code.
   if (text === undefined) {
@@ -76,9 +86,11 @@ export function compileFilter(value: unknown, options: CompileOptions = {}): Fil
 }
 
 /**
- * Like {@link compileFilter} for JSON text. Rejects duplicate members, lone surrogates and invalid
- * UTF-8.
- * @throws {@link FilterError}; RangeError for an invalid limit
+ * Like {@link compileFilter}, but for JSON text. Also rejects duplicate keys, lone surrogates and
+ * invalid UTF-8.
+ *
+ * @throws {@link FilterError} if the filter is invalid
+ * @throws RangeError if a limit is invalid
  */
 export function parseFilter(text: string | Uint8Array, options: CompileOptions = {}): Filter {
   const budget = { ...resolveFilterLimits(options), lenient: options.lenient ?? false, values: 0 };
@@ -96,8 +108,7 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
       'delivery_mode must be best_effort, at_least_once or replayable',
     );
   }
-  // A filter needs `types`, `source`, `target` or `topic`. The id of a session, conversation or
-  // task is not enough (§2.2).
+  // A session, conversation or task id alone isn't enough (§2.2).
   if (!budget.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
     throw new FilterError(
       'no-criterion',
@@ -116,7 +127,7 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
     source,
     fromCursor,
     mode,
-    // An estimate is enough here, so a string counts its UTF-16 units.
+    // For a string, the UTF-16 length is a good enough estimate.
     bytes: text.length,
   });
 }

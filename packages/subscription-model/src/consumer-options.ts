@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonValue } from '@aepkit/envelope';
 import { resolveLimits } from '@aepkit/utils';
 
@@ -7,30 +6,30 @@ import type { MessageError, WireError } from './errors.js';
 import { DEFAULT_MAX_DELIVERY_BYTES, type DeliveryMode, type Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
-/** Options of a {@link SubscriptionConsumer}. Limits are positive integers or `Infinity`. */
+/** Limits are positive integers or `Infinity`. */
 export interface ConsumerOptions extends PeerOptions {
-  /**
-   * The `target` member of the messages that the consumer sends, for example `memory:main`.
-   * Default: none.
-   */
+  /** The `target` to set on outgoing messages, such as `memory:main`. */
   readonly target?: string;
   /** Sends the text of one message. */
   readonly send: (text: string) => unknown;
-  /** Called for everything that happens. */
+  /** Receives every event and status change. */
   readonly onItem: (item: ConsumerItem) => void;
-  /** Maximum number of event ids that are remembered to detect duplicates. Default: 10,000. */
+  /**
+   * Maximum number of event ids that are remembered to detect duplicates.
+   *
+   * @defaultValue 10_000
+   */
   readonly maxRemembered?: number;
   /**
    * Maximum number of events still waiting to be processed. Any more are reported as `postponed`.
-   * Default: 1,024.
+   *
+   * @defaultValue 1_024
    */
   readonly maxPending?: number;
 }
 
-/** {@link ConsumerOptions} with defaults. */
 export type ConsumerSettings = ConsumerOptions & Required<Omit<ConsumerOptions, 'target'>>;
 
-/** Adds defaults. Throws RangeError or TypeError. */
 export function resolveConsumerOptions(options: ConsumerOptions): ConsumerSettings {
   return {
     ...options,
@@ -56,14 +55,14 @@ export interface EventItem {
   readonly cursor: string | undefined;
 }
 
-/** Something that happened at a consumer. */
+/** An event or a status change, as passed to `onItem`. */
 export type ConsumerItem =
   | EventItem
   /** The session is ready (C2). */
   | { readonly type: 'ready'; readonly sessionId: string; readonly capabilities: JsonValue }
   /**
-   * The subscription is active. `resumed`: it existed in an earlier session. `gap`: there was no
-   * cursor, so events may be missing.
+   * The subscription is active. `resumed` means that it existed in an earlier session, and `gap`
+   * that it had no cursor to resume from, so events may be missing.
    */
   | {
       readonly type: 'created';
@@ -79,7 +78,7 @@ export type ConsumerItem =
     }
   /** The producer has confirmed a cancellation. */
   | { readonly type: 'cancelled'; readonly subscription: ConsumerSubscription }
-  /** The subscription has expired. `reason` is set if that was not because of its lifetime. */
+  /** The subscription expired. `reason` is set if it ended before its lifetime was up. */
   | {
       readonly type: 'expired';
       readonly subscription: ConsumerSubscription;
@@ -88,8 +87,8 @@ export type ConsumerItem =
   /** An event that was delivered before. It is acknowledged again if it was processed (C4). */
   | { readonly type: 'duplicate'; readonly message: Message }
   /**
-   * An event without an active subscription, sent before the subscription ended (§3.4, §3.5). It is
-   * acknowledged.
+   * An event that was in flight when its subscription ended (§3.4, §3.5). It's acknowledged
+   * automatically.
    */
   | { readonly type: 'late'; readonly message: Message }
   /** An event above `maxPending`. It is not acknowledged, so the producer sends it again. */
@@ -123,7 +122,7 @@ export type ConsumerItem =
       readonly reason: string | undefined;
       readonly error: WireError | undefined;
     }
-  /** A control message that is not valid here or now. */
+  /** A control message that isn't valid for this session or its current state. */
   | { readonly type: 'ignored'; readonly message: Message }
   /** The received data is not a message. */
   | { readonly type: 'bad'; readonly error: MessageError | undefined; readonly detail: string };

@@ -1,18 +1,19 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { defined } from '@aepkit/utils';
 
 import type { Filter } from './filter.js';
 import type { DeliveryMode, Message } from './message.js';
 
 /**
- * State of a subscription at its consumer (§3). `waiting`: not requested yet, because the session
- * is not ready. `ended`: its session has ended, and the next one requests it again. `rejected`,
- * `cancelled` and `expired` are final.
+ * A subscription's state, as the consumer sees it (§3).
+ *
+ * - `waiting`: not requested yet, because the session isn't ready.
+ * - `ended`: its session ended, and the next one will request it again.
+ * - `rejected`, `cancelled` and `expired` are final.
  */
 export type ConsumerSubscriptionState =
   'waiting' | 'requested' | 'active' | 'rejected' | 'cancelled' | 'expired' | 'ended';
 
-/** A subscription of a consumer. Created by `SubscriptionConsumer.subscribe`. */
+/** The handle returned by `SubscriptionConsumer.subscribe`. */
 export interface ConsumerSubscription {
   readonly filter: Filter;
   readonly state: ConsumerSubscriptionState;
@@ -21,10 +22,9 @@ export interface ConsumerSubscription {
   /** Delivery mode that the producer announced. Each event states its own mode (§4). */
   readonly mode: DeliveryMode | undefined;
   /**
-   * Where to resume after a restart (§5, C6): after the last event that was settled together with
-   * all earlier ones. An event is settled if you have processed it, or if you have rejected it and
-   * the producer has given up. `undefined` if the transport has no cursors, or no position is known
-   * yet.
+   * Where to resume after a restart (§5, C6): every event up to here is settled, meaning that you
+   * processed it, or rejected it and the producer gave up. `undefined` if the transport has no
+   * cursors or no position is known yet.
    */
   readonly cursor: string | undefined;
 }
@@ -32,7 +32,7 @@ export interface ConsumerSubscription {
 /** A delivered event that the cursor has not passed. */
 interface TrackedEvent {
   readonly cursor: string | undefined;
-  /** `rejected` and `given-up` each lack the other one to be `settled`. */
+  /** An unprocessed event only settles once it has been both `rejected` and `given-up`. */
   state: 'open' | 'rejected' | 'given-up' | 'settled';
 }
 
@@ -42,30 +42,22 @@ export class TrackedSubscription implements ConsumerSubscription {
   state: ConsumerSubscriptionState = 'waiting';
   id: string | undefined;
   mode: DeliveryMode | undefined;
-  /** Id of the `subscription.requested` message, which its answer names. */
+  /** The `subscription.requested` message's id, for matching the response. */
   requestId: string | undefined;
   /** Whether it was requested in an earlier session. */
   resumed = false;
-  /** Whether it has been active. */
   wasActive = false;
-  /**
-   * Whether it was requested with a cursor, and the producer has not reported the end of that
-   * replay.
-   */
+  /** True from a request with a cursor until the producer reports the end of the replay. */
   isReplaying = false;
   /**
-   * Events after `cursor` by their ids, oldest first. An ambiguous event has no cursor here: see
-   * `track`.
+   * Events after `cursor`, keyed by id, oldest first. Ambiguous ones have no cursor (see `track`).
    */
   readonly #tracked = new Map<string, TrackedEvent>();
   cursor: string | undefined;
   /** Highest `delivery.sequence` so far. */
   #sequence = -1;
   readonly #maxTracked: number;
-  /**
-   * Whether events arrived that could not be tracked. The cursor then stays before the first of
-   * them until the subscription is requested again.
-   */
+  /** Set if an event couldn't be tracked, which pins the cursor before it until we resubscribe. */
   #isHeld = false;
 
   constructor(filter: Filter, maxTracked: number) {
@@ -79,8 +71,8 @@ export class TrackedSubscription implements ConsumerSubscription {
   }
 
   /**
-   * Call this when the producer confirms the subscription. A cursor that we already have stays,
-   * because the producer's could skip unprocessed events.
+   * Handles the producer's confirmation. An existing cursor wins, because the producer's could skip
+   * unprocessed events.
    */
   startAt(cursor: string | undefined): void {
     this.#isHeld = false;
@@ -88,8 +80,7 @@ export class TrackedSubscription implements ConsumerSubscription {
   }
 
   /**
-   * Call this when the producer reports the end of the replay. That report counts as a settled
-   * event at the end of the replay.
+   * Treats `event.replayed` as a settled event, so that the cursor can advance to the replay's end.
    */
   endReplay(reportId: string, cursor: string | undefined): void {
     this.isReplaying = false;
@@ -98,17 +89,16 @@ export class TrackedSubscription implements ConsumerSubscription {
   }
 
   /**
-   * Records a delivered event. Skips events older than the newest one, because they belong to the
-   * replay of another subscription.
+   * Records a delivery, ignoring out-of-order events, which belong to another subscription's
+   * replay.
    *
-   * @param isAmbiguous whether the event may have been sent for another subscription. Older events
-   *   of this one may then still follow. So the cursor never moves to this event, and passes it
-   *   only after it is settled
+   * @param isAmbiguous whether the event may have been sent for another subscription, so that older
+   * events could still follow. It then blocks the cursor until settled, but never advances it.
    */
   track({ id, delivery }: Pick<Message, 'id' | 'delivery'>, isAmbiguous = false): void {
     const known = this.#tracked.get(id);
     if (known !== undefined) {
-      // A new delivery needs a new answer.
+      // A redelivery reopens the event.
       if (known.state !== 'settled') known.state = 'open';
       return;
     }
@@ -123,7 +113,7 @@ export class TrackedSubscription implements ConsumerSubscription {
     this.#tracked.set(id, { cursor: isAmbiguous ? undefined : cursor, state: 'open' });
   }
 
-  /** Keeps the cursor before all further events, until the subscription is requested again. */
+  /** Stops the cursor from passing any later event until we resubscribe. */
   hold(): void {
     this.#isHeld = true;
   }
@@ -136,8 +126,8 @@ export class TrackedSubscription implements ConsumerSubscription {
   }
 
   /**
-   * Records that the producer has given up on an event. That alone does not settle it: the consumer
-   * may still be processing it, or may never have got to it.
+   * Records that the producer gave up on an event. That alone doesn't settle it, because the
+   * consumer may still be processing it, or may not have started.
    */
   giveUp(eventId: string): void {
     const tracked = this.#tracked.get(eventId);
@@ -145,10 +135,7 @@ export class TrackedSubscription implements ConsumerSubscription {
     else if (tracked?.state === 'open') tracked.state = 'given-up';
   }
 
-  /**
-   * Records that an event was processed, or never will be. Moves the cursor past all such events
-   * before the oldest open one.
-   */
+  /** Marks an event as done, and advances the cursor up to the oldest unsettled one. */
   settle(eventId: string): void {
     const tracked = this.#tracked.get(eventId);
     if (tracked !== undefined) tracked.state = 'settled';

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId, type JsonValue } from '@aepkit/envelope';
 import { canonicalJson, decodeUtf8 } from '@aepkit/envelope/internal';
 import { BoundedMap, defined, ignoreErrors, own, ownString, Wakeup } from '@aepkit/utils';
@@ -42,24 +41,21 @@ import {
   statedHeartbeat,
 } from './peer.js';
 
-/** Until the producer has stated its version, we state both. It ignores the unknown member (C8). */
+/** Sent until we know the producer's version, since it ignores the field it doesn't know (C8). */
 const BOTH_VERSIONS: Version = { aep_version: MESSAGE_VERSION, spec_version: SPEC_VERSION };
 /** A producer cannot make us send heartbeats more often than this. */
 const MIN_HEARTBEAT_MS = 100;
 
-/**
- * Result of a control message: an item to report, `handled` if none is left to report, or
- * `undefined` if it is not valid here and now.
- */
+/** An item to report, `handled` if there is none, or `undefined` if the message was unexpected. */
 type Outcome = ConsumerItem | 'handled' | undefined;
 
 /**
- * The consumer side of the protocol: a session with its subscriptions, duplicates, acknowledgements
- * and cursors (§3 to §5, C2 to C6). It has no I/O: pass received messages to
- * {@link SubscriptionConsumer.receive}, and send the strings that `send` gets.
+ * The consumer side of the protocol: sessions, subscriptions, deduplication, acknowledgements and
+ * cursors (§3 to §5, C2 to C6). It does no I/O, so pass incoming messages to
+ * {@link SubscriptionConsumer.receive} and transmit whatever `send` is given.
  *
- * @throws RangeError or TypeError for invalid options
- *
+ * @throws TypeError if `source` is empty
+ * @throws RangeError if a limit is invalid
  * @example
  * const send = (text: string) => socket.send(text);
  * const consumer = new SubscriptionConsumer({ source: 'agent:researcher', send, onItem });
@@ -105,9 +101,10 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Opens a session (C2). When the producer is ready, the consumer requests all its subscriptions.
-   * Those of an earlier session resume at their cursors (C6). Throws {@link ConsumerError}
-   * `already-open`.
+   * Opens a session (C2) and requests every subscription once the producer is ready. Subscriptions
+   * from an earlier session resume at their cursors (C6).
+   *
+   * @throws {@link ConsumerError} `already-open` if a session is still open
    */
   open(): void {
     if (!isFinal(this.#state)) {
@@ -129,7 +126,9 @@ export class SubscriptionConsumer {
 
   /**
    * Requests a subscription as soon as the session is ready. To resume after a restart, pass the
-   * stored cursor as `from_cursor`. Throws `FilterError` for an invalid filter.
+   * stored cursor as `from_cursor`.
+   *
+   * @throws {@link FilterError} if the filter is invalid
    */
   subscribe(filter: FilterSource): ConsumerSubscription {
     const subscription = new TrackedSubscription(
@@ -142,8 +141,10 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Cancels a subscription (§3.4). Events already in flight arrive as `late`. Throws
-   * {@link ConsumerError} `unknown-subscription`.
+   * Cancels a subscription (§3.4). Events already in flight arrive as `late`.
+   *
+   * @throws {@link ConsumerError} `unknown-subscription` if it has ended or belongs to another
+   * consumer
    */
   cancel(handle: ConsumerSubscription): void {
     const subscription = this.#find((one) => one === handle);
@@ -190,7 +191,7 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Handles a message from the producer. Errors in it are answered and passed to `onItem`, never
+   * Handles a message from the producer. Invalid ones are rejected and reported to `onItem`, never
    * thrown.
    */
   receive(input: Incoming): void {
@@ -215,7 +216,7 @@ export class SubscriptionConsumer {
     this.#endSession('closed', { reason });
   }
 
-  /** Handles received data. Returns the item that is still to be reported, if there is one. */
+  /** Returns the item to report, if any. */
   #read(input: Incoming): ConsumerItem | undefined {
     if (typeof input === 'object' && 'bad' in input) {
       this.#holdCursors();
@@ -224,9 +225,9 @@ export class SubscriptionConsumer {
     const parsed = parseIncoming(input, this.#settings);
     if (parsed instanceof MessageError) {
       const { id, type } = parsed.parts;
-      // A rejection settles an event only if it can name it.
+      // Without an id, we can't reject the event, so it can never settle.
       if (id === undefined) this.#holdCursors();
-      // Rejecting a rejection would never end.
+      // Rejecting a rejection could loop forever.
       if (type?.startsWith('event.') !== true) {
         this.#send(
           rejectionMessage(id, wireError(parsed.wireCode, parsed.message, { reason: parsed.code })),
@@ -250,10 +251,7 @@ export class SubscriptionConsumer {
     for (const subscription of this.#subscriptions) subscription.hold();
   }
 
-  /**
-   * Passes an event on once, only for active subscriptions, and at most `maxPending` at a time
-   * (C4).
-   */
+  /** Deduplicates events, matches them to active subscriptions and enforces `maxPending` (C4). */
   #handleEvent(message: Message, input: string | Uint8Array): ConsumerItem {
     const { mode = 'best_effort', cursor } = message.delivery ?? {};
     const needsAck = mode !== 'best_effort';
@@ -265,8 +263,7 @@ export class SubscriptionConsumer {
     const subscriptions = this.#track(message, isSettled);
 
     if (isDuplicate || subscriptions.length === 0) {
-      // Without an acknowledgement, the producer would send the event again. `processed`
-      // acknowledges a pending event.
+      // Acknowledge it to stop redeliveries, unless it's pending, in which case `processed` will.
       if (needsAck && !isPending) this.#acknowledge(message);
       return { type: isDuplicate ? 'duplicate' : 'late', message };
     }
@@ -293,8 +290,8 @@ export class SubscriptionConsumer {
     const matching = [...this.#subscriptions].filter(
       ({ id, filter }) => id !== undefined && filter.matches(message),
     );
-    // During a replay, subscriptions are at different places of the stream, and an event does not
-    // say for which one it was sent (S-O25).
+    // During a replay, subscriptions are at different positions, and an event doesn't say which one
+    // it's for (S-O25).
     const isAmbiguous = matching.length > 1 && matching.some(({ isReplaying }) => isReplaying);
 
     const active = matching.filter(({ state }) => state === 'active');
@@ -406,7 +403,7 @@ export class SubscriptionConsumer {
     subscription.resumed = subscription.state === 'ended';
     subscription.isReplaying = subscription.cursor !== undefined;
     subscription.state = 'requested';
-    // Store the id first: a transport in the same process can answer before `send` returns.
+    // Store the id first, because an in-process transport can respond before `send` returns.
     subscription.requestId = createMessageId();
     this.#send({
       id: subscription.requestId,
@@ -439,9 +436,7 @@ export class SubscriptionConsumer {
     return this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
-  /**
-   * Ends a subscription in the state that its item names. A cancelled subscription stays cancelled.
-   */
+  /** Moves a subscription to the item's final state, unless it was already cancelled. */
   #finish(
     item: ConsumerItem & {
       readonly type: ConsumerSubscriptionState;
@@ -479,8 +474,7 @@ export class SubscriptionConsumer {
     this.#state = state;
     this.#heartbeat?.stop();
     this.#heartbeat = undefined;
-    // All subscriptions end with the session (§6). Those without a final state wait for the next
-    // one.
+    // Subscriptions end with the session (§6), but unfinished ones are requested again in the next.
     for (const subscription of this.#subscriptions) {
       subscription.id = undefined;
       subscription.requestId = undefined;

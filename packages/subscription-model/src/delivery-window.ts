@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { type WireError, wireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
 import { type DeliveryMode, strongestMode } from './message.js';
@@ -21,15 +20,15 @@ interface Pending {
 }
 
 /**
- * The events of a session from the oldest unacknowledged one to the newest (C4, C5). An
- * acknowledged event stays until all earlier ones are settled, that is, acknowledged or given up.
- * So the acknowledged cursor never skips an event, and memory is limited.
+ * A session's sliding window, from its oldest unacknowledged event to its newest (C4, C5). An event
+ * only leaves once all earlier ones are settled (acknowledged or given up), so the acknowledged
+ * cursor never skips an event and memory stays bounded.
  */
 export class DeliveryWindow {
   readonly #session: Session;
   readonly #onSettled: () => void;
   readonly #entries = new Map<string, Pending>();
-  /** Events that were due while the connection accepted no data. */
+  /** Redeliveries that came due under backpressure. */
   readonly #overdue = new Set<Pending>();
   #bytes = 0;
 
@@ -87,10 +86,7 @@ export class DeliveryWindow {
     if (pending?.state === 'waiting') this.#settle(pending, 'acknowledged');
   }
 
-  /**
-   * Handles `event.rejected`: delivers the event again later if the error is retryable, otherwise
-   * gives up.
-   */
+  /** Handles `event.rejected` by scheduling a retry if possible, or giving up. */
   reject(id: string, error: WireError): void {
     const pending = this.#entries.get(id);
     if (pending?.state !== 'waiting') return;
@@ -113,14 +109,14 @@ export class DeliveryWindow {
     this.#removeSettled();
   }
 
-  /** Delivers everything that became due while the connection accepted no data. */
+  /** Sends the overdue redeliveries. */
   drained(): void {
     for (const pending of this.#overdue) this.#redeliver(pending);
   }
 
   /**
-   * Plans the next delivery after `waitMs` and the backoff. After the last attempt, it gives up
-   * after `waitMs`.
+   * Schedules a redelivery after `waitMs` plus backoff, or gives up after `waitMs` if no attempts
+   * remain.
    */
   #retryAfter(pending: Pending, waitMs: number): void {
     const { retry } = this.#session.core.settings;
@@ -142,7 +138,7 @@ export class DeliveryWindow {
       this.#overdue.add(pending);
       return;
     }
-    // Start the timer first: a transport in the same process can answer before `send` returns.
+    // Start the timer first, because an in-process transport can respond before `send` returns.
     pending.attempts += 1;
     this.#retryAfter(pending, session.core.settings.retry.ackTimeoutMs);
     // `attempt` counts redeliveries from 1, while `attempts` includes the first delivery.
@@ -192,8 +188,8 @@ export class DeliveryWindow {
   }
 
   /**
-   * Removes the settled events before the oldest waiting one, and moves the cursors of the
-   * subscriptions that acknowledged them.
+   * Slides the window past settled events, advancing the cursors of the subscriptions that
+   * acknowledged them.
    */
   #removeSettled(): void {
     for (const [id, pending] of this.#entries) {

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { SubscriptionConsumer } from './consumer.js';
 import type { Incoming } from './peer.js';
 import type { SubscriptionProducer } from './producer.js';
@@ -9,9 +8,7 @@ import type { ConnectOptions } from './producer-connection.js';
  * worker port.
  */
 export interface TextDuplex {
-  /**
-   * Sends a string. Returns `false` if the transport is full now. The string was still accepted.
-   */
+  /** Queues a message, and returns `false` to signal backpressure. */
   send(text: string): boolean;
   /** Resolves when a full transport accepts more data, or has closed. */
   drained(): Promise<void>;
@@ -22,9 +19,10 @@ export interface TextDuplex {
 }
 
 /**
- * Serves a consumer over a transport until it closes. Does not read while the transport is full, so
- * responses cannot pile up for a peer that only sends. Transport errors are passed on after its
- * sessions have ended.
+ * Serves a consumer over a transport until it closes. Reading pauses under backpressure, so
+ * responses can't pile up for a peer that never reads. A transport error ends the sessions and is
+ * then rethrown.
+ *
  * @example
  * await runProducer(producer, pipeDuplex(process.stdin, process.stdout), { transport: 'stdio' });
  */
@@ -67,9 +65,10 @@ export async function runProducer<I>(
 }
 
 /**
- * Opens a session over a transport, and runs until the transport closes or the session ends. You
- * can then run the consumer again over another transport. The consumer's `send` must use the same
- * transport. Transport errors are passed on after the session has ended.
+ * Opens a session and runs until it ends or the transport closes, after which the consumer can be
+ * reused. Its `send` option must write to the same transport. A transport error ends the session
+ * and is then rethrown.
+ *
  * @example
  * for (;;) {
  *   duplex = await connect();
@@ -84,13 +83,13 @@ export async function runConsumer(
   let hasEnded = false;
   const read = async (): Promise<void> => {
     for await (const input of duplex.incoming) {
-      // This loop can outlive the function. It must not pass old messages to the next session.
+      // This loop can outlive the call, and must not feed stale messages to the next session.
       if (hasEnded) return;
       consumer.receive(input);
     }
   };
   try {
-    // The session can also end by a call or a timeout, while the transport is silent.
+    // `close()` or a timeout can end the session while the transport is idle.
     const ended = consumer.whenEnded().then(() => {
       hasEnded = true;
     });

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonObject } from '@aepkit/envelope';
 import { CodedError, defined, isObject } from '@aepkit/utils';
 
@@ -6,7 +5,7 @@ import { CodedError, defined, isObject } from '@aepkit/utils';
  * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in
  * `details.reason` (§2, §3.3).
  *
- * - `invalid-json`: the text is not valid JSON, or has duplicate members or half a surrogate pair.
+ * - `invalid-json`: the text is not valid JSON, or has duplicate members or a lone surrogate.
  * - `not-an-object`: the filter is not a plain JSON object.
  * - `no-criterion`: `types`, `source`, `target` and `topic` are all missing.
  * - `invalid-value`: a field is neither a string nor an array of strings, or an option is not a
@@ -53,7 +52,7 @@ export class FilterError extends CodedError<FilterErrorCode> {
  *
  * - `too-large`: the message exceeds `maxMessageBytes`.
  * - `invalid-json`: the text is not valid JSON or UTF-8, is nested too deeply, or has duplicate
- *   members or half a surrogate pair.
+ *   members or a lone surrogate.
  * - `not-an-object`: the JSON value is not an object.
  * - `unsupported-version`: `aep_version` or `spec_version` is another version.
  * - `missing-field`: a required field is missing.
@@ -63,24 +62,20 @@ export class FilterError extends CodedError<FilterErrorCode> {
  */
 export type MessageErrorCode = keyof typeof MESSAGE_WIRE_CODES;
 
-/**
- * Fields that could still be read from an invalid message. The rejection uses them to refer to the
- * message.
- */
+/** The fields salvaged from an invalid message, so that a rejection can refer to it. */
 export type MessageParts = Readonly<
   Partial<
     Record<'aep_version' | 'spec_version' | 'id' | 'type' | 'session_id' | 'correlation_id', string>
   >
 >;
 
-/** Thrown if a string or value is not a message of this draft. */
+/** Thrown for an invalid message. */
 export class MessageError extends CodedError<MessageErrorCode> {
   override readonly name = 'MessageError';
   /** JSON path of the problem. `$` is the whole message. */
   readonly path: string;
   /** Code for the `event.rejected` that answers the message (C3). */
   readonly wireCode: WireErrorCode;
-  /** The readable parts of the message. */
   readonly parts: MessageParts;
 
   constructor(
@@ -138,7 +133,7 @@ export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';
 }
 
-/** For each code on the wire: whether a later attempt may succeed (C3). */
+/** Whether each wire error code is retryable (C3). */
 const RETRYABLE = {
   protocol_error: false,
   invalid_envelope: false,
@@ -158,15 +153,14 @@ const RETRYABLE = {
   tool_timeout: true,
 } as const;
 
-/** Error codes on the wire (C3): lower case with underscores. Case matters. */
+/** The case-sensitive error codes used on the wire (C3). */
 export type WireErrorCode = keyof typeof RETRYABLE;
 
-/** All error codes on the wire. */
 export const WIRE_ERROR_CODES: readonly WireErrorCode[] = Object.freeze(
   Object.keys(RETRYABLE) as WireErrorCode[],
 );
 
-/** `payload.error` of a message (C3). */
+/** A message's `payload.error` (C3). */
 export interface WireError {
   readonly code: WireErrorCode;
   readonly message: string;
@@ -181,8 +175,8 @@ export function wireError(code: WireErrorCode, message: string, details?: JsonOb
 }
 
 /**
- * Reads the error of a peer (C3). Unknown codes and invalid errors become `protocol_error`.
- * `retryable` is the value of the peer if the code is known and the peer has sent a boolean.
+ * Parses a peer's error (C3), treating malformed ones and unknown codes as `protocol_error`. For
+ * known codes, the peer's `retryable` overrides the default.
  */
 export function readWireError(value: unknown): WireError {
   if (!isObject(value)) return wireError('protocol_error', 'no error object');

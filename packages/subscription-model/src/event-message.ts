@@ -1,5 +1,4 @@
-// Converts between Events of AEP-0001 and messages of this draft. Marks such as C4 and S-O29 refer
-// to spec/subscription-model.md.
+// Converts between AEP-0001 Events and subscription model messages.
 import { type AepEvent, dedupeKey, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
@@ -7,14 +6,14 @@ import { isControlType, type Message, MESSAGE_VERSION } from './message.js';
 import { memberText, withMember } from './message-text.js';
 
 /**
- * Converts an Event of AEP-0001 to a message of this draft.
+ * Converts an AEP-0001 Event to a subscription model message.
  *
- * Renames `data` to `payload`, `time` to `created_at`, `session` to `session_id`, `run` to
- * `task_id`, and `cause` to `causation_id`. The new `id` includes the source, because Event ids are
- * only unique within a source (C4).
- *
- * Control types get the prefix `agent.`: `session.started` becomes `agent.session.started` (S-O29).
- * A hyphen in the type becomes `_`, and a segment that does not start with a letter gets an `x`.
+ * - `data` becomes `payload`, `time` becomes `created_at`, `session` becomes `session_id`, `run`
+ *   becomes `task_id`, and `cause` becomes `causation_id`.
+ * - `id` includes the source, because Event ids are only unique per source (C4).
+ * - Types that clash with control types are prefixed, as in `agent.session.started` (S-O29).
+ * - Hyphens in the type become `_`, and a segment that doesn't start with a letter is prefixed with
+ *   `x`.
  */
 export function eventToMessage(event: AepEvent): Message {
   const type = event.type.replaceAll('-', '_').replaceAll(/\.(?![a-z])/g, '.x');
@@ -30,8 +29,8 @@ export function eventToMessage(event: AepEvent): Message {
 }
 
 /**
- * Returns the JSON text of {@link eventToMessage}, without any loss. Large numbers stay exact, and
- * the extra member `aep_event` holds the whole Event with `null` for its `data`.
+ * Like {@link eventToMessage}, but returns lossless JSON text. Large numbers stay exact, and an
+ * extra `aep_event` field holds the original Event, with its `data` set to `null`.
  */
 export function encodeEventMessage({ event, json }: WireEvent): string {
   const fields = JSON.stringify({ ...eventToMessage(event), payload: undefined }).slice(0, -1);
@@ -41,10 +40,10 @@ export function encodeEventMessage({ event, json }: WireEvent): string {
 }
 
 /**
- * Returns the Event in a message of {@link encodeEventMessage}, or `undefined` if it has none.
+ * Reverses {@link encodeEventMessage}. Returns `undefined` if the message doesn't contain an Event.
  *
- * @param text a valid message, such as `item.text` of a consumer
- * @throws EnvelopeError if the Event is invalid
+ * @param text a valid message, such as a consumer's `item.text`
+ * @throws {@link EnvelopeError} if the Event is invalid
  */
 export function decodeEventMessage(text: string): WireEvent | undefined {
   const attributes = memberText(text, 'aep_event');

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId } from '@aepkit/envelope';
 import { addListener, BoundedMap, checkLimit } from '@aepkit/utils';
 
@@ -7,33 +6,27 @@ import type { Message } from './message.js';
 
 /** A position between two events of a stream. */
 export interface StreamPosition {
-  /**
-   * Increases with each event that can be read again. Only comparable within one running stream.
-   */
+  /** Increases with each replayable event. Only comparable within one running stream. */
   readonly order: number;
-  /**
-   * The position as a string that consumers get and send back to resume (§5). The format is private
-   * to the stream.
-   */
+  /** The opaque form of this position, which consumers send back to resume (§5). */
   readonly cursor: string;
 }
 
-/** An event of a stream, with the position after it. */
+/** An event and the position just after it. */
 export interface StreamEntry extends StreamPosition {
   readonly message: Message;
   /**
    * The message as one line of JSON, if it was published as text. It is delivered unchanged except
-   * for `delivery`, so numbers above 2^53 stay exact. Default: `JSON.stringify` of the message.
+   * for `delivery`, so numbers above 2^53 stay exact.
+   *
+   * @defaultValue `JSON.stringify` of the message
    */
   readonly text?: () => string;
   /** `delivery.sequence` (C1). Never decreases within a stream. */
   readonly sequence: number;
   /** Approximate size in bytes, for the limits of a delivery window. */
   readonly bytes: number;
-  /**
-   * False if the stream cannot return the event again. It is then delivered once, in `best_effort`
-   * mode.
-   */
+  /** False if the event can't be replayed, in which case it's delivered once as `best_effort`. */
   readonly stored: boolean;
 }
 
@@ -42,17 +35,17 @@ export interface StreamReader {
   /** The last position to read. */
   readonly upTo: StreamPosition;
   /**
-   * Returns the next events, sometimes an empty list, and `undefined` at the end. Throws or rejects
-   * with `StreamError` `evicted` for dropped events.
+   * Returns the next batch, which may be empty, or `undefined` at the end.
+   *
+   * @throws {@link StreamError} `evicted` if the next event was dropped
    */
   next(): Promise<readonly StreamEntry[] | undefined> | readonly StreamEntry[] | undefined;
-  /** Stops reading. */
   close(): void;
 }
 
 /**
- * The published events of a producer, in order, and how far back they can be read. Use
- * `memoryStream`, or implement it over your own storage.
+ * A producer's ordered, replayable events. Use `memoryStream`, or implement this over your own
+ * storage.
  */
 export interface EventStream {
   /** Returns the position after the newest event. */
@@ -67,7 +60,7 @@ export interface EventStream {
    * stream or its events were dropped (S-O18).
    */
   open(cursor: string): Promise<StreamReader | undefined> | StreamReader | undefined;
-  /** Reads after a position of this stream. */
+  /** Reads the events after a position. */
   read(after: StreamPosition): StreamReader;
   /**
    * Adds an event, with its text if there is one. Missing if the stream reads from an event log.
@@ -80,29 +73,33 @@ const CHUNK_EVENTS = 256;
 /** Estimated memory of an entry without its message, in bytes. */
 const ENTRY_BYTES = 256;
 
-/** Options of {@link memoryStream}. */
 export interface MemoryStreamOptions {
   /**
-   * Name of the stream in cursors. Default: a new unique name. Do not reuse a name, because old
-   * cursors would then match other events.
+   * The stream's name in cursors. Never reuse one, or old cursors would point at different events.
+   *
+   * @defaultValue a new unique name
    */
   readonly id?: string;
-  /** Maximum number of stored events. Default: 10,000. */
+  /**
+   * Maximum number of stored events.
+   *
+   * @defaultValue 10_000
+   */
   readonly maxEvents?: number;
   /**
-   * Maximum size of all stored events in bytes, as JSON text plus a constant per event. Default: 64
-   * MiB.
+   * Maximum size of all stored events in bytes, as JSON text plus a constant per event.
+   *
+   * @defaultValue 64 MiB
    */
   readonly maxBytes?: number;
 }
 
 /**
- * Creates an {@link EventStream} that stores the last events in memory. Cursors are
- * `<id>:<sequence>` (C6). If an event after a cursor was dropped, the cursor is rejected, so that
- * no gap goes unnoticed (S-O18).
+ * Creates an {@link EventStream} that keeps recent events in memory. Cursors have the form
+ * `<id>:<sequence>` (C6), and are rejected once a later event has been evicted, so gaps never go
+ * unnoticed (S-O18).
  *
- * @throws RangeError for an invalid option
- *
+ * @throws RangeError if a limit is invalid
  * @example
  * const stream = memoryStream({ maxEvents: 100 });
  * const producer = new SubscriptionProducer({ source: 'memory:main', stream });
@@ -114,7 +111,7 @@ export function memoryStream(
   const maxEvents = checkLimit('maxEvents', options.maxEvents ?? 10_000, 0);
   const maxBytes = checkLimit('maxBytes', options.maxBytes ?? 67_108_864, 0);
   const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
-  /** Entries by their order, without gaps up to `newest`. */
+  /** Keyed by `order`, and contiguous up to `newest`. */
   const stored = new BoundedMap<StreamEntry>(maxEvents, { maxSize: maxBytes });
   let newest = 0;
 
@@ -146,7 +143,7 @@ export function memoryStream(
       const order = Number(cursor.slice(id.length + 1));
       const isStored =
         order === newest || (Number.isInteger(order) && stored.has(String(order + 1)));
-      // The comparison rejects the id of another stream, and other forms of the number, such as
+      // Comparing the strings rejects other streams' cursors and non-canonical numbers such as
       // `01`.
       return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
     },
@@ -164,8 +161,8 @@ export function memoryStream(
         stored: true,
         ...(text === undefined ? {} : { text: () => text }),
       };
-      // If the event is too large to store, drop all older ones too. A replay of them would have a
-      // gap.
+      // If the event is too large to store, drop the older ones too, since replaying them would
+      // leave a gap.
       if (!stored.set(String(newest), entry, size + ENTRY_BYTES)) stored.clear();
       for (const listener of [...listeners]) listener([entry]);
       return position;

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonValue } from '@aepkit/envelope';
 
 import type { DeliveryMode, Routable } from './message.js';
@@ -15,8 +14,8 @@ const FIELDS = [
 ] as const;
 
 /**
- * Fields of a filter. Each is compared with the message field of the same name, `types` with `type`
- * (§2).
+ * A filter field, which is compared with the message field of the same name, or with `type` for
+ * `types` (§2).
  */
 export type FilterField = (typeof FIELDS)[number];
 
@@ -46,7 +45,7 @@ export interface FilterSource extends Readonly<
   readonly [other: string]: JsonValue | readonly string[] | undefined;
 }
 
-/** A compiled field of a filter. */
+/** A compiled filter field. */
 export interface FilterClause {
   readonly field: FilterField;
   /** Values to compare. For `types`, the patterns without a wildcard. */
@@ -91,12 +90,12 @@ export function clauseMatches({ field, values, patterns }: FilterClause, event: 
 }
 
 /**
- * Why a field of a filter matches or not. It is `equal` to a value, matches a `pattern`, is
- * `absent` in the event, or is `different` from all values.
+ * How the event's value compares with a filter field: `equal` to a value, matching a `pattern`,
+ * `absent`, or `different` from all of them.
  */
 export type ClauseReason = 'equal' | 'pattern' | 'absent' | 'different';
 
-/** Result of one field. */
+/** The result for one field. */
 export interface ClauseExplanation {
   readonly field: FilterField;
   readonly matches: boolean;
@@ -107,7 +106,7 @@ export interface ClauseExplanation {
   readonly by: string | undefined;
 }
 
-/** Why a filter matches an event or not. */
+/** Why a filter does or doesn't match an event. */
 export interface Explanation {
   readonly matches: boolean;
   /**
@@ -116,7 +115,6 @@ export interface Explanation {
   readonly clauses: readonly ClauseExplanation[];
 }
 
-/** Returns the results of all fields. */
 export function explainClauses(clauses: readonly FilterClause[], event: Routable): Explanation {
   const explanations = clauses.map((clause) => explainClause(clause, event));
   return {

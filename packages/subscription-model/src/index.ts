@@ -1,3 +1,5 @@
+// References such as §3, C2 and S-O15 in this package are to spec/subscription-model.md, a separate
+// draft with its own message format.
 export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';

@@ -1,22 +1,17 @@
-// Edits messages as JSON text, because parsing and writing them again would round numbers above
-// 2^53. Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft
-// with its own message format.
+// Edits messages as JSON text, because reserializing would round numbers above 2^53.
 import { JsonEditor } from '@aepkit/utils';
 
 import type { StreamEntry } from './event-stream.js';
 import type { DeliveryMode, Version } from './message.js';
 
-/**
- * Encodes deliveries. It caches the results for the latest event, because all its consumers get it
- * one after the other.
- */
+/** Encodes deliveries, caching the latest event's encodings for the duration of its fan-out. */
 export class DeliveryEncoder {
   #entry: StreamEntry | undefined;
   readonly #texts = new Map<string, string>();
 
   /**
-   * Returns the text of an event with `mode`, `sequence` and `cursor` of this delivery. Other
-   * members of a published `delivery` stay (S-O36). The version becomes that of the consumer.
+   * Stamps an event with this delivery's `mode`, `sequence` and `cursor`, and the consumer's
+   * version. Other `delivery` fields are preserved (S-O36).
    */
   encode(
     entry: StreamEntry,
@@ -59,7 +54,7 @@ function withVersion(text: string, version: Version): string {
 export function memberText(text: string, name: string): string | undefined {
   const editor = new JsonEditor(text);
   let value: string | undefined;
-  // `filter` visits each member of the object. `true` leaves the member in the text.
+  // `filter` is only used to visit the members, so keep them all.
   editor.filter('{', (member) => {
     if (member === name) value = editor.read();
     return true;
@@ -67,10 +62,7 @@ export function memberText(text: string, name: string): string | undefined {
   return value;
 }
 
-/**
- * Returns the text with the value of one member replaced or added at the end. The object must not
- * be empty.
- */
+/** Replaces or appends a member. The object must not be empty. */
 export function withMember(text: string, name: string, value: string): string {
   const editor = new JsonEditor(text);
   const names = new Set<string>();
@@ -83,10 +75,7 @@ export function withMember(text: string, name: string, value: string): string {
   return editor.result();
 }
 
-/**
- * Returns the same JSON on one line. Line breaks can only be white space, because strings cannot
- * contain them.
- */
+/** Safe because JSON strings can't contain raw line breaks. */
 export function onOneLine(text: string): string {
   return text.trim().replaceAll(/[\r\n]+/g, ' ');
 }

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { EnvelopeError, type JsonObject, type JsonValue } from '@aepkit/envelope';
 import { isRfc3339, parseJson } from '@aepkit/envelope/internal';
 import { checkLimit, isObject, own, ownString } from '@aepkit/utils';
@@ -15,7 +14,6 @@ export const DELIVERY_MODES: readonly DeliveryMode[] = Object.freeze([
   'replayable',
 ] as const);
 
-/** Returns whether a value is a delivery mode. Case matters. */
 export function isDeliveryMode(value: unknown): value is DeliveryMode {
   return (DELIVERY_MODES as readonly unknown[]).includes(value);
 }
@@ -29,7 +27,6 @@ export function effectiveMode(
   return allowed.findLast((mode) => supported.includes(mode)) ?? 'best_effort';
 }
 
-/** Returns the strongest mode of several subscriptions. */
 export function strongestMode(
   subscriptions: readonly { readonly mode: DeliveryMode }[],
 ): DeliveryMode {
@@ -42,18 +39,18 @@ export const MESSAGE_VERSION = '0.1';
 /** Latest value of `spec_version`, which replaced `aep_version` in Harmovela (C8). */
 export const SPEC_VERSION = '0.2';
 
-/** The member in which a peer states its version, ready to be spread into a message (C8). */
+/** A peer's version field, ready to spread into a message (C8). */
 export type Version = Pick<Message, 'aep_version' | 'spec_version'>;
 
-/** The version of peers that haven't stated one. */
+/** Assumed until a peer states its version. */
 export const DEFAULT_VERSION: Version = { aep_version: MESSAGE_VERSION };
 
-/** Returns the versions that we accept in the same member as this one. */
+/** The values we accept in whichever version field the peer uses. */
 export function supportedVersions({ spec_version }: Version): readonly string[] {
   return spec_version === undefined ? [MESSAGE_VERSION] : [MESSAGE_VERSION, SPEC_VERSION];
 }
 
-/** Returns the version in which to answer a message, even an invalid one, if it states any. */
+/** Picks the version to respond with, even for an invalid message, unless it states none. */
 export function versionOf(message: object): Version | undefined {
   if (own(message, 'aep_version') !== undefined) return DEFAULT_VERSION;
   const stated = own(message, 'spec_version');
@@ -61,10 +58,10 @@ export function versionOf(message: object): Version | undefined {
   return { spec_version: stated === MESSAGE_VERSION ? stated : SPEC_VERSION };
 }
 
-/** Our name in `capabilities.features` for always ending a replay with `event.replayed` (C4). */
+/** The feature we advertise to promise that every replay ends with `event.replayed` (C4). */
 export const REPLAY_REPORT = 'replay_report';
 
-/** `delivery` of a message (C1). Other members, such as `retry`, are kept. */
+/** A message's delivery metadata (C1). Other fields, such as `retry`, are preserved. */
 export interface Delivery {
   /** Delivery mode of this event (§4). */
   readonly mode?: DeliveryMode;
@@ -75,7 +72,7 @@ export interface Delivery {
   readonly [other: string]: JsonValue | undefined;
 }
 
-/** A message of the draft (C1). Not an Event of `@aepkit/envelope`. */
+/** A subscription model message (C1), which is distinct from an `@aepkit/envelope` Event. */
 export interface Message {
   /** A message has this member or `spec_version`. If it has both, this one wins. */
   readonly aep_version?: typeof MESSAGE_VERSION;
@@ -106,13 +103,9 @@ export type Routable = Pick<
   'type' | 'source' | 'target' | 'topic' | 'session_id' | 'conversation_id' | 'task_id'
 >;
 
-/** Default for the maximum size of a message in bytes. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 1_048_576;
 
-/**
- * Default for the maximum size of a delivered event in bytes. A producer adds `delivery` to an
- * event that may already have the maximum size.
- */
+/** Leaves room for the `delivery` that a producer adds to an event of maximum size. */
 export const DEFAULT_MAX_DELIVERY_BYTES: number = DEFAULT_MAX_MESSAGE_BYTES + 65_536;
 
 /** Maximum nesting of arrays and objects in a filter or message. */
@@ -127,9 +120,12 @@ export function isControlType(type: string): boolean {
   return /^(?:session|subscription|capabilities|event)(?:\.|$)/.test(type);
 }
 
-/** Limits for parsing a message. */
 export interface ParseMessageOptions {
-  /** Maximum size in bytes. `Infinity` turns the limit off. Default: 1 MiB. */
+  /**
+   * Maximum size in bytes. `Infinity` turns the limit off.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly maxMessageBytes?: number;
 }
 
@@ -147,14 +143,11 @@ const OPTIONAL_STRINGS = [
 ] as const;
 
 /**
- * Parses a message (C1). Rejects duplicate members, half surrogate pairs, invalid UTF-8, and more
- * than 64 levels. Keeps unknown fields.
+ * Parses a message (C1), keeping unknown fields. Rejects duplicate keys, lone surrogates, invalid
+ * UTF-8 and nesting beyond 64 levels.
  *
- * @throws {@link MessageError}, with the readable parts of the message; RangeError for an invalid
- *   limit
- *
- * @example
- * const { type, payload } = parseMessage(line);
+ * @throws {@link MessageError} if the message is invalid
+ * @throws RangeError if the limit is invalid
  */
 export function parseMessage(
   input: string | Uint8Array,
@@ -181,7 +174,7 @@ export function parseMessage(
   }
 }
 
-/** Validates a parsed message and returns it. Throws {@link MessageError}. */
+/** @throws {@link MessageError} if the parsed value isn't a valid message */
 export function checkMessage(value: unknown): Message {
   if (!isObject(value)) throw new MessageError('not-an-object', '$', 'a message must be an object');
   const reject = (code: MessageError['code'], name: string, detail: string): never => {
@@ -206,7 +199,7 @@ export function checkMessage(value: unknown): Message {
     }
   };
 
-  // Check the version first, because another one can have other fields.
+  // Check the version first, because other versions may have different fields.
   const version = versionOf(value) ?? DEFAULT_VERSION;
   const member = version.spec_version === undefined ? 'aep_version' : 'spec_version';
   const supported = supportedVersions(version);
@@ -249,11 +242,10 @@ export function checkMessage(value: unknown): Message {
 const isString = (value: unknown): value is string => typeof value === 'string';
 const isExpiry = (value: unknown): boolean =>
   value === null || (isString(value) && isRfc3339(value));
-// The draft sets no upper limit for `sequence`. So unlike `isCount` of utils, this accepts
-// integers above 2^53.
+// Unlike `isCount` in utils, accepts integers above 2^53, because `sequence` is unbounded.
 const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
-/** Returns the parts of a message that a response needs. The message may be invalid. */
+/** Salvages the fields needed to respond to a possibly invalid message. */
 function readableParts(value: JsonObject): MessageParts {
   const names = ['id', 'type', 'session_id', 'correlation_id'].filter(
     (name) => (ownString(value, name) ?? '') !== '',

@@ -1,6 +1,4 @@
-// Shared parts of producers and consumers: options, states of a session, the envelope of their
-// messages, and heartbeats. Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a
-// separate AEP draft with its own message format.
+// Options, session states, envelopes and heartbeats shared by producers and consumers.
 import { createId, type JsonValue } from '@aepkit/envelope';
 import {
   after,
@@ -16,25 +14,26 @@ import {
 import { MessageError, type WireError, wireError } from './errors.js';
 import { DEFAULT_MAX_MESSAGE_BYTES, type Message, parseMessage, type Version } from './message.js';
 
-/** Options of both producers and consumers. */
+/** Options shared by producers and consumers. */
 export interface PeerOptions {
-  /** `source` of the messages of this side, for example `memory:main`. */
+  /** The `source` to set on outgoing messages, such as `memory:main`. */
   readonly source: string;
   /**
-   * Heartbeat interval in milliseconds. They are only sent if the other side wants them too.
-   * Default: 0, for none. A consumer still sends them to a producer that asks for them.
+   * Heartbeat interval in milliseconds, used if the peer wants heartbeats too. 0 disables them,
+   * although a consumer still sends them to a producer that asks.
+   *
+   * @defaultValue 0
    */
   readonly heartbeatIntervalMs?: number;
   /**
-   * Maximum size of a message in bytes. Default: 1 MiB. Consumers allow an extra 64 KiB by default,
-   * for fields that a producer adds.
+   * Maximum message size in bytes.
+   *
+   * @defaultValue 1 MiB, plus 64 KiB on consumers for the fields that a producer adds
    */
   readonly maxMessageBytes?: number;
 }
 
-/**
- * Adds defaults. `defaultBytes` is that of `maxMessageBytes`. Throws RangeError or TypeError.
- */
+/** @param defaultBytes the default for `maxMessageBytes` */
 export function resolvePeerOptions(
   options: PeerOptions,
   defaultBytes: number = DEFAULT_MAX_MESSAGE_BYTES,
@@ -51,14 +50,13 @@ export function resolvePeerOptions(
 /** State of a session (C2). `closed` and `error` are final. */
 export type SessionState = 'opened' | 'ready' | 'closed' | 'error';
 
-/** Returns whether a session has ended. */
 export function isFinal(state: SessionState): boolean {
   return state === 'closed' || state === 'error';
 }
 
-/** Content of a message. The other fields depend on the sender. */
+/** A message before the sender's envelope fields are added. */
 export interface Outgoing {
-  /** Default: a new id. */
+  /** Generated if omitted. */
   readonly id?: string;
   readonly type: string;
   readonly payload: JsonValue;
@@ -68,13 +66,9 @@ export interface Outgoing {
   readonly causation_id?: string | undefined;
 }
 
-/** Creates an id for a message. */
 export const createMessageId = (): string => `evt_${createId()}`;
 
-/**
- * Creates a message with a new id and the current time (C1), for `JSON.stringify`, which omits
- * undefined fields.
- */
+/** Fills in the envelope (C1). Undefined fields are left for `JSON.stringify` to omit. */
 export function createMessage(
   { source }: PeerOptions,
   version: Version,
@@ -109,10 +103,7 @@ export function answeredId({ payload, causation_id }: Message): string | undefin
 /** Received data: the text or bytes of one message, or a description of a transport error. */
 export type Incoming = string | Uint8Array | { readonly bad: string };
 
-/**
- * Parses what the peer has sent. Returns the error of an invalid message, because it must be
- * answered and not thrown.
- */
+/** Returns a parse error instead of throwing it, because the caller has to respond to it. */
 export function parseIncoming(
   input: string | Uint8Array,
   options: PeerOptions,
@@ -125,13 +116,10 @@ export function parseIncoming(
   }
 }
 
-/** Number of consecutive heartbeats that may be missing (C2). */
+/** The session times out after this many consecutive missed heartbeats (C2). */
 const MISSED_HEARTBEATS = 3;
 
-/**
- * Calls back after a delay, which may be longer than one timer can count. Returns a function that
- * cancels. Does not keep the process alive: the transport decides that.
- */
+/** An unref'd timer that supports delays beyond `setTimeout`'s limit. Returns a cancel function. */
 export function schedule(ms: number, callback: () => void): () => void {
   if (ms <= MAX_TIMER_MS || ms === Infinity) return after(backgroundTimers, ms, callback);
   let cancel = after(backgroundTimers, MAX_TIMER_MS, () => {
@@ -140,24 +128,20 @@ export function schedule(ms: number, callback: () => void): () => void {
   return () => cancel();
 }
 
-/** Returns the heartbeat interval in the payload of a peer in milliseconds, or 0 for none (C2). */
+/** Returns the peer's heartbeat interval in milliseconds, or 0 for none (C2). */
 export function statedHeartbeat(payload: JsonValue): number {
   const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
   return typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0 ? theirs : 0;
 }
 
-/**
- * Returns the slower of our heartbeat interval and the one in the payload of a peer, or 0 if one
- * side has none (C2).
- */
+/** Returns the longer of the two sides' intervals, or 0 if either has none (C2). */
 export function agreedHeartbeat(ours: number, payload: JsonValue): number {
   const theirs = statedHeartbeat(payload);
   return ours > 0 && theirs > 0 ? Math.max(ours, theirs) : 0;
 }
 
-/** The heartbeats of a session. */
 export interface Heartbeat {
-  /** Reports a sign of life. */
+  /** Resets the timeout. Call it for every message from the peer. */
   heard(): void;
   stop(): void;
 }

@@ -1,5 +1,4 @@
-// Entry `@aepkit/subscription-model/pipe`. It needs Node. Marks such as C6 refer to
-// spec/subscription-model.md.
+// Entry `@aepkit/subscription-model/pipe` (Node only).
 import type { Readable, Writable } from 'node:stream';
 
 import { decodeUtf8 } from '@aepkit/envelope/internal';
@@ -11,17 +10,20 @@ import type { Incoming } from './peer.js';
 
 const LF = 0x0a;
 
-/** Options of {@link pipeDuplex}. */
 export interface PipeOptions {
-  /** Maximum size of a line in bytes. A longer one is skipped. Default: 1 MiB plus 64 KiB. */
+  /**
+   * Maximum size of a line in bytes. A longer one is skipped.
+   *
+   * @defaultValue 1 MiB plus 64 KiB
+   */
   readonly maxMessageBytes?: number;
 }
 
 /**
- * Returns a pair of pipes as a transport, with one message per line (C6). A broken pipe counts as
+ * Wraps a pair of pipes as a transport with one message per line (C6). A broken pipe counts as
  * closed. The draft has no cursors on pipes, so pass `transport: 'stdio'` to the producer.
  *
- * @throws RangeError for an invalid limit
+ * @throws RangeError if the limit is invalid
  * @example
  * await runProducer(producer, pipeDuplex(child.stdout, child.stdin), { transport: 'stdio' });
  */
@@ -37,12 +39,12 @@ export function pipeDuplex(
     if (!output.writableEnded) output.end();
     input.destroy();
   };
-  // Without listeners, a closed pipe would end this process.
+  // Without error listeners, a broken pipe would crash the process.
   output.on('error', close).on('close', close);
   input.on('error', close);
 
   return {
-    // A closed pipe drops the text. It must not count as full, because it will never drain.
+    // A closed pipe drops the text without signaling backpressure, since it would never drain.
     send: (text) => isClosed || output.write(`${text}\n`),
     drained: () =>
       new Promise((resolve) => {
@@ -58,7 +60,7 @@ export function pipeDuplex(
   };
 }
 
-/** A last line without its end is torn, so it is dropped. */
+/** Drops an unterminated final line, which may be truncated. */
 async function* readLines(input: Readable, maxBytes: number): AsyncGenerator<Incoming> {
   const buffer = new LineBuffer(maxBytes);
   try {
@@ -72,7 +74,7 @@ async function* readLines(input: Readable, maxBytes: number): AsyncGenerator<Inc
       buffer.append(chunk.subarray(start));
     }
   } catch {
-    // The listener for errors has closed the transport.
+    // The error listener has already closed the transport.
   }
 }
 

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId } from '@aepkit/envelope';
 import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { ignoreErrors, ownString } from '@aepkit/utils';
@@ -27,8 +26,8 @@ import type { Link, ProducerCore } from './producer-state.js';
 /** Options for connecting a consumer to a producer. */
 export interface ConnectOptions<I = unknown> {
   /**
-   * Sends the text of one message. Return `false` if the transport is full now, and call `drained`
-   * later. If it throws, the connection is closed.
+   * Sends one message. Return `false` to signal backpressure, then call `drained` when it clears.
+   * Throwing closes the connection.
    */
   readonly send: (text: string) => boolean;
   /** Called when the producer closes the connection. */
@@ -36,20 +35,21 @@ export interface ConnectOptions<I = unknown> {
   /** Name of the transport in the capabilities. */
   readonly transport: string;
   /**
-   * Whether the transport supports cursors, and therefore replay (C6). Default: true, but false for
-   * `stdio`, where the draft has no cursors.
+   * Whether the transport supports cursors, and therefore replay (C6).
+   *
+   * @defaultValue true, but false for `stdio`, where the draft has no cursors
    */
   readonly replay?: boolean;
-  /** Identity of the consumer, for callbacks. */
+  /** The consumer's identity, passed to the producer's callbacks. */
   readonly identity?: I;
 }
 
-/** The connection of one consumer (C6). Created by `SubscriptionProducer.connect`. */
+/** One consumer's connection (C6), created by `SubscriptionProducer.connect`. */
 export interface ProducerConnection {
   readonly closed: boolean;
   /**
-   * Handles a received message. Errors in it are answered, never thrown. Pass `{ bad }` with a
-   * description if the transport could not read the message.
+   * Handles an incoming message. Invalid ones are rejected, never thrown. If the transport couldn't
+   * read a message, pass `{ bad: description }`.
    */
   receive(input: Incoming): void;
   /** Call this when the transport is ready for more data. */
@@ -60,22 +60,20 @@ export interface ProducerConnection {
   close(): void;
 }
 
-/** Implementation of {@link ProducerConnection}. */
 export class ConnectionCore implements ProducerConnection, Link {
   readonly options: ConnectOptions;
   readonly replay: boolean;
-  /** Its sessions. Ended ones stay, so that their ids cannot be used again. */
+  /** Includes ended sessions, so that their ids can't be reused. */
   readonly sessions: Map<string, ProducerSession> = new Map<string, ProducerSession>();
   version: Version = DEFAULT_VERSION;
   closed = false;
-  /** Total size of the filters of its subscriptions and pending requests. */
   filterBytes = 0;
   readonly #core: ProducerCore;
   readonly #onClose: () => void;
   #isFull = false;
   /** Number of control messages since the transport became full. */
   #backlog = 0;
-  /** Index of the session with which `drained` started last time. */
+  /** The session that `drained` served first last time. */
   #first = -1;
 
   constructor(core: ProducerCore, options: ConnectOptions, onClose: () => void) {
@@ -114,8 +112,7 @@ export class ConnectionCore implements ProducerConnection, Link {
     if (this.closed) return;
     this.#isFull = false;
     this.#backlog = 0;
-    // Start with another session each time, so that one with many missed events does not delay the
-    // others.
+    // Rotate the order, so that a session with a large backlog doesn't starve the others.
     const sessions = [...this.sessions.values()];
     this.#first = (this.#first + 1) % Math.max(1, sessions.length);
     for (const session of [...sessions.slice(this.#first), ...sessions.slice(0, this.#first)]) {
@@ -151,8 +148,8 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   reject({ id, type, session_id, correlation_id }: MessageParts, error: WireError): void {
-    // Do not answer errors and delivery messages, such as `event.acknowledged` and
-    // `event.rejected`. Two peers could reject each other's rejections forever.
+    // Never respond to errors or `event.*` messages, or two peers could reject each other's
+    // rejections forever.
     if (type === 'session.error' || type?.startsWith('event.') === true) {
       this.#core.counts.ignored += 1;
     } else {
@@ -176,7 +173,10 @@ export class ConnectionCore implements ProducerConnection, Link {
     return (needsSession ? this.#openFor(message) : undefined) ?? this.#dispatch(message, input);
   }
 
-  /** Either side may open a session (C2), so we do it for a consumer that starts as in §3. */
+  /**
+   * Either side may open a session (C2), so open one for a consumer that subscribes straight away
+   * (§3).
+   */
   #openFor(request: Message): WireError | undefined {
     const version = this.version.spec_version ?? MESSAGE_VERSION;
     const payload = { session_id: `sess_${createId()}`, version };
@@ -189,7 +189,7 @@ export class ConnectionCore implements ProducerConnection, Link {
       message.session_id ??
       (message.type.startsWith('session.') ? ownString(message.payload, 'session_id') : undefined);
     const session = id === undefined ? this.#onlySession() : this.sessions.get(id);
-    // An event may come without a session. A control message needs one.
+    // Only control messages require a session.
     const isControl = isControlType(message.type);
     if (session === undefined && (isControl || id !== undefined)) {
       return wireError(

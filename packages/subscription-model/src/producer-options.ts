@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { checkLimit, resolveLimits } from '@aepkit/utils';
 
 import { type FilterLimits, resolveFilterLimits } from './compile-filter.js';
@@ -8,9 +7,7 @@ import type { Filter } from './filter.js';
 import { DELIVERY_MODES, type DeliveryMode, type Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
-/**
- * The consumer that requests a subscription, for callbacks. `I` is your own type for identities.
- */
+/** Identifies a consumer in callbacks. `I` is your own identity type. */
 export interface Subscriber<I = unknown> {
   /** The identity passed to `connect`. */
   readonly identity: I | undefined;
@@ -18,60 +15,101 @@ export interface Subscriber<I = unknown> {
 }
 
 const DEFAULT_LIMITS = {
-  /** Maximum number of active subscriptions per session. Default: 100. */
+  /**
+   * Maximum number of active subscriptions per session.
+   *
+   * @defaultValue 100
+   */
   maxSubscriptionsPerSession: 100,
-  /** Maximum number of active subscriptions. Default: 100,000. */
+  /**
+   * Maximum number of active subscriptions.
+   *
+   * @defaultValue 100_000
+   */
   maxSubscriptions: 100_000,
-  /** Maximum total size of active filters per connection, in bytes. Default: 1 MiB. */
+  /**
+   * Maximum total size of active filters per connection, in bytes.
+   *
+   * @defaultValue 1 MiB
+   */
   maxFilterBytesPerConnection: 1_048_576,
-  /** Maximum number of sessions per connection, including ended ones. Default: 64. */
+  /**
+   * Maximum number of sessions per connection, including ended ones.
+   *
+   * @defaultValue 64
+   */
   maxSessions: 64,
-  /** Maximum length of session ids and sources. Default: 256. */
+  /**
+   * Maximum length of session ids and sources.
+   *
+   * @defaultValue 256
+   */
   maxIdLength: 256,
   /**
    * Maximum number of events between the oldest unacknowledged one and the newest, per session.
-   * Default: 256.
+   *
+   * @defaultValue 256
    */
   maxUnacknowledged: 256,
-  /** Maximum total size of these events in bytes. A single event may be larger. Default: 8 MiB. */
+  /**
+   * Maximum total size of unacknowledged events in bytes, which a single event may exceed.
+   *
+   * @defaultValue 8 MiB
+   */
   maxUnacknowledgedBytes: 8_388_608,
   /**
-   * Maximum number of control messages that are sent to a connection while it is full. One more
-   * closes the connection. Default: 1,024.
+   * How many control messages can queue under backpressure before the connection is closed.
+   *
+   * @defaultValue 1_024
    */
   maxControlBacklog: 1_024,
 };
 
-/** Options of a {@link SubscriptionProducer}. Limits are positive integers or `Infinity`. */
+/** Limits are positive integers or `Infinity`. */
 export interface ProducerOptions<I = unknown>
   extends PeerOptions, FilterLimits, Readonly<Partial<typeof DEFAULT_LIMITS>> {
-  /** The events to deliver and replay. Default: `memoryStream()`. */
+  /**
+   * The events to deliver and replay.
+   *
+   * @defaultValue `memoryStream()`
+   */
   readonly stream?: EventStream;
   /**
    * Supported delivery modes. Must include `best_effort`. Requests for stronger modes are
-   * downgraded. Default: all.
+   * downgraded.
+   *
+   * @defaultValue all
    */
   readonly modes?: readonly DeliveryMode[];
   /**
    * Rejects a request for an unsupported mode with this message, instead of downgrading it.
-   * Default: `false`.
+   *
+   * @defaultValue `false`
    */
   readonly rejectDowngrade?: string | false;
-  /** Lifetime of a subscription in milliseconds. Default: `Infinity`. */
+  /**
+   * Lifetime of a subscription in milliseconds.
+   *
+   * @defaultValue `Infinity`
+   */
   readonly lifetimeMs?: number;
   /**
-   * When to redeliver an event. Default: three deliveries, each with 30 seconds for its
-   * acknowledgement.
+   * When to redeliver an event.
+   *
+   * @defaultValue three deliveries, each with 30 seconds for its acknowledgement
    */
   readonly retry?: RetryPolicy;
   /**
    * Decides whether a subscriber may use a filter (C7). Return `false` or a reason to reject it as
-   * `unauthorized`. Default: all filters are allowed.
+   * `unauthorized`.
+   *
+   * @defaultValue all filters are allowed
    */
   readonly authorize?: (filter: Filter, subscriber: Subscriber<I>) => boolean | string;
   /**
    * Decides whether a subscriber may receive an event, for example one from another tenant (C7).
-   * Default: all events are visible.
+   *
+   * @defaultValue all events are visible
    */
   readonly visible?: (message: Message, subscriber: Subscriber<I>) => boolean;
   /**
@@ -86,12 +124,10 @@ export interface ProducerOptions<I = unknown>
   readonly onIncident?: (incident: ProducerIncident) => void;
 }
 
-/** {@link ProducerOptions} with defaults. */
 export type ProducerSettings = Required<ProducerOptions> & {
   readonly retry: Required<RetryPolicy>;
 };
 
-/** Adds defaults. Throws RangeError or TypeError. */
 export function resolveProducerOptions(options: ProducerOptions): ProducerSettings {
   const modes = DELIVERY_MODES.filter((mode) => options.modes?.includes(mode) ?? true);
   if (!modes.includes('best_effort')) {
@@ -106,8 +142,7 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
     modes,
     rejectDowngrade: options.rejectDowngrade ?? false,
     stream: options.stream ?? memoryStream(),
-    // Not in `DEFAULT_LIMITS`, because `resolveLimits` limits names that end in `Ms` to the 24.8
-    // days of one timer.
+    // Not in `DEFAULT_LIMITS`, because `resolveLimits` caps durations at a timer's 24.8 days.
     lifetimeMs: checkLimit('lifetimeMs', options.lifetimeMs ?? Infinity),
     retry: resolveRetry(options.retry),
     authorize: options.authorize ?? (() => true),
@@ -122,22 +157,39 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
  * used.
  */
 export interface RetryPolicy {
-  /** Maximum number of deliveries. `Infinity` means no limit. Default: 3. */
+  /**
+   * Maximum number of deliveries. `Infinity` means no limit.
+   *
+   * @defaultValue 3
+   */
   readonly maxAttempts?: number;
-  /** Delay before the second delivery in milliseconds. Default: 1,000. */
+  /**
+   * Delay before the second delivery in milliseconds.
+   *
+   * @defaultValue 1_000
+   */
   readonly backoffMs?: number;
-  /** Factor for each further delay, at least 1. Default: 2. */
+  /**
+   * Multiplies the delay after each attempt. At least 1.
+   *
+   * @defaultValue 2
+   */
   readonly backoffMultiplier?: number;
-  /** Longest delay in milliseconds. Default: 30,000. */
+  /**
+   * Longest delay in milliseconds.
+   *
+   * @defaultValue 30_000
+   */
   readonly maxBackoffMs?: number;
   /**
    * Acknowledgement timeout in milliseconds. With `Infinity`, only rejected events are delivered
-   * again. Default: 30,000.
+   * again.
+   *
+   * @defaultValue 30_000
    */
   readonly ackTimeoutMs?: number;
 }
 
-/** Adds defaults. Throws RangeError. */
 function resolveRetry(policy: RetryPolicy = {}): Required<RetryPolicy> {
   const backoffMultiplier = policy.backoffMultiplier ?? 2;
   if (!Number.isFinite(backoffMultiplier) || backoffMultiplier < 1) {
@@ -165,7 +217,7 @@ export function retryDelayMs(policy: Required<RetryPolicy>, attempt: number): nu
   );
 }
 
-/** Losses and errors for the operator of a producer. */
+/** A loss or error that the producer's operator should know about. */
 export type ProducerIncident =
   /** A `best_effort` event was dropped, because its consumer reads too slowly. */
   | { readonly type: 'dropped'; readonly sessionId: string; readonly message: Message }
@@ -176,21 +228,15 @@ export type ProducerIncident =
       readonly subscriptionId: string;
       readonly message: Message;
       readonly attempts: number;
-      /** Whether the consumer has rejected the last delivery, or has not answered it. */
+      /** Whether the last delivery was rejected or went unanswered. */
       readonly cause: 'rejected' | 'timeout';
       readonly error: WireError;
     }
-  /** The subscription was ended, because the stream has dropped events that it still needed. */
+  /** The subscription ended because the stream evicted events that it still needed. */
   | { readonly type: 'events-lost'; readonly sessionId: string; readonly subscriptionId: string }
-  /** A peer did not read the answers to its requests. Its connection was closed. */
+  /** The connection was closed because the peer stopped reading responses. */
   | { readonly type: 'overloaded' }
-  /**
-   * The function `send` that was passed to `connect` threw an error, or `visible` did for a live
-   * event. The connection was closed.
-   */
+  /** The connection was closed because `send` threw, or `visible` threw for a live event. */
   | { readonly type: 'connection-failed'; readonly error: unknown }
-  /**
-   * Opening or reading the stream failed, or `visible` threw an error for an event that was read
-   * from it.
-   */
+  /** Opening or reading the stream failed, or `visible` threw for a stored event. */
   | { readonly type: 'stream-failed'; readonly sessionId: string; readonly error: unknown };

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonObject } from '@aepkit/envelope';
 import { defined, own, ownString } from '@aepkit/utils';
 
@@ -39,16 +38,14 @@ type Request = Pick<Message, 'id' | 'source' | 'payload' | 'correlation_id'>;
 /** A reader after a cursor, or `undefined` if the stream does not have that cursor. */
 type OpenedCursor = StreamReader | undefined | 'failed';
 
-/** A session at its producer, with its state, subscriptions and undelivered events (§3, §6, C2). */
+/** The producer's side of a session, with its subscriptions and pending deliveries (§3, §6, C2). */
 export class ProducerSession implements Session {
   readonly id: string;
-  /** State that all sessions of the producer share. */
   readonly core: ProducerCore;
-  /** The connection to the consumer. */
   readonly link: Link;
   readonly subscriptions: Map<string, ActiveSubscription> = new Map<string, ActiveSubscription>();
   readonly delivery: SessionDelivery;
-  /** `source` of the peer. Our messages use it as their target. */
+  /** The peer's `source`, used as the `target` of our messages. */
   readonly #peer: string;
   /**
    * No other state is needed: a producer answers `session.opened` immediately, so the session is
@@ -57,10 +54,7 @@ export class ProducerSession implements Session {
   ended = false;
   /** Number of subscriptions so far, including ended ones. */
   #issued = 0;
-  /**
-   * Number of subscription requests that wait for the stream to open their cursor. They count
-   * against the limits.
-   */
+  /** Requests waiting for their cursor to open, which already count toward the limits. */
   #opening = 0;
   #heartbeat: Heartbeat | undefined;
 
@@ -130,7 +124,7 @@ export class ProducerSession implements Session {
     });
   }
 
-  /** Handles a message of the peer in this session, which has not ended. */
+  /** Handles a control message. The session must still be open. */
   receive(message: Message): void {
     this.#heartbeat?.heard();
     this.#expireDue();
@@ -175,8 +169,8 @@ export class ProducerSession implements Session {
   }
 
   /**
-   * Ends the session and its subscriptions, without a message for each (§6, S-O31, S-O32). Returns
-   * `false` if it had ended before.
+   * Ends the session, silently cancelling its subscriptions (§6, S-O31, S-O32). Returns `false` if
+   * it had already ended.
    */
   end(lastMessage?: Outgoing): boolean {
     if (this.ended) return false;
@@ -197,8 +191,8 @@ export class ProducerSession implements Session {
   }
 
   /**
-   * The session is ready already. If the consumer sends `session.ready` too, we check it, but use
-   * none of its capabilities.
+   * The session is already ready, so a consumer's `session.ready` is validated but otherwise
+   * ignored.
    */
   #checkReady(message: Message): void {
     const { payload } = message;
@@ -244,7 +238,7 @@ export class ProducerSession implements Session {
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
       const { code, path, detail } = error;
-      // Do not send back a filter that was too large to check.
+      // Don't echo a filter that was too large to validate.
       const echoed = code === 'too-large' || code === 'too-deep' ? {} : { filter: request.payload };
       this.#respond(request, 'subscription.rejected', {
         ...echoed,
@@ -259,8 +253,8 @@ export class ProducerSession implements Session {
   }
 
   /**
-   * Returns why a valid filter gets no subscription: a limit (S-O33), missing permission (C7), an
-   * unsupported mode, or a cursor without replay support (§5).
+   * Checks a valid filter against the limits (S-O33), authorization (C7), supported modes and
+   * replay support (§5).
    */
   #check(filter: Filter): WireError | undefined {
     const { settings, index, opening } = this.core;
@@ -306,8 +300,7 @@ export class ProducerSession implements Session {
     cursor: string,
   ): void {
     const { stream, onIncident } = this.core.settings;
-    // Keep only the fields that `count` adds to `filterBytes`. The other fields of the message
-    // would use memory that no limit counts.
+    // Retain only the fields that `count` charges for, so that memory stays bounded.
     const request = defined({ id, source, payload, correlation_id });
     const count = (change: 1 | -1): void => {
       this.#opening += change;
@@ -364,7 +357,7 @@ export class ProducerSession implements Session {
     });
   }
 
-  /** Creates a subscription. `readers` return the events of its replay, if it has one. */
+  /** `readers` supply the replay, if there is one. */
   #create(request: Request, filter: Filter, readers: StreamReader[]): void {
     const { settings, index } = this.core;
     this.#issued += 1;
@@ -382,8 +375,8 @@ export class ProducerSession implements Session {
     };
     this.subscriptions.set(subscription.id, subscription);
     this.link.filterBytes += filter.bytes;
-    // Start before the response: a consumer in the same process can publish or cancel as soon as it
-    // has the response.
+    // Register before responding, because an in-process consumer can publish or cancel
+    // synchronously.
     subscription.indexed = index.add(filter, subscription);
     if (readers.length > 0) this.delivery.addReplay(subscription, readers);
     this.#respond(request, 'subscription.created', {
@@ -414,8 +407,7 @@ export class ProducerSession implements Session {
   #cancel(request: Message): void {
     const id = ownString(request.payload, 'subscription_id') ?? '';
     const subscription = this.subscriptions.get(id);
-    // A cancellation can cross with the end of the subscription. That is harmless, so only ids that
-    // never existed are rejected (S-O22).
+    // A cancellation can race with expiry, so only reject ids that never existed (S-O22).
     if (!wasIssued(id, this.#issued)) {
       this.link.reject(
         request,
@@ -455,15 +447,12 @@ export class ProducerSession implements Session {
   }
 }
 
-/** Returns the id of the n-th subscription of a session (§6). Ids are never reused (S-O34). */
+/** Ids are sequential within a session (§6), and never reused (S-O34). */
 function subscriptionId(number: number): string {
   return `sub_${String(number).padStart(4, '0')}`;
 }
 
-/**
- * Returns whether an id was issued. The number is enough for that, so ended subscriptions need no
- * memory.
- */
+/** Relies on sequential ids, so that ended subscriptions needn't be remembered. */
 function wasIssued(id: string, issued: number): boolean {
   const number = Number.parseInt(id.slice('sub_'.length), 10);
   return number >= 1 && number <= issued && subscriptionId(number) === id;

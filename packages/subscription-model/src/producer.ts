@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DEFAULT_VERSION, isControlType, type Message, parseMessage } from './message.js';
@@ -13,10 +12,9 @@ import { type ProducerOptions, resolveProducerOptions } from './producer-options
 import type { ProducerCore, SubscriptionInfo } from './producer-state.js';
 import { SubscriptionIndex } from './subscription-index.js';
 
-/** An event to publish. Missing fields of the envelope are added. */
+/** An event to publish. Missing envelope fields are filled in. */
 export type Publication = Pick<Message, 'type' | 'payload'> & Partial<Message>;
 
-/** Counts of a producer. */
 export interface ProducerStats {
   readonly connections: number;
   /** Open sessions. */
@@ -25,20 +23,17 @@ export interface ProducerStats {
   /** `best_effort` events that were dropped because of slow consumers. */
   readonly dropped: number;
   readonly deadLettered: number;
-  /**
-   * Invalid acknowledgements, rejections and errors from consumers. The producer sends no error for
-   * them.
-   */
+  /** Invalid acknowledgements, rejections and errors from consumers, which get no response. */
   readonly ignored: number;
 }
 
 /**
- * The producer side of the protocol. It answers requests, delivers events to matching
- * subscriptions, replays from cursors, and redelivers unacknowledged events (§3 to §6, C2 to C5).
- * It has no I/O: pass received messages to {@link ProducerConnection.receive}, and send the strings
- * that `send` gets.
- * @throws RangeError or TypeError for invalid options
+ * The producer side of the protocol: it accepts subscriptions, delivers matching events, replays
+ * from cursors and retries unacknowledged events (§3 to §6, C2 to C5). It does no I/O, so pass
+ * incoming messages to {@link ProducerConnection.receive} and transmit whatever `send` is given.
  *
+ * @throws TypeError if `source` is empty
+ * @throws RangeError if a limit or `modes` is invalid
  * @example
  * const producer = new SubscriptionProducer({ source: 'memory:main' });
  * // `send` returns false if the socket is full.
@@ -50,7 +45,7 @@ export class SubscriptionProducer<I = unknown> {
   readonly #core: ProducerCore;
   readonly #connections = new Set<ConnectionCore>();
   readonly #unlisten: () => void;
-  /** Events that `#arrive` is passing to the sessions. Empty between its calls. */
+  /** Events being fanned out. Only non-empty during `#arrive`. */
   readonly #arriving: StreamEntry[] = [];
   /** Position after the last event that was offered to the sessions. */
   #position: StreamPosition;
@@ -70,7 +65,7 @@ export class SubscriptionProducer<I = unknown> {
     this.#position = settings.stream.head();
   }
 
-  /** Adds the connection of a consumer. */
+  /** Registers a consumer's connection. */
   connect(options: ConnectOptions<I>): ProducerConnection {
     const connection: ConnectionCore = new ConnectionCore(this.#core, options, () =>
       this.#connections.delete(connection),
@@ -81,14 +76,15 @@ export class SubscriptionProducer<I = unknown> {
   }
 
   /**
-   * Adds an event to the stream, which delivers it to all matching subscriptions. Returns the
-   * position after it.
+   * Appends an event to the stream, delivers it to matching subscriptions, and returns the position
+   * after it.
    *
-   * Pass the JSON text of a whole message to keep numbers above 2^53 exact: it is delivered
+   * To keep numbers above 2^53 exact, pass a complete message as JSON text. It's delivered
    * unchanged except for `delivery` and the version.
    *
-   * @throws `MessageError` for an invalid message; {@link StreamError} `reserved-type` for a
-   *   control event (S-O29), or `not-appendable` if the stream reads from an event log
+   * @throws {@link MessageError} if the message is invalid
+   * @throws {@link StreamError} `reserved-type` if it's a control event (S-O29), or
+   * `not-appendable` if the stream is read-only
    */
   publish(event: Publication | string): StreamPosition {
     const { settings } = this.#core;
@@ -96,8 +92,7 @@ export class SubscriptionProducer<I = unknown> {
       typeof event === 'string'
         ? event
         : JSON.stringify(createMessage(settings, DEFAULT_VERSION, event));
-    // Parse the text, so that a published event is checked like a received one and later changes
-    // have no effect.
+    // Parsing validates the event like a received one, and isolates it from later mutation.
     const message = parseMessage(text, settings);
     if (isControlType(message.type)) {
       throw new StreamError(
@@ -149,10 +144,7 @@ export class SubscriptionProducer<I = unknown> {
     }
   }
 
-  /**
-   * Handles one event at a time. If a transport in the same process publishes another event
-   * meanwhile, that one waits.
-   */
+  /** Fans out events in order, queuing any that are published reentrantly. */
   #arrive(entries: readonly StreamEntry[]): void {
     const isBusy = this.#arriving.length > 0;
     for (const entry of entries) this.#arriving.push(entry);
@@ -168,9 +160,8 @@ export class SubscriptionProducer<I = unknown> {
   #fanOut(entry: StreamEntry): void {
     const before = this.#position;
     this.#position = { order: entry.order, cursor: entry.cursor };
-    // `liveAfter` is the place in the stream after which a subscription gets new events. An event
-    // that the stream does not store has the same `order` as the event before it. So it is new even
-    // if its `order` equals `liveAfter`.
+    // An unstored event shares its predecessor's `order`, so it's new even when that equals
+    // `liveAfter`.
     const matching = this.#core.index
       .match(entry.message)
       .filter(({ liveAfter }) =>

@@ -1,32 +1,25 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import { strongestMode } from './message.js';
 import type { ActiveSubscription, Session } from './producer-state.js';
 
-/** A part of the stream that the session must still receive. */
+/** A range of the stream that the session has yet to receive. */
 interface Backlog {
-  /**
-   * The subscription whose replay this is. Missing for events that the session could not take when
-   * they were new.
-   */
+  /** The subscription being replayed, or absent when catching up on missed live events. */
   readonly replayOf?: ActiveSubscription;
   /** A replay has a second reader for the events that arrived while its cursor was being opened. */
   readonly readers: StreamReader[];
-  /**
-   * Events that were read, but not delivered yet. In reverse order, so that `pop` returns the next
-   * one.
-   */
+  /** Events read but not yet delivered, reversed so that `pop` returns the next one. */
   rest: StreamEntry[];
   /** Number of events replayed so far. */
   count: number;
 }
 
 /**
- * Delivers events to one session in stream order. It has no queue: if the connection or the window
- * is full, or a replay is running, it only stores the position and reads from the stream later. So
- * memory does not depend on how slow a consumer is.
+ * Delivers events to one session in stream order. Instead of queuing under backpressure or during a
+ * replay, it remembers a position and rereads the stream later, so slow consumers cost no extra
+ * memory.
  *
  * `best_effort` events are delivered immediately or dropped, unless the subscription is still
  * catching up (S-O16).
@@ -35,7 +28,7 @@ export class SessionDelivery {
   readonly #session: Session;
   /** The delivered events that need an acknowledgement. */
   readonly window: DeliveryWindow;
-  /** In the order in which they were added. The first one is being read. */
+  /** Processed in FIFO order. */
   readonly #backlogs = new Set<Backlog>();
   /** Position after which events must still be read. `undefined` if the session is up to date. */
   #catchUpFrom: StreamPosition | undefined;
@@ -63,7 +56,7 @@ export class SessionDelivery {
       else this.#drop(entry);
       return;
     }
-    // A read from the stream has already passed this event.
+    // Already handled while catching up.
     if (entry.order <= this.#handledUpTo) return;
     if (this.#isUpToDate() && this.#hasRoom()) {
       this.#handledUpTo = entry.order;
@@ -74,8 +67,8 @@ export class SessionDelivery {
   }
 
   /**
-   * Adds the replay of a new subscription. It comes before missed events, unless those are already
-   * being read. Call `catchUp` to start it.
+   * Queues a replay ahead of missed events, unless those are already being read. `catchUp` starts
+   * it.
    */
   addReplay(subscription: ActiveSubscription, readers: StreamReader[]): void {
     this.#backlogs.add({ replayOf: subscription, readers, rest: [], count: 0 });
@@ -109,7 +102,7 @@ export class SessionDelivery {
   async #read(): Promise<void> {
     this.#isReading = true;
     while (!this.#session.ended && this.#hasRoom() && !this.#isUpToDate()) {
-      // If no replay is left, start to read the missed events.
+      // Once the replays are done, start on the missed events.
       const [backlog = { readers: [], rest: [], count: 0 }] = this.#backlogs;
       this.#backlogs.add(backlog);
       try {
@@ -131,7 +124,7 @@ export class SessionDelivery {
     this.#isReading = false;
   }
 
-  /** A backlog of missed events gets its reader only now, so that it reads as far as possible. */
+  /** The reader for missed events is created lazily, so that it covers as much as possible. */
   #currentReader({ readers }: Backlog): StreamReader {
     const [current] = readers;
     if (current !== undefined) return current;
@@ -145,8 +138,7 @@ export class SessionDelivery {
   /** Delivers an event that was read from the stream, if a subscription needs it. */
   #take(backlog: Backlog, entry: StreamEntry): void {
     const { replayOf } = backlog;
-    // `order` is the place of an event in the stream. A subscription gets events up to its
-    // `liveAfter` only in a replay.
+    // Events up to a subscription's `liveAfter` only reach it through its own replay.
     const candidates =
       replayOf === undefined
         ? this.#lossless().filter(
@@ -160,7 +152,7 @@ export class SessionDelivery {
     this.#deliver(entry, matching);
   }
 
-  /** Called at the end of a reader. */
+  /** Called when a reader is exhausted. */
   #finish(backlog: Backlog, upTo: StreamPosition): void {
     const { replayOf, readers, count } = backlog;
     readers.shift();
@@ -182,8 +174,7 @@ export class SessionDelivery {
     if (!this.#isUpToDate()) return;
     for (const subscription of this.#lossless().filter(({ catchingUp }) => catchingUp)) {
       subscription.catchingUp = false;
-      // The producer may still offer events that a backlog has already delivered. This keeps the
-      // subscription from getting them twice.
+      // Prevent duplicates, since the producer may still offer events that the backlog delivered.
       subscription.liveAfter = Math.max(subscription.liveAfter, this.#handledUpTo);
     }
   }
@@ -200,8 +191,7 @@ export class SessionDelivery {
 
     const affected = backlog.replayOf === undefined ? this.#lossless() : [backlog.replayOf];
     for (const subscription of affected) {
-      // `expire` sends a message. A consumer in the same process can react immediately, and end a
-      // later subscription of this loop.
+      // An in-process consumer can react to an earlier `expire` by cancelling this subscription.
       if (!subscriptions.has(subscription.id)) continue;
       if (isEvicted(error)) {
         core.settings.onIncident({
@@ -228,7 +218,7 @@ export class SessionDelivery {
     subscriptions: readonly ActiveSubscription[],
     mode = strongestMode(subscriptions),
   ): void {
-    // Store it first: a transport in the same process can acknowledge before `sendEvent` returns.
+    // Track it first, because an in-process transport can acknowledge before `sendEvent` returns.
     if (mode !== 'best_effort') {
       this.window.add(
         entry,
@@ -250,7 +240,6 @@ export class SessionDelivery {
     return this.#session.link.canSend && this.window.hasRoom;
   }
 
-  /** Returns the subscriptions that get missed events later. */
   #lossless(): ActiveSubscription[] {
     return [...this.#session.subscriptions.values()].filter(isLossless);
   }

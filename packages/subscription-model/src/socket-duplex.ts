@@ -1,15 +1,13 @@
-// Marks such as C6 refer to spec/subscription-model.md.
 import { after, backgroundTimers, Fifo, Wakeup } from '@aepkit/utils';
 import { WebSocket } from 'ws';
 
 import type { TextDuplex } from './duplex.js';
 import type { Incoming } from './peer.js';
 
-/** Number of unsent bytes at which a socket counts as full. */
 const FULL_BYTES = 1_048_576;
-/** Time for the last bytes of a socket that closes, in milliseconds. A full one never ends. */
+/** How long a closing socket may take to flush, since a stalled one never would. */
 const CLOSE_GRACE_MS = 2000;
-/** A peer is dead if it has answered none of this many pings in a row. */
+/** A peer that misses this many consecutive pings is considered dead. */
 const MAX_MISSED_PINGS = 3;
 
 /** A WebSocket as a transport, with one message per text frame (C6). */
@@ -30,7 +28,7 @@ export class SocketDuplex implements TextDuplex {
         : setInterval(() => this.#ping(), idleTimeoutMs / MAX_MISSED_PINGS).unref();
     socket.on('message', (data, isBinary) => this.#receive(data as Buffer, isBinary));
     socket.on('ping', (data) => {
-      // Pongs for a peer that does not read must not pile up.
+      // Don't let pongs pile up if the peer isn't reading.
       if (!this.#isFull()) socket.pong(data);
     });
     socket.on('pong', () => {
@@ -78,7 +76,7 @@ export class SocketDuplex implements TextDuplex {
       return;
     }
     this.#received.push(data.toString());
-    // Read more only after these messages were handled.
+    // Apply backpressure until the queued messages are handled.
     this.#socket.pause();
     this.#changed.wake();
   }
@@ -96,7 +94,7 @@ export class SocketDuplex implements TextDuplex {
   }
 
   #ping(): void {
-    // If we have stopped reading for our own reasons, the silence of the peer proves nothing.
+    // If we paused for our own reasons, missing pongs aren't the peer's fault.
     if (this.#socket.isPaused && !this.#isFull()) return;
     this.#missedPings += 1;
     if (this.#missedPings > MAX_MISSED_PINGS) this.#socket.terminate();

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import {
   clauseMatches,
   fieldOf,
@@ -8,17 +7,16 @@ import {
 } from './filter.js';
 import type { Routable } from './message.js';
 
-/** An entry of a {@link SubscriptionIndex}, to pass to `delete`. */
+/** A handle to pass to {@link SubscriptionIndex.delete}. */
 export interface IndexEntry<T> {
   readonly filter: Filter;
   readonly value: T;
 }
 
 /**
- * Estimates how many events share a value of a field. The numbers are rough weights, and affect
- * only speed. A new entry is stored under the field of its filter that costs least. The cost grows
- * with this weight, and with the entries under the same value. So if one session has many
- * subscriptions, further ones are stored under another field of their filters.
+ * Rough weights for how many events share a field's value, which only affect speed. Each entry is
+ * indexed by its cheapest field, where cost grows with this weight and with the entries already
+ * under that value. A session with many subscriptions therefore spills over to other fields.
  */
 const FREQUENCY: Readonly<Record<FilterField, number>> = {
   task_id: 4,
@@ -29,16 +27,13 @@ const FREQUENCY: Readonly<Record<FilterField, number>> = {
   source: 128,
   types: 256,
 };
-/** Factor for each segment that a pattern leaves open. */
+/** Cost multiplier per wildcard segment. */
 const WILDCARD_FACTOR = 8;
 
-/** Stands for a final `.*` in a path. No segment of a type contains a dot. */
+/** The key for a trailing `.*`, which can't clash because segments never contain dots. */
 const REST = '.';
 
-/**
- * A node of the tree. Its path is a field, followed by a value or by the segments of a type
- * pattern.
- */
+/** A trie node, whose path is a field followed by a value or a type pattern's segments. */
 interface Node<T> {
   readonly key: string;
   readonly parent: Node<T> | undefined;
@@ -49,10 +44,7 @@ interface Node<T> {
 interface Entry<T> extends IndexEntry<T> {
   /** Clauses that the path does not check. */
   readonly rest: readonly FilterClause[];
-  /**
-   * Number of the last event for which this entry was checked. An event can find it on several
-   * paths.
-   */
+  /** The last event checked against this entry, which may be reachable by several paths. */
   lastEvent: number;
 }
 
@@ -148,8 +140,8 @@ export class SubscriptionIndex<T> {
       this.#root,
     );
     const wildcards = path.filter((key) => key === '*' || key === REST).length;
-    // The pattern `*` matches every event, so every other field is better. Other patterns count at
-    // most four wildcards, so that their frequency stays below 1e9.
+    // A bare `*` matches everything, so it's the last resort. Capping the wildcards at four keeps
+    // every other pattern cheaper.
     const frequency =
       path[1] === REST ? 1e9 : FREQUENCY[field] * WILDCARD_FACTOR ** Math.min(wildcards, 4);
     return frequency * (1 + (node?.entries?.size ?? 0));
@@ -170,7 +162,6 @@ function createNode<T>(key: string, parent: Node<T> | undefined): Node<T> {
   return { key, parent, children: undefined, entries: undefined };
 }
 
-/** Returns a child of a node, and creates it if it is missing. */
 function ensureChild<T>(parent: Node<T>, key: string): Node<T> {
   const child = parent.children?.get(key) ?? createNode(key, parent);
   parent.children ??= new Map();
@@ -178,7 +169,7 @@ function ensureChild<T>(parent: Node<T>, key: string): Node<T> {
   return child;
 }
 
-/** Removes a node if it is empty, and then each parent that has become empty. */
+/** Removes empty nodes from the leaf upward. */
 function prune<T>(leaf: Node<T>): void {
   let node = leaf;
   while (node.parent !== undefined && !node.entries?.size && !node.children?.size) {
@@ -188,8 +179,8 @@ function prune<T>(leaf: Node<T>): void {
 }
 
 /**
- * Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the
- * work is limited by the size of the tree.
+ * Visits the node for each pattern that matches a type (§2.1). No node is traversed twice, so the
+ * trie's size bounds the work.
  */
 function visitPatterns<T>(
   root: Node<T>,
@@ -199,8 +190,7 @@ function visitPatterns<T>(
   // `from` is the index in the type at which the next segment starts.
   const waiting: { node: Node<T> | undefined; from: number }[] = [{ node: root, from: 0 }];
   for (let { node, from } of waiting) {
-    // Follow the children that equal the segments of the type. Each `*` child on the way is added
-    // to `waiting`.
+    // Follow the literal segments, queuing each `*` branch along the way.
     while (node?.children !== undefined && from <= type.length) {
       const dot = type.indexOf('.', from);
       const segment = type.slice(from, dot < 0 ? type.length : dot);

@@ -1,4 +1,3 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { FilterError } from './errors.js';
 
 const WILDCARD = '*';
@@ -15,22 +14,27 @@ export interface TypePattern {
   matches(type: string): boolean;
 }
 
-/** Limits for compiling a type pattern. */
 export interface PatternOptions {
-  /** Maximum number of segments. Default: `Infinity`. */
+  /**
+   * Maximum number of segments.
+   *
+   * @defaultValue `Infinity`
+   */
   readonly maxSegments?: number;
-  /** JSON path of the pattern, for errors. Default: `$`. */
+  /**
+   * JSON path of the pattern, for errors.
+   *
+   * @defaultValue `$`
+   */
   readonly path?: string;
 }
 
 /**
- * Compiles a type pattern (§2.1). The pattern `*` matches every type. Otherwise a `*` segment
- * matches exactly one segment, and a final `.*` matches one or more (S-O1). All other segments must
- * be equal, including case.
+ * Compiles a type pattern (§2.1). A bare `*` matches every type. Otherwise, a `*` segment matches
+ * exactly one segment, a trailing `.*` matches one or more (S-O1), and literals are case-sensitive.
  *
- * @throws {@link FilterError} `invalid-pattern` for an empty pattern or segment, and for `*` next
- *   to other characters (S-O3); `too-many-segments` above `maxSegments`
- *
+ * @throws {@link FilterError} if a segment is empty or mixes `*` with other characters (S-O3), or
+ * there are more than `maxSegments`
  * @example
  * compilePattern('tool.*.progress').matches('tool.call.progress') // true
  */
@@ -66,7 +70,7 @@ function createMatcher({
   segments,
   open,
 }: Omit<TypePattern, 'matches'>): TypePattern['matches'] {
-  // The usual patterns, `*`, `tool.call` and `tool.*`, are faster without the loop.
+  // Fast paths for the common forms: `*`, `tool.call` and `tool.*`.
   if (text === WILDCARD) return () => true;
   if (!segments.includes(WILDCARD)) {
     if (!open) return (type) => type === text;

@@ -1,5 +1,4 @@
-// Entry `@aepkit/subscription-model/websocket`. It needs Node. Marks such as C6 refer to
-// spec/subscription-model.md.
+// Entry `@aepkit/subscription-model/websocket` (Node only).
 import type { IncomingMessage } from 'node:http';
 import { type Duplex, Readable } from 'node:stream';
 
@@ -11,36 +10,43 @@ import type { TextDuplex } from './duplex.js';
 import { DEFAULT_MAX_DELIVERY_BYTES } from './message.js';
 import { SocketDuplex } from './socket-duplex.js';
 
-/** Subprotocols of the draft, under its first and its current name (C6, C8). */
+/** The draft's original and current subprotocol names (C6, C8). */
 const SUBPROTOCOLS = ['aep-0.1', 'harmovela-0.2'];
 
-/** Options of both sides. `Infinity` means no limit. */
+/** Limits for clients and servers. `Infinity` disables a limit. */
 export interface WebSocketOptions {
-  /** Maximum size of a received message in bytes. Default: 1 MiB plus 64 KiB. */
+  /**
+   * Maximum size of a received message in bytes.
+   *
+   * @defaultValue 1 MiB plus 64 KiB
+   */
   readonly maxMessageBytes?: number;
   /**
-   * How long a peer can leave a ping unanswered before it's dropped, in milliseconds. Default: 45
-   * s.
+   * How long pings can go unanswered before the peer is dropped, in milliseconds.
+   *
+   * @defaultValue 45_000
    */
   readonly idleTimeoutMs?: number;
 }
 
 const LIMITS = { maxMessageBytes: DEFAULT_MAX_DELIVERY_BYTES, idleTimeoutMs: 45_000 };
 
-/** Each fragment costs an object, and a flood of tiny ones would take far more than its size. */
+/**
+ * Each fragment costs an object, so a flood of tiny ones could exhaust memory within the size
+ * limit.
+ */
 const MAX_FRAGMENTS = 4096;
 
-/** Options of {@link openWebSocket}. */
 export interface OpenOptions extends WebSocketOptions {
   /** Sent as `Authorization: Bearer`. */
   readonly token?: string | undefined;
-  /** Further request headers. */
+  /** Extra request headers. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Aborts the connection attempt. It has no effect on an open transport. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Handles an `upgrade` event of a Node server, and calls `onOpen` if the handshake succeeds. */
+/** Handles a Node server's `upgrade` event, and calls `onOpen` if the handshake succeeds. */
 export type AcceptWebSocket = (
   request: IncomingMessage,
   socket: Duplex,
@@ -83,9 +89,9 @@ export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSock
 }
 
 /**
- * Connects to a producer. If the server responds with an HTTP error, it rejects with a `RouteError`
- * from `@aepkit/utils/http`, which has `status` and `code`. Otherwise it rejects with the network
- * error.
+ * Connects to a producer. Network errors are rethrown as they are.
+ *
+ * @throws {@link RouteError} if the server responds with an HTTP error
  * @example
  * await runConsumer(consumer, await openWebSocket('ws://127.0.0.1:8787/subscriptions', { token }));
  */
@@ -116,7 +122,7 @@ export async function openWebSocket(
 
 function toSocketOptions(maxMessageBytes: number) {
   return {
-    // ws cuts this limit to a signed 32-bit integer, and takes 0 as no limit.
+    // ws truncates this to a signed 32-bit integer, and treats 0 as unlimited.
     maxPayload: maxMessageBytes > 0x7fff_ffff ? 0 : maxMessageBytes,
     maxFragments: MAX_FRAGMENTS,
     perMessageDeflate: false,

@@ -1,4 +1,4 @@
-// Entry `@aepkit/binding-mqtt/client`: a client with the shape of all clients of aepkit.
+// Entry `@aepkit/binding-mqtt/client`: the standard aepkit client interface over MQTT.
 import {
   type BatchOptions,
   BatchUploader,
@@ -13,12 +13,12 @@ import { MESSAGE_BYTES } from '../protocol.js';
 import { Link } from './link.js';
 import { MqttSubscription } from './mqtt-subscription.js';
 
-/** Options of {@link connect}. They have the same names as in the clients of other bindings. */
+/** The same options as in other aepkit clients, minus the HTTP-specific ones. */
 export type MqttClientOptions = Omit<ClientOptions, 'headers' | 'endpoints'> &
   BatchOptions &
   Pick<StreamLimits, 'connectTimeoutMs'>;
 
-/** The base classes batch, retry and resume. This one only moves the bytes. */
+/** Only implements the transport. The base classes handle batching, retries and resuming. */
 class MqttClient extends RequestClient<MqttSubscription> {
   protected readonly uploader: BatchUploader;
   readonly #url: string;
@@ -48,9 +48,11 @@ class MqttClient extends RequestClient<MqttSubscription> {
 }
 
 /**
- * Creates a client for the endpoint at `mqtt://host:port` or `mqtts://host:port`. It connects on
- * first use and reconnects automatically. Throws `TypeError` or `RangeError` for an invalid URL or
- * option.
+ * Creates a client for `mqtt://host:port` or `mqtts://host:port`. It connects on first use and
+ * reconnects automatically.
+ *
+ * @throws TypeError if the URL is invalid
+ * @throws RangeError if an option is out of range
  * @example
  * await using client = connect('mqtt://127.0.0.1:1883', { token });
  * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);

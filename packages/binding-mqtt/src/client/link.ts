@@ -7,10 +7,10 @@ import { connect, ErrorWithReasonCode, type MqttClient } from 'mqtt';
 
 import { EVENTS_TOPIC, type Status, STATUS_TOPIC } from '../protocol.js';
 
-/** Return codes of CONNACK for a wrong password, and for a caller without rights. */
+/** CONNACK return codes for "bad credentials" and "not authorized". */
 const NOT_AUTHORIZED: readonly number[] = [4, 5];
 
-/** What a subscription receives: the text of an Event, or a status other than an error. */
+/** What a subscription receives: an Event's JSON or a non-error status. */
 export type Message = Buffer | Status;
 
 /**
@@ -18,7 +18,7 @@ export type Message = Buffer | Status;
  * outcome the way HTTP would. A request rejects if there was no response.
  */
 export class Link {
-  /** Yields each {@link Message}. While nobody reads it, the socket isn't read either. */
+  /** Yields each {@link Message}, applying backpressure to the socket. */
   readonly messages: PassThrough = new PassThrough({ objectMode: true, highWaterMark: 1 });
   readonly #client: MqttClient;
   readonly #ready: Promise<unknown>;
@@ -49,7 +49,7 @@ export class Link {
   }
 
   async publish(lines: readonly string[], signal: AbortSignal): Promise<EndpointResponse> {
-    // A late status would be taken for that of the next message.
+    // Hang up on abort, or a late status would be attributed to the next message.
     const abort = addAbortListener(signal, () => this.#end());
     const rejection = await this.#send(() =>
       this.#client.publishAsync(EVENTS_TOPIC, lines.join('\n'), { qos: 1 }),

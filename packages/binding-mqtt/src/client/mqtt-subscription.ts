@@ -13,12 +13,12 @@ import { defined } from '@aepkit/utils';
 import { toStreamTopic } from '../protocol.js';
 import { Link, type Message } from './link.js';
 
-/** Maximum length of the positions in a topic. Each message of the stream repeats that topic. */
+/** Limits the positions in a topic, because every message in the stream repeats that topic. */
 const MAX_POSITION_CHARS = 2048;
 
 type Options = StreamOptions & ClientOptions;
 
-/** A subscription with a connection of its own. */
+/** A subscription on a dedicated connection. */
 export class MqttSubscription extends StreamSubscription<Message> {
   readonly #url: string;
   readonly #options: Options;

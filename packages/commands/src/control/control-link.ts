@@ -14,33 +14,34 @@ import { CliError, EXIT } from '../command.js';
 import type { Context } from '../context.js';
 import { closedError, type Endpoint } from '../endpoint.js';
 
-/**
- * Agent name of `aep` in its commands. A repeated command must have the same source as the first
- * one.
- */
+/** Fixed, because a retried command must have the same source as the original. */
 const CONTROL_AGENT = 'aep-cli';
 const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
 
-/** Options of {@link openLink}. */
 interface LinkOptions {
-  /**
-   * Filter of the subscription. It must match the answers of the agent, `control.accepted` and
-   * `control.rejected`.
-   */
+  /** Must match the agent's acks, `control.accepted` and `control.rejected`. */
   readonly filter: JsonObject;
-  /** Receives every Event. `isResult`: the Event names a command of this link as its cause. */
+  /** Receives every Event. `isResult` is true if it was caused by a command sent on this link. */
   readonly onEvent?: (wire: WireEvent, isResult: boolean) => void;
   /** Called if the user's own collector has stopped. The link then stays closed. */
   readonly onStopped?: () => void;
-  /** Id of an earlier command, if this link only repeats that one. */
+  /** The id of an earlier command to retry. */
   readonly id?: string;
-  /** Time for the agent to accept a command, in milliseconds. Default: as the agent declares. */
+  /**
+   * Ack timeout in milliseconds.
+   *
+   * @defaultValue the window that the agent declares
+   */
   readonly ackWindow?: number;
-  /** How often a command is sent again after that time. Default: 1. */
+  /**
+   * How many times to resend a command after a timeout.
+   *
+   * @defaultValue 1
+   */
   readonly retries?: number;
 }
 
-/** Creates a command. `ackWindowMs` is the time that the agent has to accept it. */
+/** Creates a command that the agent must acknowledge within `ackWindowMs`. */
 export type CreateCommand = (
   dispatcher: Dispatcher,
   window: { readonly ackWindowMs?: number },
@@ -54,7 +55,11 @@ interface Refusal {
   readonly detail?: string | undefined;
 }
 
-/** Opens a connection for commands and their answers. Throws CliError. */
+/**
+ * Opens a connection for sending commands and receiving their acks.
+ *
+ * @throws {@link CliError} if the endpoint is unreachable or rejects the connection
+ */
 export async function openLink(
   context: Context,
   endpoint: Endpoint,
@@ -78,7 +83,7 @@ export async function openLink(
       dispatcher.refused(frame);
     },
   });
-  // An answer must not get lost in a break, and older Events do no harm.
+  // Replay everything after a reconnect, so that no ack is missed. Older Events are harmless.
   const subscription = client.subscribe({ filter, resume: 'all' });
 
   function observe(wire: WireEvent): void {
@@ -104,13 +109,12 @@ export async function openLink(
     create: CreateCommand,
     deliver: Deliver = overSocket,
   ): Promise<{ id: string; outcome: CommandOutcome }> {
-    // A repeated command may have its answer already.
+    // A retried command may already have been acknowledged.
     const earlier =
       id === undefined ? [] : await Array.fromAsync(storedEvents(context, endpoint, { session }));
     const ackWindowMs = ackWindow ?? (await findAckWindow(client, session));
     let sent = create(dispatcher, defined({ ackWindowMs }));
-    // This must follow `create`, because the dispatcher ignores Events of a command that it has not
-    // created yet.
+    // Must come after `create`, because the dispatcher ignores Events for unknown commands.
     earlier.forEach(observe);
 
     for (let left = retries; ; left -= 1) {
@@ -154,7 +158,7 @@ export async function openLink(
   }
 }
 
-/** Throws CliError unless a WebSocket has opened. */
+/** @throws {@link CliError} if the WebSocket failed to open */
 export function checkOpen(context: Context, endpoint: Endpoint, status: SocketStatus): void {
   if (status.type === 'closed') throw closedError(context, endpoint, status);
   if (status.type === 'rejected') throw rejectedError(endpoint, status);
@@ -170,17 +174,18 @@ function rejectedError(
   );
 }
 
-/**
- * Returns how long the agent of a session may take to accept a command, in milliseconds. Undefined
- * unless exactly one agent has the session.
- */
+/** Returns the session's declared ack window in milliseconds, if exactly one agent claims it. */
 async function findAckWindow(client: SocketClient, session: string): Promise<number | undefined> {
   const roster = await client.roster().catch(() => []);
   const claims = roster.filter((entry) => entry.session === session);
   return claims.length === 1 ? parseAckWindow(claims[0]?.control) : undefined;
 }
 
-/** Yields all stored Events that match a filter. Throws CliError. */
+/**
+ * Yields all stored Events that match a filter.
+ *
+ * @throws {@link CliError} if the replay is rejected or cut short
+ */
 export async function* storedEvents(
   context: Context,
   endpoint: Endpoint,
@@ -194,7 +199,7 @@ export async function* storedEvents(
   for await (const item of subscription.items()) {
     if (item.type === 'event') yield item;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
-    // `retryInMs` is set only if the stream broke off before its end.
+    // `retryInMs` is only set if the stream was interrupted.
     if (item.type === 'closed' && item.retryInMs !== undefined) {
       throw closedError(context, endpoint, item);
     }

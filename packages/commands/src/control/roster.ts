@@ -7,7 +7,6 @@ import { findEndpoint } from '../endpoint.js';
 import { escapeText, exactJson, paint } from '../terminal.js';
 import { openLink } from './control-link.js';
 
-/** `aep roster`. */
 export function rosterCommand(context: Context) {
   return clientCommand('roster')
     .description('List the connected sessions, and the commands that each accepts.')

@@ -1,11 +1,11 @@
 import { delay, systemTimers } from '@aepkit/utils';
 
-/** Longest time that the first item of a list waits for more, in milliseconds. */
+/** How long a batch waits to fill up after its first item. */
 const LINGER_MS = 20;
 
 /**
- * Yields items in batches. A batch ends when its total size reaches `batchSize`, or when the source
- * pauses, as a pipe does. If the source throws, the items before the error come first.
+ * Groups items into batches, flushing when their total size reaches `batchSize` or the source
+ * pauses. If the source throws, the partial batch is yielded before the error.
  */
 export async function* inBatches<T>(
   items: AsyncIterable<T>,
@@ -13,10 +13,10 @@ export async function* inBatches<T>(
   measure: (item: T) => number = () => 1,
 ): AsyncGenerator<T[]> {
   const source = items[Symbol.asyncIterator]();
-  /** A read that was still waiting when its list was complete. */
+  /** A pending read, carried over to the next batch. */
   let waiting: Promise<IteratorResult<T>> | undefined;
 
-  /** Fills a list. Returns false if the source has ended. */
+  /** Returns false once the source is exhausted. */
   async function fill(batch: T[]): Promise<boolean> {
     let lingered: Promise<undefined> | undefined;
     for (let size = 0; size < batchSize;) {
@@ -43,7 +43,7 @@ export async function* inBatches<T>(
     }
   } finally {
     const ended = source.return?.();
-    // A source that waits for input ends only after that input.
+    // `return` queues behind a pending read, so awaiting it could hang.
     if (waiting === undefined) await ended;
   }
 }

@@ -13,13 +13,13 @@ import {
   isWeida,
 } from './weida-endpoint.js';
 
-/** How long a collector that has accepted Events may be away, in milliseconds. */
+/** How long to wait for a collector to come back, once it has accepted Events. */
 const RESTART_MS = 60_000;
 const RETRY_MS = 250;
-/** Errors during a restart. Each start of a collector creates a new owner token. */
+/** Errors expected during a restart, which also rotates the owner token. */
 const RESTART_CODES: ReadonlySet<string> = new Set(['network', 'unavailable', 'unauthorized']);
 
-/** The endpoint to which `aep emit` sends. It waits for a collector that restarts. */
+/** Sends Events for `aep emit`, riding out collector restarts. */
 export class Destination {
   /** Number of Events that the endpoint has accepted. */
   accepted = 0;
@@ -34,15 +34,14 @@ export class Destination {
     this.#endpoint = endpoint;
   }
 
-  /** Finds the endpoint of the flags. Throws CliError. */
   static async find(context: Context, flags: EventsEndpointFlags): Promise<Destination> {
     return new Destination(context, flags, await findEventsEndpoint(context, flags));
   }
 
   /**
-   * Sends Events in their order.
+   * Sends Events in order.
    *
-   * @param onRejected gets each Event that the endpoint rejects for its own sake. It may throw
+   * @param onRejected called for each individually rejected Event. Throw to stop sending.
    */
   async send<Item extends WireEvent>(
     items: readonly Item[],
@@ -58,12 +57,12 @@ export class Destination {
         onRejected(first, this.#explain(error));
         return;
       }
-      // The endpoint rejects a request as a whole, and may have a reason against each Event.
+      // One bad Event fails the whole request, and there may be several, so resend them one by one.
       for (const item of items.slice(this.accepted - before)) await this.send([item], onRejected);
     }
   }
 
-  /** Returns the error for the user. It says how many Events were accepted before. */
+  /** Converts an error for the user, noting how many Events were accepted before it. */
   toError(error: unknown): CliError {
     const { message, exitCode } =
       error instanceof ClientError ? new CliError(this.#explain(error)) : toCliError(error);
@@ -72,7 +71,7 @@ export class Destination {
     return new CliError(`${message}. ${count} accepted before the error`, exitCode);
   }
 
-  /** Closes its connection, which could keep the process alive. */
+  /** An open connection could keep the process alive. */
   async close(): Promise<void> {
     await this.#client?.close();
     this.#client = undefined;
@@ -119,7 +118,7 @@ export class Destination {
         if (!(error instanceof NoCollectorError)) throw error;
       });
       if (found !== undefined) {
-        // Without its token, the rest of a session would come from another sender.
+        // Without a token, the rest of the session would be attributed to a different sender.
         if (found.token !== undefined) this.#endpoint = found;
         return;
       }

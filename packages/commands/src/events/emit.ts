@@ -21,7 +21,6 @@ import { EventLines } from './event-lines.js';
 import { eventIssues, issueText, unknownMembers } from './event-text.js';
 import { EVENTS_URL_HELP, WEIDA_KEY_FLAG } from './weida-endpoint.js';
 
-/** `aep emit`. */
 export function emitCommand(context: Context) {
   const command = new Command('emit')
     .description('Send one Event made from flags, or the Events of a file or a pipe as they come.')
@@ -62,7 +61,6 @@ export function emitCommand(context: Context) {
 
 type EmitFlags = FlagsOf<typeof emitCommand>;
 
-/** Sends the Event that the flags describe, or the Events of a file unchanged. */
 async function emit(context: Context, file: string | undefined, flags: EmitFlags): Promise<void> {
   if ((file === undefined) === (flags.type === undefined)) {
     throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
@@ -82,8 +80,8 @@ function emitOne(context: Context, event: WireEvent, flags: EmitFlags): Promise<
 }
 
 async function emitFile(context: Context, file: string, flags: EmitFlags): Promise<void> {
-  // Ctrl-C also reaches the program that writes to the pipe, and its last Events say how it ended.
-  // So only a second Ctrl-C ends this command before its input.
+  // Ignore the first Ctrl-C: it also reaches the program feeding the pipe, whose final Events say
+  // how it ended.
   if (file === '-' && !context.stdin.isTTY) context.host.once('SIGINT', () => undefined);
   const input = new EventLines(context, file, flags);
   try {
@@ -110,7 +108,7 @@ function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promi
   });
 }
 
-/** Runs `send`, and reports how many Events were accepted, also after an error. */
+/** Runs `send` and reports how many Events were accepted, even on failure. */
 async function sendWith(
   context: Context,
   flags: EmitFlags,
@@ -138,9 +136,9 @@ function createEvent(
   const source = sourceUri(
     defined({ host: 'localhost', agent, session: isAgentScoped(type) ? undefined : session }),
   );
-  // No counter survives the end of this command, so each call of it starts a new epoch (AEP-0001
-  // §7.1). Events about the agent itself have no position. Nor do commands and `attention.routed`,
-  // which do not come from the owner of the session.
+  // No counter persists between runs, so each one starts a new epoch (AEP-0001 §7.1). Agent-scoped
+  // Events have no position, and neither do commands or `attention.routed`, which don't come from
+  // the session's owner.
   const position =
     isAgentScoped(type) || isForeignEmitter(type)
       ? {}
@@ -180,10 +178,7 @@ function withCapture(event: AepEvent): AepEvent {
   return hasContent && event.capture === undefined ? { ...event, capture: 'full' } : event;
 }
 
-/**
- * Returns a valid Event, or throws a CliError that names the wrong flag. Each attribute has the
- * flag of the same name.
- */
+/** Validates an Event, blaming the flag with the same name as the invalid attribute. */
 function checkEvent(event: AepEvent): WireEvent {
   const invalid = ({ path, message }: { path: string; message: string }) =>
     new CliError(`${message}. Check --${/\w+/.exec(path)?.[0] ?? 'data'}`, EXIT.usage);

@@ -6,19 +6,17 @@ import type { Context } from '../context.js';
 import { inBatches } from './batches.js';
 import { eventIssues, issueText } from './event-text.js';
 
-/** A line with an Event. */
 export type EventLine = Extract<Line, { type: 'event' }>;
 
-/** Size of a batch in characters. */
 const BATCH_CHARS = 4_194_304;
-/** A shorter line counts as this many characters, so that a batch has at most 500 Events. */
+/** The minimum charge per line, which caps a batch at 500 Events. */
 const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 500);
-/** Maximum number of lines that are reported separately. */
+/** Further problems are only counted. */
 const MAX_WARNED = 20;
 
 /**
- * The input of `aep emit`. A bad line does not end it, unless it is strict: in `agent | aep emit -`
- * that would also end the agent.
+ * Reads the input for `aep emit`. Unless `strict` is set, bad lines are skipped, because exiting
+ * would also kill the agent in `agent | aep emit -`.
  */
 export class EventLines {
   /** Number of lines that were not sent. */
@@ -34,19 +32,19 @@ export class EventLines {
     this.#isStrict = strict;
   }
 
-  /** Yields the Events as soon as their lines are complete. Throws CliError. */
+  /** Yields Events as soon as their lines are complete. */
   batches(): AsyncGenerator<EventLine[]> {
     const measure = ({ json }: EventLine): number => Math.max(MIN_LINE_CHARS, json.length);
     return inBatches(this.#read(), BATCH_CHARS, measure);
   }
 
-  /** Reports a line that is not sent. If the input is strict, it throws CliError. */
+  /** Reports a skipped line, or throws in strict mode. */
   skip(line: Line, reason: string): void {
     this.#report(line, reason);
     this.skipped += 1;
   }
 
-  /** Prints what was not reported line by line. */
+  /** Prints the number of suppressed warnings and skipped lines. */
   summarize(): void {
     if (this.#warnings > MAX_WARNED) {
       const more = formatCount(this.#warnings - MAX_WARNED, 'more line');

@@ -19,18 +19,14 @@ const COLOURS = {
   critical: paint.red,
 };
 
-/**
- * Returns one line about an Event: time, session, type, subject and payload. The colour shows the
- * severity.
- */
+/** Formats an Event on one line: time, session, type (colored by severity), subject and payload. */
 export function eventLine(event: AepEvent): string {
   const date = new Date(event.time);
   // An Event can have a leap second, which `Date` rejects.
   const time = Number.isNaN(date.getTime())
     ? escapeText(event.time)
     : date.toTimeString().slice(0, 8);
-  // Some session ids begin with the time, which takes 13 characters in a UUIDv7 or a timestamp.
-  // Fewer would not tell such sessions apart.
+  // UUIDv7 and timestamp session ids need 13 characters to be told apart.
   const parts = [
     paint.dim(time),
     paint.cyan(escapeText(event.session?.slice(0, 13) ?? event.agent)),
@@ -50,18 +46,12 @@ function formatScalars(data: JsonObject, prefix = ''): string[] {
   });
 }
 
-/**
- * Returns the problems of a single Event: an invalid payload, and members that an emitter must not
- * send.
- */
+/** Checks an Event's payload schema and the rules for emitters. */
 export function eventIssues(event: AepEvent): PayloadIssue[] {
   return [...validatePayload(event), ...checkEmission(event)];
 }
 
-/**
- * Returns a validation issue in one line. Some messages start with the path, which would then
- * appear twice.
- */
+/** Formats a validation issue, without repeating a path that its message already starts with. */
 export function issueText({
   code,
   path,
@@ -81,9 +71,9 @@ interface Members {
 }
 
 /**
- * Returns the paths of members that the schema of the type does not list. They are allowed
- * (AEP-0002 §5). But in a payload that was typed by hand, they are usually mistakes. And they count
- * as `metadata`, so every reader sees them.
+ * Returns the paths of payload members that aren't in the type's schema. They're allowed (AEP-0002
+ * §5), but in a handwritten payload they're usually typos, and they count as `metadata`, so every
+ * reader sees them.
  */
 export function unknownMembers({ type, data }: AepEvent): string[] {
   const schema = new Map<string, Members>(Object.entries(payloadSchemas)).get(type);

@@ -1,4 +1,4 @@
-// Parts that the commands share which read logs without a collector.
+// Helpers for commands that read logs directly, without a collector.
 import { FilterError, parseFilter } from '@aepkit/attr-match';
 import type { WireEvent } from '@aepkit/envelope';
 
@@ -8,8 +8,9 @@ import { CliError, EXIT } from '../command.js';
 export const MAX_LINE_BYTES = 67_108_864;
 
 /**
- * Returns a function that checks whether an Event matches a filter. Throws CliError if the filter
- * is invalid.
+ * Compiles a filter into a predicate.
+ *
+ * @throws {@link CliError} if the filter is invalid
  */
 export function createMatcher(text = '{}'): (wire: WireEvent) => boolean {
   try {

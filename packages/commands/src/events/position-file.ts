@@ -12,14 +12,14 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 import { CliError, EXIT } from '../command.js';
 import type { Context } from '../context.js';
 
-/** File in which `aep tail` remembers how far it has come. */
+/** The file where `aep tail` saves its progress. */
 export interface PositionFile {
   readonly path: string;
-  /** Whether this run starts from the positions in the file. Otherwise it only writes them. */
+  /** Whether to resume from the file, rather than only write to it. */
   readonly isResumed: boolean;
 }
 
-/** Returns the default path of the position file for a collector or a log, and a filter. */
+/** Each combination of source and filter gets its own file. */
 export function defaultPositionFile(
   { user }: Context,
   source: string,
@@ -29,7 +29,7 @@ export function defaultPositionFile(
   return join(stateFolder(user), `tail-${hash.digest('hex').slice(0, 16)}.json`);
 }
 
-/** Returns the store of positions in the sessions of a collector. Throws CliError. */
+/** Stores per-session positions when tailing a collector. */
 export async function sessionPositions({ path, isResumed }: PositionFile): Promise<PositionStore> {
   const saved = isResumed ? await readPositions(path, 'positions', isSessionPositions) : [];
   const positions = new Map(saved.map((position) => [identify(position), position]));
@@ -50,13 +50,13 @@ export async function sessionPositions({ path, isResumed }: PositionFile): Promi
   };
 }
 
-/** Returns the store of a cursor of the subscription model. Throws CliError. */
+/** Stores the cursor when tailing with the subscription model. */
 export async function cursorStore({ path, isResumed }: PositionFile): Promise<CursorStore> {
   const saved = isResumed ? await readPositions(path, 'cursor', isNonEmptyString) : undefined;
   return { load: () => saved, save: (cursor) => writePositions(path, { cursor }) };
 }
 
-/** Returns the store of positions in logs. Its methods throw CliError. */
+/** Stores file positions when tailing logs. */
 export function logPositions({ path, isResumed }: PositionFile): LogPositionStore {
   return {
     load: async () => (isResumed ? await readPositions(path, 'logs', isLogPositions) : {}),

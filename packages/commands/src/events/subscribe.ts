@@ -1,4 +1,4 @@
-// The three ways in which `aep tail` reads a collector.
+// How `aep tail` reads a collector: over SSE, weida or the subscription model.
 import { connect } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
 import type { Capture } from '@aepkit/envelope';
@@ -11,14 +11,13 @@ import { createMatcher } from './log-input.js';
 import { cursorStore, type PositionFile, sessionPositions } from './position-file.js';
 import { connectWeida, isWeida } from './weida-endpoint.js';
 
-/** Options of `aep tail` for a collector. */
 export interface TailRequest {
   /** JSON text of an attr-match filter. */
   readonly filter: string | undefined;
   readonly capture?: Capture;
   readonly live?: true;
   readonly follow: boolean;
-  /** The mode of the subscription model. Default: that model is not used. */
+  /** If set, uses the subscription model with this delivery mode. */
   readonly delivery?: DeliveryMode;
   readonly key?: string;
   readonly positionFile: PositionFile | undefined;
@@ -26,7 +25,7 @@ export interface TailRequest {
   readonly say: (message: string) => void;
 }
 
-/** Yields the Events of a collector, and what happens to the connection. */
+/** Yields a collector's Events, interleaved with connection status items. */
 export async function* subscribe(
   endpoint: Endpoint,
   request: TailRequest,
@@ -44,7 +43,7 @@ export async function* subscribe(
   yield* client.subscribe({ ...options, live: follow, signal }).items();
 }
 
-/** The filters of that model lack attributes such as `severity`, so ours is applied here. */
+/** Filters locally, because the subscription model can't match attributes such as `severity`. */
 async function* subscribeByModel(
   { url, token }: Endpoint,
   { filter, capture, live, follow, delivery, positionFile, signal, say }: TailRequest,

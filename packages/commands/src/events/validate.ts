@@ -9,7 +9,6 @@ import type { Context } from '../context.js';
 import { escapeText } from '../terminal.js';
 import { eventIssues, issueText } from './event-text.js';
 
-/** `aep validate`. */
 export function validateCommand(context: Context) {
   const command = new Command('validate')
     .description('Check a file of Events: each Event, and how they follow each other.')
@@ -32,12 +31,12 @@ type Issue = Pick<PayloadIssue, 'severity' | 'message'> & {
 };
 
 /**
- * Maximum size of `requestLines`. A request that is never closed shows only at the end of the
- * file, but is reported with its own line.
+ * Bounds `requestLines`, which locates requests that turn out to be unresolved at the end of the
+ * file.
  */
 const MAX_REMEMBERED = 1_000_000;
 
-/** Prints each problem. The exit code is 1 if there is an error. Warnings do not count. */
+/** Prints each problem, and exits with 1 if any is an error rather than a warning. */
 async function validate(
   context: Context,
   file: string,
@@ -69,8 +68,7 @@ async function validate(
     stdin: context.stdin,
   })) {
     lastLine = item.line;
-    // For an unknown protocol version, only the first line is printed as an error. The other lines
-    // are only counted.
+    // Only the first line with an unknown protocol version is printed. The rest are just counted.
     if (item.type === 'skipped') counts.error += item.count;
     const issues = item.type === 'event' ? checkEvent(item.event, item.line) : checkLine(item);
     for (const issue of issues) await report(issue, item.line);

@@ -1,5 +1,5 @@
-// A collector that `aep emit` and `aep tail` reach by weida. There, the user or the key says who
-// calls, so no token is sent.
+// Lets `aep emit` and `aep tail` reach a collector over weida, where callers are identified by user
+// or key instead of a token.
 import { resolve } from 'node:path';
 
 import type { WeidaClient, WeidaClientOptions } from '@aepkit/client-weida';
@@ -8,27 +8,25 @@ import { CliError, EXIT } from '../command.js';
 import type { Context } from '../context.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 
-/** Help for `--url` of the commands that also speak weida. */
+/** The `--url` help for commands that also support weida. */
 export const EVENTS_URL_HELP =
   'URL of the collector, its weida:// address, or its weida socket (default: AEP_URL, or your own collector)';
-/** Flag that selects a key. */
 export const WEIDA_KEY_FLAG = [
   '--key <file>',
   'Your key for a weida:// address, from aep weida key',
 ] as const;
 
-/** Flags that select a collector. */
 export interface EventsEndpointFlags {
   readonly url?: string | undefined;
   readonly key?: string | undefined;
 }
 
-/** Returns whether a value of `--url` is a weida address or the path of a socket. */
+/** Whether a `--url` value is a weida address or a socket path. */
 export function isWeida(url: string): boolean {
   return /^weida(?:\+\w+)?:\/\/|^\.{0,2}\/|^[^:]+\.sock$/.test(url);
 }
 
-/** Like `findEndpoint`. The `url` of the result can also be one for {@link connectWeida}. */
+/** Like `findEndpoint`, but also accepts addresses for {@link connectWeida}. */
 export async function findEventsEndpoint(
   context: Context,
   { url, key }: EventsEndpointFlags,
@@ -47,7 +45,7 @@ export async function findEventsEndpoint(
   return { url: url.includes('://') ? url : resolve(url), token: undefined };
 }
 
-/** Creates a client with the key in a file. Throws CliError for an unusable address or key. */
+/** Creates a weida client, reporting a bad address or key file as a usage error. */
 export async function connectWeida(
   address: string,
   keyFile: string | undefined,

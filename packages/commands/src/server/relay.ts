@@ -3,7 +3,6 @@ import { runEndpoint } from '@aepkit/endpoint';
 import type { Context } from '../context.js';
 import { createServerCommand, type Server } from './server-command.js';
 
-/** `aep relay`. */
 export function relayCommand(context: Context, relay: Server) {
   return createServerCommand(context, relay, (sources) => runEndpoint({ ...relay, sources }))
     .description('Run a relay. It accepts Events and passes them on, from memory or a --store.')

@@ -1,5 +1,3 @@
-// weida is a binary protocol for messages (spec/weida-wire-v0.md). Each stream starts with one
-// frame. A payload or records of progress may follow.
 import { createReadStream, existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/utils';
@@ -10,7 +8,6 @@ import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import type { Context } from '../context.js';
 import { escapeText } from '../terminal.js';
 
-/** `aep weida inspect`. */
 export function inspectCommand(context: Context) {
   const command = new Command('inspect')
     .description('Print the frames of a stream, the offset of each, and errors.')
@@ -28,10 +25,7 @@ export function inspectCommand(context: Context) {
   return command;
 }
 
-/**
- * Prints the parts of the input, which is a file, standard input (`-`) or hex digits. A file can
- * also contain hex digits. The exit code is 1 if there is an error.
- */
+/** Prints each part of the input, and exits with 1 if it's invalid. */
 async function inspect(
   context: Context,
   input: string,
@@ -88,13 +82,13 @@ function partJson(part: InspectedPart): string {
   return JSON.stringify({ type: 'error', at: part.at, code, clause, scope, message: detail });
 }
 
-/** Returns integers beyond 2^53-1 as strings, and bytes as hex digits. */
+/** A JSON replacer that writes bigints as strings and bytes as hex. */
 function wireValue(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return value.toString();
   return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
 }
 
-/** Yields the bytes of the file with this name, or of the hex digits. */
+/** Reads literal hex digits, or a file or stdin (`-`) containing either raw bytes or hex. */
 async function* readInput(context: Context, input: string): AsyncGenerator<Buffer> {
   if (input !== '-' && !existsSync(input)) {
     const digits = input.replaceAll(/[\s:]/g, '');
@@ -113,8 +107,7 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
   /** First digit of a byte whose second digit is in the next chunk. */
   let odd = '';
   for await (const chunk of source) {
-    // A stream starts with 0x57, the letter W. So a first chunk of only hex digits and white space
-    // cannot be raw bytes.
+    // A raw stream starts with "W" (0x57), so it can't be mistaken for hex.
     isHex ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
     if (!isHex) {
       yield chunk;

@@ -104,7 +104,6 @@ function keyCommand() {
     .argument('<file>', 'Private key in PEM format');
 }
 
-/** `aep weida`. */
 export function weidaCommand(context: Context) {
   return new Command('weida')
     .description('Send, receive and inspect messages of the weida wire protocol.')
@@ -143,10 +142,7 @@ export function weidaCommand(context: Context) {
 const warn = (context: Context, error: unknown): void =>
   context.say(`aep: ${error instanceof Error ? error.message : String(error)}`);
 
-/**
- * Returns the action of a command. It passes the full address to `run`, and maps errors to exit
- * codes.
- */
+/** Wraps an action to expand a socket path to an address and map weida errors to exit codes. */
 function withAddress<Args extends unknown[]>(
   run: (address: string, ...args: Args) => Promise<void>,
 ) {
@@ -171,7 +167,6 @@ function loadKey(file: string, create = false): Promise<Identity> {
   });
 }
 
-/** Returns the key of `--key`, if that is given. */
 async function findKey({ key }: { readonly key?: string }): Promise<Identity | undefined> {
   return key === undefined ? undefined : loadKey(key);
 }
@@ -219,7 +214,7 @@ function request(
       timeoutMs,
     });
     await printOutput(context, reply);
-    // A queue replies without a payload. Its header says that it has the message.
+    // A queue confirms in the reply's header, with an empty payload.
     if ((reply.header.achieved ?? 0) >= LEVEL.accepted) context.say('accepted');
   });
 }
@@ -263,7 +258,7 @@ async function subscribe(
   filter: string | undefined,
   flags: FlagsOf<typeof subCommand>,
 ): Promise<void> {
-  // Starting with `connected` keeps a first attempt silent if it works.
+  // Start as `connected`, so that a successful first attempt prints nothing.
   let last: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
     if (status.type !== last) {
@@ -347,10 +342,7 @@ async function publishLines(
   context.stdin.destroy();
 }
 
-/**
- * Prints one line for each complete message, and then removes the message from its queue, if it has
- * one.
- */
+/** Prints one line per message, then marks it as processed if it came from a queue. */
 async function printMessages(
   context: Context,
   messages: Messages<Message | Delivery>,
@@ -360,8 +352,7 @@ async function printMessages(
   for await (const message of messages) {
     const { topic, header, peer } = message;
     const payload = await message.text({ maxBytes: MAX_PRINTED_BYTES }).catch((error: unknown) => {
-      // Only a message from a queue has `processed`. If we skipped it, the queue would deliver it
-      // again and again.
+      // Skipping a queued message would just get it redelivered forever.
       if ('processed' in message) throw error;
       warn(context, error);
     });

@@ -2,13 +2,13 @@ import { createId } from '@aepkit/envelope';
 import type { EventLog } from '@aepkit/hub';
 import type { ReadableLog } from '@aepkit/plugin';
 
-/** A place in the log. */
+/** A position in the log. */
 export interface Place {
-  /** Offset of the last Event before it. */
+  /** Offset of the preceding Event. */
   readonly offset: number;
   /**
-   * The consumer knows that Events up to this offset may be gone. Without it, one deleted session
-   * would make every replay from the beginning fail.
+   * The consumer accepts that Events up to this offset may be gone. Otherwise, one deleted session
+   * would fail every replay from the beginning.
    */
   readonly knownUpTo: number;
 }
@@ -18,7 +18,7 @@ export type LogCursors = Required<Pick<EventLog, 'cursor' | 'resolveCursor'>>;
 const EARLIEST = /^(?:earliest(?::|$))+/;
 const CURSOR = /^(?<offset>\d{1,15})(?:~(?<knownUpTo>\d{1,15}))?@(?<logCursor>.{1,200})$/;
 
-/** Returns the log's own cursors. If it has none, ours last until it restarts or is reset. */
+/** Uses the log's own cursors, or falls back to ones that last until a restart or reset. */
 export function cursorsOf(log: ReadableLog): LogCursors {
   if (log.cursor !== undefined && log.resolveCursor !== undefined) return log as LogCursors;
   let id = createId();
@@ -32,8 +32,8 @@ export function cursorsOf(log: ReadableLog): LogCursors {
 }
 
 /**
- * A log only has cursors between commits, and we need one after each Event. So ours is an offset
- * plus a later cursor of the log, which proves that the offset still refers to the same Event.
+ * A log only has cursors between commits, but we need one per Event. Ours pairs an offset with a
+ * later log cursor, which proves that the offset still refers to the same Event.
  */
 export function formatCursor({ offset, knownUpTo }: Place, logCursor: string): string {
   return knownUpTo > offset ? `${offset}~${knownUpTo}@${logCursor}` : `${offset}@${logCursor}`;

@@ -3,7 +3,9 @@ import { definePlugin, RouteError } from '@aepkit/plugin';
 
 const PATH = '/subscriptions';
 
-/** Serves an endpoint's Events by the subscription model, on a WebSocket at `/subscriptions`. */
+/**
+ * Serves an endpoint's Events through the subscription model, on a WebSocket at `/subscriptions`.
+ */
 export const subscriptionsPlugin = definePlugin({
   name: 'subscriptions',
   settings: {

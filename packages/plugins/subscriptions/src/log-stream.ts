@@ -1,5 +1,5 @@
-// A log as a stream of the subscription model. An Event's offset is its `order` and its `sequence`,
-// so those are the same after a restart, and at every replica.
+// Adapts a log to the subscription model's `EventStream`. An Event's offset serves as its `order`
+// and `sequence`, which keeps them stable across restarts and replicas.
 import { setImmediate } from 'node:timers/promises';
 
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
@@ -20,16 +20,15 @@ import { formatCursor, type LogCursors, parseCursor, type Place } from './cursor
 
 /** Sockets get a chance to drain after this much text, in UTF-16 units. */
 const SLICE_LENGTH = 65_536;
-/** The stream fails if more text than this is waiting, as it may for redaction. */
+/** The stream fails if more text than this backs up, for example behind redaction. */
 const MAX_PENDING_LENGTH = 33_554_432;
 
-/** The part of a log that some callers may read. */
+/** The subset of a log that a group of callers may read. */
 export interface LogView {
-  /** The only senders whose sessions it has. Undefined: all. */
+  /** If set, restricts the view to these senders' sessions. */
   readonly senders: readonly string[] | undefined;
-  /** Returns whether these callers may see an Event. */
   readonly isVisible: (event: AepEvent) => boolean;
-  /** Returns the same Events without the content that these callers may not see. */
+  /** Strips the content that the callers may not see. */
   readonly lower: (events: readonly WireEvent[]) => Promise<readonly WireEvent[]>;
 }
 
@@ -37,7 +36,7 @@ export interface LogStreamOptions {
   readonly log: ReadableLog;
   readonly cursors: LogCursors;
   readonly view: LogView;
-  /** Called if the stream can't go on. Its consumers have to resume on a new one. */
+  /** Called on a fatal error, after which consumers must resume on a new stream. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -48,7 +47,7 @@ interface Logged {
   readonly stored: boolean;
 }
 
-/** Follows the commits of a log until you close it. */
+/** Follows a log's commits until it's closed. */
 export class LogStream implements EventStream {
   readonly close: () => void;
   readonly #options: LogStreamOptions;
@@ -56,7 +55,7 @@ export class LogStream implements EventStream {
   readonly #inOrder = serial();
   /** Offset up to which the listeners have all Events. */
   #head: number;
-  /** A cursor of the log at or after `#head`. */
+  /** A log cursor at or after `#head`. */
   #logCursor: string;
   #pendingLength = 0;
 
@@ -118,7 +117,7 @@ export class LogStream implements EventStream {
     this.#head = batch.offset;
   }
 
-  /** A log may only notice a later loss when it gets there. The subscription then expires. */
+  /** Only checks the next Event. If the replay hits a later gap, the subscription expires then. */
   async #canResume({ offset, knownUpTo }: Place): Promise<boolean> {
     const after = Math.max(offset, knownUpTo);
     try {
@@ -135,7 +134,8 @@ export class LogStream implements EventStream {
     return {
       upTo: this.head(),
       next: async () => {
-        // A log in memory never waits, so a long replay without a match would block the process.
+        // An in-memory log never yields, so a long replay with no matches would block the event
+        // loop.
         await setImmediate();
         const { value } = await chunks.next();
         return value && (await this.#toEntries(value.flatMap(toLogged), from.knownUpTo));
@@ -188,7 +188,10 @@ export class LogStream implements EventStream {
   }
 }
 
-/** Yields the new Events of the `wanted` senders, from a commit that follows the offset `after`. */
+/**
+ * Yields a commit's new Events from the `wanted` senders, in slices. `after` is the preceding
+ * offset.
+ */
 function* sliceCommit(
   { events, admissions, offsets, senders }: CommittedBatch,
   after: number,

@@ -1,4 +1,4 @@
-// The part of the plugin that an endpoint loads only if it is on.
+// Loaded lazily, only if the plugin is enabled.
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
@@ -23,7 +23,7 @@ import { Streams } from './streams.js';
 
 /** A consumer only sends filters, of at most 64 KiB, and acknowledgements. */
 const MAX_MESSAGE_BYTES = 131_072;
-/** Together they allow as many subscriptions as a connection of the hub can have. */
+/** Their product matches the hub's limit on subscriptions per connection. */
 const MAX_SESSIONS = 4;
 const MAX_SUBSCRIPTIONS_PER_SESSION = 25;
 
@@ -34,7 +34,7 @@ const IN_MEMORY = {
     'this endpoint keeps Events only in memory. Ask for the delivery mode best_effort, or start the relay with --store',
 } as const;
 
-/** The caller of an upgrade, and its own ceiling. */
+/** An authenticated caller and the ceiling it requested. */
 interface Admitted {
   readonly caller: Principal;
   readonly capture: Capture | undefined;
@@ -49,7 +49,7 @@ export class SubscriptionServer {
   readonly #sockets = new Set<Duplex>();
   readonly #socketClosed = new Wakeup();
 
-  /** @param queueBytes maximum size of the Events that one connection has not acknowledged */
+  /** @param queueBytes limit on unacknowledged Events per connection */
   constructor(host: Host, queueBytes: number) {
     this.#host = host;
     this.#streams = new Streams(host);
@@ -58,7 +58,7 @@ export class SubscriptionServer {
 
   /** Responds to a rejected upgrade as `GET /stream` does. */
   readonly handleUpgrade: UpgradeHandler = (request, socket, head) => {
-    // Without a listener, a reset socket would end the process.
+    // Without a listener, a connection reset would crash the process.
     socket.on('error', () => socket.destroy());
     try {
       const admitted = this.#admit(request);
@@ -78,7 +78,7 @@ export class SubscriptionServer {
     }
   };
 
-  /** Resolves when all sockets have closed. The hub has ended their sessions before. */
+  /** Resolves once all sockets have closed. By now, the hub has ended their sessions. */
   async closed(): Promise<void> {
     while (this.#sockets.size > 0) await this.#socketClosed.wait();
   }
@@ -104,8 +104,8 @@ export class SubscriptionServer {
   }
 
   /**
-   * The hub sends nothing on this connection. It counts it against the limit of the caller, and
-   * ends it at a shutdown, or if the token is revoked.
+   * Registers an idle hub connection, so that the socket counts toward the caller's limit and is
+   * closed on shutdown or token revocation.
    */
   #register(principal: Principal, ending: AbortController): Connection {
     const sink = {
@@ -121,7 +121,7 @@ export class SubscriptionServer {
     }
   }
 
-  /** The reason of `ending` becomes that of `session.closed`. */
+  /** `ending`'s abort reason is sent in `session.closed`. */
   #serve(duplex: TextDuplex, admitted: Admitted, ending: AbortController): void {
     const onFailure = (): void => ending.abort('unavailable');
     const { stream, leave } = this.#streams.join({ ...admitted, onFailure });
@@ -151,8 +151,8 @@ export class SubscriptionServer {
       maxUnacknowledgedBytes: Math.floor(this.#queueBytes / MAX_SESSIONS),
       authorize: (filter) => authorize(filter, caller),
       onIncident(incident) {
-        // Giving the Event up would lose it. After the end of its session, the consumer gets it
-        // again from its cursor.
+        // Dead-lettering would lose the Event, so end the session and let the consumer resume from
+        // its cursor.
         if (incident.type === 'dead-letter' && incident.cause === 'timeout') {
           ending.abort('slow-consumer');
         }

@@ -9,7 +9,7 @@ import { LogStream, type LogView } from './log-stream.js';
 /** A connection that reads the log. */
 export interface Reader {
   readonly caller: Principal;
-  /** The highest capture level that it has asked for. */
+  /** The requested capture ceiling. */
   readonly capture: Capture | undefined;
   /** Called if the log cannot be read. */
   readonly onFailure: () => void;
@@ -20,7 +20,9 @@ interface SharedStream {
   readonly readers: Set<Reader>;
 }
 
-/** Readers who may see the same share a stream, so each new Event is encoded only once. */
+/**
+ * Shares a stream among readers with the same view, so that each new Event is encoded only once.
+ */
 export class Streams {
   readonly #host: Host;
   readonly #cursors: LogCursors;
@@ -31,7 +33,7 @@ export class Streams {
     this.#cursors = cursorsOf(host.store.events);
   }
 
-  /** Returns the stream for a reader. Call `leave` once when it has gone. */
+  /** Returns a reader's stream. Call `leave` exactly once when it disconnects. */
   join(reader: Reader): { readonly stream: EventStream; readonly leave: () => void } {
     const { caller, capture } = reader;
     // CAPTURES ascends, so this is the lower of the two.

@@ -3,9 +3,7 @@ import type { Server } from '@aepkit/weida';
 
 import { settings, type WeidaSettings } from './settings.js';
 
-/**
- * Serves `/events` and `/stream` at the addresses of the setting `weida`. Without one, it is off.
- */
+/** Serves `/events` and `/stream` at the addresses in the `weida` setting, if there are any. */
 export const weidaPlugin: Plugin<WeidaSettings> = {
   name: 'weida',
   settings,

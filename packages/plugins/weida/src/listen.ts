@@ -1,4 +1,4 @@
-// The part of the plugin that needs weida. An endpoint loads it only if it has an address.
+// Loaded lazily, only if a weida address is configured.
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -19,11 +19,11 @@ import {
 import { findServerKeyFile, isQuic, type WeidaValues } from './settings.js';
 
 /**
- * Maximum number of open requests of one connection. Our clients have one. Each costs memory
- * before its caller is checked.
+ * Concurrent requests per connection. Each uses memory before it's authorized, and our clients only
+ * need one.
  */
 const MAX_REQUESTS = 32;
-/** An address that stands for all interfaces tells a client nothing. */
+/** A wildcard address is useless to clients, so it isn't advertised. */
 const ANY_HOST = /@(?:0\.0\.0\.0|\[::\]):\d+$/;
 
 /** Throws unless the addresses and an existing key are usable. */
@@ -39,7 +39,6 @@ export async function* describeServerKey(values: WeidaValues): AsyncGenerator<Fi
   yield { level: 'ok', text: `weida:// clients know this server as ${identity.fingerprint}` };
 }
 
-/** Starts the server of an endpoint. */
 export async function listen(host: Host, values: WeidaValues): Promise<Server> {
   const { hub, access, log } = host;
   const keyFile = findServerKeyFile(values);
@@ -47,7 +46,7 @@ export async function listen(host: Host, values: WeidaValues): Promise<Server> {
     identity: keyFile === undefined ? undefined : await openKey(keyFile),
     // An unknown key fails in the handshake, so that it cannot occupy a connection.
     clients: (fingerprint) => access.findPeer({ fingerprint }) !== undefined,
-    // As on the port, the access rules decide what other users may do.
+    // As on the TCP port, anyone can connect and the access rules decide what they may do.
     socketMode: 0o666,
     maxConcurrentBidiStreams: MAX_REQUESTS,
     maxConcurrentUniStreams: MAX_REQUESTS,

@@ -4,15 +4,12 @@ import { list, type Setting, string } from '@aepkit/config';
 import { dataFolder } from '@aepkit/config/folders';
 import type { PluginValues } from '@aepkit/plugin';
 
-/** Types of the settings of the plugin. */
 export type WeidaSettings = Readonly<
   Record<'weida', Setting<readonly string[]>> & Record<'weida-key', Setting<string | undefined>>
 >;
 
-/** The values of all settings that the plugin can read. */
 export type WeidaValues = PluginValues<WeidaSettings>;
 
-/** Settings of the plugin. */
 export const settings: WeidaSettings = {
   weida: list({
     help: 'Also sends and receives Events by weida: at the path of a Unix socket, or over QUIC at `weida://HOST:PORT`.',
@@ -22,10 +19,9 @@ export const settings: WeidaSettings = {
   }),
 };
 
-/** Returns whether an address is one of QUIC. */
 export const isQuic = (address: string): boolean => address.startsWith('weida://');
 
-/** Returns the file with the key of the server. Undefined if no address needs a key. */
+/** Returns the server's key file, or `undefined` if no address needs one. */
 export function findServerKeyFile({
   weida,
   'weida-key': file,
@@ -34,6 +30,6 @@ export function findServerKeyFile({
   if (!weida.some(isQuic)) return undefined;
   if (file !== undefined) return file;
   if (data !== undefined) return join(data, 'weida-key.pem');
-  // A relay must not be able to pass for the user's collector.
+  // A separate key, so that a relay can't impersonate the user's collector.
   return join(dataFolder(), 'relay-weida-key.pem');
 }

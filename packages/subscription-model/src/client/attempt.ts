@@ -1,4 +1,4 @@
-// One connection of a subscription. Marks such as C4 refer to spec/subscription-model.md.
+// Runs a single connection attempt for a subscription.
 import type { Closed, Rejected } from '@aepkit/client/resume';
 import {
   after,
@@ -21,7 +21,6 @@ import { openWebSocket } from '../websocket.js';
 import type { ClientItem, ClientOptions, ClosedReason, LIMITS } from './options.js';
 import type { SavedCursor } from './saved-cursor.js';
 
-/** All that a subscription needs to connect. */
 export type AttemptSettings = ClientOptions &
   typeof LIMITS & {
     readonly url: URL;
@@ -43,7 +42,7 @@ export type Ending =
 
 const COMPLETE: Ending = { type: 'closed', reason: 'complete' };
 
-/** Where a subscription stands. */
+/** The state that carries over between attempts. */
 interface Progress {
   readonly cursor: SavedCursor;
   /** The cursor to ask for, if the producer can replay. */
@@ -76,8 +75,8 @@ class Watchdog {
 }
 
 /**
- * Connects, subscribes at the cursor, and yields what happens. It reads a message only after the
- * one before was processed, so it needs no queue, and the cursor cannot run ahead.
+ * Connects, subscribes at the cursor and yields the resulting items. Each message is only read once
+ * the previous one is processed, so there's no queue and the cursor can't run ahead.
  */
 export async function* attempt(
   settings: AttemptSettings,
@@ -143,7 +142,7 @@ async function* consume(
       cursor.move(subscription.cursor);
       if (!live && item.type === last) return COMPLETE;
     }
-    // Acknowledgements for a producer that does not read must not pile up.
+    // Don't let acknowledgements pile up if the producer isn't reading.
     await duplex.drained();
   }
   return describeClose(subscription.state === 'active', endsInSilence && watchdog.hasFired);
@@ -185,7 +184,7 @@ function findEnding(item: ConsumerItem, isOpening: boolean): Ending | undefined 
         ? describeRejection(item.error)
         : ended(item.reason ?? item.error?.code);
     case 'bad':
-      // It may have been an event, and the cursor must not pass that.
+      // It may have been an event, which the cursor must not skip.
       return { type: 'rejected', code: 'invalid-message', detail: item.detail };
     default:
       return undefined;
@@ -207,7 +206,7 @@ function describeRejection({ code, message, retryable, details }: WireError): En
     : { type: 'rejected', code, detail: message };
 }
 
-/** The message of a network error can contain the URL, and its query may be secret. */
+/** Omits network error messages, which can contain the URL and any secrets in its query. */
 function describeFailure(error: unknown, { wasOpen }: Progress): Ending {
   if (!(error instanceof RouteError)) {
     const detail = ownString(error, 'code') ?? 'no connection';

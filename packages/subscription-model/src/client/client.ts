@@ -5,7 +5,7 @@ import { bearer, endpointUrl } from '@aepkit/utils/http';
 import { ClientSubscription } from './client-subscription.js';
 import { type ClientOptions, LIMITS, type SubscribeOptions } from './options.js';
 
-/** A client of one producer. `await using` closes it. */
+/** A client for one producer. Supports `await using`. */
 export class SubscriptionClient implements AsyncDisposable {
   readonly #url: URL;
   readonly #options: ClientOptions & typeof LIMITS;
@@ -14,13 +14,15 @@ export class SubscriptionClient implements AsyncDisposable {
   constructor(url: string | URL, options: ClientOptions) {
     this.#url = toSocketUrl(url);
     this.#options = { ...options, ...resolveLimits(options, LIMITS) };
-    // Throws if the token does not fit into a header.
+    // Fail early if the token isn't a valid header value.
     bearer(options.token);
   }
 
   /**
-   * Subscribes to events, on a dedicated connection.
-   * @throws ClientError `closed`; FilterError for an invalid filter
+   * Subscribes to events on a dedicated connection.
+   *
+   * @throws {@link ClientError} if the client is closed
+   * @throws {@link FilterError} if the filter is invalid
    */
   subscribe(options: SubscribeOptions = {}): ClientSubscription {
     const closers = [this.#stop.signal, this.#options.signal ?? []].flat();
@@ -43,9 +45,10 @@ export class SubscriptionClient implements AsyncDisposable {
 }
 
 /**
- * Creates a client. `url` is the base URL of an aepkit collector, or the `ws:` or `wss:` URL of any
- * producer. Throws `RangeError` or `TypeError` for an invalid URL or option.
+ * Creates a client for an aepkit collector's base URL, or for any producer's `ws:` or `wss:` URL.
  *
+ * @throws TypeError if the URL or token is invalid
+ * @throws RangeError if a limit is invalid
  * @example
  * const client = connect('http://127.0.0.1:8787', { token });
  * for await (const message of client.subscribe({ filter: { types: 'tool.*' } })) store(message);

@@ -1,5 +1,5 @@
-// Entry `@aepkit/subscription-model/client`: a consumer over WebSocket that reconnects and resumes.
-// It needs Node.
+// Entry `@aepkit/subscription-model/client` (Node only): a WebSocket consumer that reconnects and
+// resumes.
 export { ClientError } from '@aepkit/client/resume';
 
 export { connect, type SubscriptionClient } from './client.js';

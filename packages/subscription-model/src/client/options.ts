@@ -4,25 +4,44 @@ import type { Capture } from '@aepkit/envelope';
 import type { FilterSource } from '../filter.js';
 import type { DeliveryMode, Message } from '../message.js';
 
-/** Default limits of a client. */
 export const LIMITS = {
-  /** Time until the producer confirms a subscription, in milliseconds. Default: 15 s. */
+  /**
+   * How long the producer has to confirm a subscription, in milliseconds.
+   *
+   * @defaultValue 15_000
+   */
   connectTimeoutMs: 15_000,
-  /** Time after which a producer that answers no ping is given up. Default: 45 s. */
+  /**
+   * How long pings can go unanswered before reconnecting, in milliseconds.
+   *
+   * @defaultValue 45_000
+   */
   idleTimeoutMs: 45_000,
-  /** Maximum size of a message in bytes. Default: 4 MiB. */
+  /**
+   * Maximum size of a message in bytes.
+   *
+   * @defaultValue 4 MiB
+   */
   maxMessageBytes: 4_194_304,
-  /** Maximum delay before the second attempt, in milliseconds. It doubles. Default: 500 ms. */
+  /**
+   * Initial reconnect backoff in milliseconds, which doubles after each failure.
+   *
+   * @defaultValue 500
+   */
   minBackoffMs: 500,
-  /** Maximum delay before an attempt, in milliseconds. Default: 30 s. */
+  /**
+   * Maximum reconnect backoff in milliseconds.
+   *
+   * @defaultValue 30_000
+   */
   maxBackoffMs: 30_000,
 };
 
-/** Options of `connect`. `Infinity` turns a limit off. */
+/** Set a limit to `Infinity` to disable it. */
 export interface ClientOptions extends Partial<Readonly<typeof LIMITS>> {
-  /** Sent as `Authorization: Bearer`. Default: none. */
+  /** Sent as `Authorization: Bearer`. */
   readonly token?: string | undefined;
-  /** Further request headers. */
+  /** Extra request headers. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Closes the client. */
   readonly signal?: AbortSignal | undefined;
@@ -36,25 +55,40 @@ export interface CursorStore {
   save(cursor: string): Promise<void> | void;
 }
 
-/** Options of `subscribe`. */
 export interface SubscribeOptions {
-  /** A filter as defined by this draft, without its delivery options. Default: `{ types: '*' }`. */
+  /**
+   * A filter as defined by this draft, without its delivery options.
+   *
+   * @defaultValue `{ types: '*' }`
+   */
   readonly filter?: FilterSource;
-  /** Default: `replayable`. A relay without `--store` only accepts `best_effort`. */
+  /**
+   * The delivery mode. A relay without `--store` only accepts `best_effort`.
+   *
+   * @defaultValue `replayable`
+   */
   readonly delivery?: DeliveryMode;
   /**
    * Where to start without a saved cursor: after a cursor, or `all` for everything that an aepkit
-   * endpoint has stored. Default: only new events.
+   * endpoint has stored.
+   *
+   * @defaultValue only new events
    */
   readonly from?: 'all' | { readonly cursor: string };
-  /** Highest capture level that an aepkit endpoint may send. Default: as stored. */
+  /**
+   * Highest capture level that an aepkit endpoint may send.
+   *
+   * @defaultValue as stored
+   */
   readonly capture?: Capture;
   /**
    * `false` ends the subscription after the replay. If the producer doesn't mark its end, the
-   * replay is over after `connectTimeoutMs` without an event. Default: `true`.
+   * replay is over after `connectTimeoutMs` without an event.
+   *
+   * @defaultValue `true`
    */
   readonly live?: boolean;
-  /** Default: the cursor is only in memory. */
+  /** Persists the cursor, which is otherwise only kept in memory. */
   readonly cursorStore?: CursorStore;
   /** Ends the subscription. The loop finishes without an error. */
   readonly signal?: AbortSignal | undefined;
@@ -76,7 +110,7 @@ export interface SubscribeOptions {
  */
 export type ClosedReason = 'ended' | 'cut' | 'no-response' | 'unavailable' | 'complete';
 
-/** An event of the producer. */
+/** An event from the producer. */
 export interface MessageItem {
   readonly type: 'message';
   readonly message: Message;
@@ -84,5 +118,5 @@ export interface MessageItem {
   readonly text: string;
 }
 
-/** Something that happens in a subscription. */
+/** An event or a status change, as yielded by `items()`. */
 export type ClientItem = MessageItem | Exclude<ResumeItem<ClosedReason>, { type: 'event' }>;

@@ -3,7 +3,7 @@ import { coalesced } from '@aepkit/utils';
 
 import type { CursorStore } from './options.js';
 
-/** The cursor of a subscription. It is saved in the background, and not for each event. */
+/** A subscription's cursor, saved in the background with coalesced writes. */
 export class SavedCursor {
   value: string | undefined;
   readonly #store: CursorStore | undefined;
@@ -18,7 +18,7 @@ export class SavedCursor {
     this.#store = store;
   }
 
-  /** Continues at the saved cursor, if there is one. */
+  /** A saved cursor takes precedence over the starting one. */
   async load(): Promise<void> {
     try {
       this.value = (await this.#store?.load()) ?? this.value;
@@ -27,7 +27,7 @@ export class SavedCursor {
     }
   }
 
-  /** Moves the cursor. Throws if an earlier one could not be saved. */
+  /** Advances the cursor, or throws if an earlier save failed. */
   move(cursor: string | undefined): void {
     if (this.#failure !== undefined) throw this.#failure;
     if (cursor === undefined || cursor === this.value) return;
