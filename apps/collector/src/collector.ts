@@ -160,7 +160,7 @@ export function withProgram({ sources, hookCommand, main }: CollectorProgram): E
     setup(host) {
       async function startCommand(): Promise<readonly [string, ...string[]]> {
         try {
-          if (!installation.isKept) await installation.keep();
+          if (!installation.hasCopy) await installation.installCopy();
           return [nodePath(), installPaths().main, 'collector', ...flags];
         } catch (error) {
           host.log.warn({ err: error }, `hooks can start aepkit only as long as ${main} exists`);

@@ -42,7 +42,7 @@ export interface AddOnOptions {
   /** File with the whole hook command, as for `installHooks`. */
   readonly program: string;
   /** The MCP entry runs the installed copy of this program. */
-  readonly installation: Pick<Installation, 'keep'>;
+  readonly installation: Pick<Installation, 'installCopy'>;
   /** Returns the change without making it. */
   readonly dryRun?: boolean | undefined;
 }
@@ -172,7 +172,7 @@ function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddO
       removeOurs: (text, earlier) => format.remove(text, member, earlier),
     },
     isIn,
-    prepare: ({ installation }) => installation.keep(),
+    prepare: ({ installation }) => installation.installCopy(),
     add(text, original, data) {
       const { node, main } = installPaths();
       // Some agents pass only a few variables on, so the entry names the data folder.

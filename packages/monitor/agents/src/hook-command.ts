@@ -21,8 +21,6 @@ export const DISCARD_INPUT = "/bin/sh -c 'command -p cat' >/dev/null";
  * since an agent that cannot write the hook call there reports a broken hook.
  */
 const FALLBACK = ` 2>/dev/null || ${DISCARD_INPUT}`;
-/** What earlier versions installed. */
-const OLD_FALLBACK = ' 2>/dev/null || cat >/dev/null';
 
 /**
  * The default hook folder, for every user. With `~` for `$HOME` and no HOME set, dash would look
@@ -130,9 +128,8 @@ export interface ParsedHookCommand {
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
   // Remove the braces, the check before the call, and the fallback after it.
   const line = /^\{ (.*); \}$/s.exec(command)?.[1] ?? command;
-  const fallback = [FALLBACK, OLD_FALLBACK].find((end) => line.endsWith(end)) ?? '';
-  const checked = line.slice(0, line.length - fallback.length);
-  const call = checked.replace(/^test -s (.+) && (?=(?:\/bin\/)?sh \1 )/s, '');
+  const checked = line.endsWith(FALLBACK) ? line.slice(0, -FALLBACK.length) : line;
+  const call = checked.replace(/^test -s (.+) && (?=\/bin\/sh \1 )/s, '');
   const words = splitWords(call.replace('"$HOME/', `"${homedir()}/`));
   const agentIndex = words.indexOf(agent);
   const program = words.slice(0, agentIndex);
@@ -154,11 +151,6 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
     program.at(-1) === 'hook' &&
     /(^|[\\/])aep(\.(m?js|cmd|exe|ps1))?$/i.test(program.at(-2) ?? '');
   return isProgram ? { files: program.slice(0, -1), approvalWaitS } : undefined;
-}
-
-/** Returns whether an earlier version installed this line, which finds `sh` on the agent's PATH. */
-export function searchesPath(command: string): boolean {
-  return command.includes(OLD_FALLBACK);
 }
 
 /** Returns the words of a command line, or none if it does more than run one program. */

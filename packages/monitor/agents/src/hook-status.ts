@@ -10,7 +10,7 @@ import {
 import { formatCount, ignoreErrors } from '@aepkit/utils';
 
 import { HookError } from './errors.js';
-import { parseHookCommand, searchesPath } from './hook-command.js';
+import { parseHookCommand } from './hook-command.js';
 import { findHookFormat } from './hook-format.js';
 import { hookProblems } from './hook-problems.js';
 import { defaultHooks, type HookOptions, MAX_APPROVAL_WAIT_S } from './install-hooks.js';
@@ -116,9 +116,6 @@ function suggestUpgrade(
   const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
   if (canUseLauncher && parsed.some(({ folder }) => folder === undefined)) {
     return `hooks of this version take less time. Run: aep agents connect ${name}`;
-  }
-  if (hooks.some(({ command }) => searchesPath(command))) {
-    return `these hooks find sh on the agent's PATH, where a project could replace it. Run: aep agents connect ${name}`;
   }
   // `meanwhile`: the terminal shows the prompt while the hook waits, so waiting costs nothing.
   const neverWaits = parsed.some(

@@ -32,7 +32,7 @@ export interface InstallOptions extends UninstallOptions {
   /** File with the whole hook command. Hooks run a copy of it; see {@link writeHookFolder}. */
   readonly program: string;
   /** The aepkit that runs. With it, hooks get a Node that lasts. Default: they use this one. */
-  readonly installation?: Pick<Installation, 'keepForHooks'> | undefined;
+  readonly installation?: Pick<Installation, 'installForHooks'> | undefined;
   /**
    * Data folder of the collector that gets the calls. Default: that of the user. Settings of a
    * project always name the default one.
@@ -69,7 +69,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
     throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
   }
   if (options.dryRun !== true) {
-    await options.installation?.keepForHooks();
+    await options.installation?.installForHooks();
     await writeHookFolder(chooseHookFolder(options), options.program);
     await rememberAccount(name);
   }

@@ -22,7 +22,7 @@ const program = import.meta.filename;
 const options = () => ({
   data: dataFolder(),
   program,
-  installation: { keep: () => Promise.resolve() },
+  installation: { installCopy: () => Promise.resolve() },
 });
 const read = (file: string) => readFile(file, 'utf8').catch(() => undefined);
 

@@ -146,7 +146,7 @@ it.each([
   ['aep hook codex --hold 55 --hold-subagents 9', ['aep'], 55],
   ['node "C:/A B/aep.js" hook codex', ['node', 'C:/A B/aep.js'], undefined],
   ['AEP.cmd hook codex', ['AEP.cmd'], undefined],
-])('parseHookCommand recognizes %j of an earlier version', (line, files, approvalWaitS) => {
+])('parseHookCommand recognizes the handwritten line %j', (line, files, approvalWaitS) => {
   expect(parseHookCommand(line, 'codex')).toEqual({ files, approvalWaitS });
 });
 

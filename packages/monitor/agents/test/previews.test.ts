@@ -242,15 +242,6 @@ describe('limits and capture levels', () => {
     expect((await pass('ls', { preview: undefined })).shownIn).toBe('prompt');
     expect((await pass(`TOKEN=${KEY} ls`, { preview: undefined })).shownIn).toBe('terminal');
   });
-
-  it('the preview of an older hook command is dropped if it has hidden a secret', async () => {
-    const blocks = [{ type: 'command', name: '', text: 'TOKEN=\ue100 ls' }];
-    const preview = { blocks, secrets: '\ue100', obstacle: 'hidden-code' };
-    expect(await pass(`TOKEN=${KEY} ls`, { preview })).toMatchObject({
-      blocks: undefined,
-      shownIn: 'terminal',
-    });
-  });
 });
 
 /** Sends the record of a command from a hook command to a collector. */

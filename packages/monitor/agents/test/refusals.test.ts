@@ -13,7 +13,7 @@ needs('sh');
 afterEach(() => vi.unstubAllEnvs());
 
 const program = import.meta.filename;
-const installation = { keep: () => Promise.resolve() };
+const installation = { installCopy: () => Promise.resolve() };
 const connect =
   (agent: string, options = {}) =>
   () =>
@@ -46,21 +46,4 @@ it('on Windows, a path that a shell would expand is refused', () => {
   const options = { agent: 'codex', folder: 'C:/100%/hook', shared: false };
   const system = { platform: 'win32', env: {}, execPath: 'C:/node.exe' } as const;
   expect(() => hookCommand(options, system)).toThrow('cannot run');
-});
-
-it("hooks that look up sh on the agent's PATH still work, but count as outdated", async () => {
-  await using home = await tempDir();
-  stubHome(home.path);
-  vi.stubEnv('PATH', '');
-  const { after = '' } = await installHooks('codex', { program });
-  const old = after.replaceAll("/bin/sh -c 'command -p cat'", 'cat').replaceAll('/bin/sh', 'sh');
-  await writeFiles(home, { '.codex/hooks.json': old });
-
-  const { hooks, outdated, notes } = await hookStatus('codex');
-  expect([hooks.length > 0, outdated, notes[0]]).toEqual([
-    true,
-    true,
-    expect.stringContaining('PATH'),
-  ]);
-  expect((await installHooks('codex', { program })).after).toBe(after);
 });

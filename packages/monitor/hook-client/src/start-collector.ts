@@ -9,7 +9,7 @@ import { startProgram } from '@aepkit/installation/programs';
 
 import type { Environment } from './environment.js';
 import type { HookTarget } from './hook-target.js';
-import { pickStartVariables, STARTED_BY_AEPKIT } from './protocol/command-settings.js';
+import { STARTED_BY_AEPKIT } from './protocol/command-settings.js';
 
 /**
  * Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process
@@ -55,7 +55,7 @@ export async function startCollector(
   env: Environment,
 ): Promise<boolean> {
   const isCi = !['', '0', 'false'].includes(env.CI ?? '');
-  if (folder === undefined || start === undefined || isCi) return false;
+  if (folder === undefined || start === undefined || startEnv === undefined || isCi) return false;
   if (await isRunning(collector)) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
 
@@ -65,7 +65,7 @@ export async function startCollector(
       ? BUS_ADDRESS.test(value)
       : SESSION_VARIABLE.test(name) || agentFolders.includes(name),
   );
-  const userEnv = { ...Object.fromEntries(ofAgent), ...(startEnv ?? pickStartVariables(env)) };
+  const userEnv = { ...Object.fromEntries(ofAgent), ...startEnv };
   // `folder` is the hook folder. Unless it is the default one, it is directly inside the data
   // folder.
   if (!isSamePath(folder, hookFolder())) userEnv.AEP_DATA = dirname(folder);

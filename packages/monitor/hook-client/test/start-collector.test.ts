@@ -16,7 +16,7 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
     DBUS_SESSION_BUS_ADDRESS: 'unix:path=/bus',
     LC_CTYPE: 'C.UTF-8',
   };
-  // An earlier version saved the PATH as it was.
+  // Even a saved PATH is checked again.
   const saved = { PATH: '/project/node_modules/.bin:/usr/bin' };
   const dropped = {
     LC_ALL: 'C',

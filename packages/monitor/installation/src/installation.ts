@@ -33,7 +33,7 @@ export class Installation {
   }
 
   /** Whether there is an installed copy, of this or another version. */
-  get isKept(): boolean {
+  get hasCopy(): boolean {
     return readCurrent() !== undefined && existsSync(installPaths().node);
   }
 
@@ -42,7 +42,7 @@ export class Installation {
    *
    * @throws {@link InstallationError} `copy-failed`
    */
-  async keep(): Promise<void> {
+  async installCopy(): Promise<void> {
     await copying(async () => {
       await installNode();
       await installProgram(this.#main);
@@ -56,8 +56,8 @@ export class Installation {
    *
    * @throws {@link InstallationError} `copy-failed`
    */
-  async keepForHooks(): Promise<void> {
-    await (this.origin === 'cache' ? this.keep() : copying(installNode));
+  async installForHooks(): Promise<void> {
+    await (this.origin === 'cache' ? this.installCopy() : copying(installNode));
   }
 
   /**
@@ -68,7 +68,7 @@ export class Installation {
    */
   async renew(): Promise<void> {
     const { main, folder } = installPaths();
-    if (existsSync(main)) await this.keep();
+    if (existsSync(main)) await this.installCopy();
     else if (existsSync(folder)) await copying(installNode);
   }
 
@@ -102,7 +102,7 @@ export class Installation {
     }
     if (status.state !== 'missing') return status;
 
-    await this.keep();
+    await this.installCopy();
     await wrapErrors('command-unwritable', `cannot put ${status.file} on the PATH`, () =>
       writeCommand(status),
     );

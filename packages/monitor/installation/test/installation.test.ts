@@ -62,7 +62,7 @@ afterEach(async () => {
 describe('the installation', () => {
   it('the installed copy runs after the cache and the version manager are gone', async () => {
     const installation = await cachedProgram('1.0.0');
-    await installation.keepForHooks();
+    await installation.installForHooks();
     await fs.rm(home.file('.npm'), { recursive: true });
     await fs.rm(home.file('.nvm'), { recursive: true });
     expect(run(installPaths().script, 'two words')).toBe('1.0.0 main asset two words');
@@ -78,7 +78,7 @@ describe('the installation', () => {
       [`${modules}/koffi/index.js`]: `module.exports = require("${binaries}")`,
       [`${modules}/${binaries}/index.js`]: 'module.exports = "native"',
     });
-    await installation.keep();
+    await installation.installCopy();
     await fs.rm(home.file('.npm'), { recursive: true });
     expect(run(installPaths().script)).toBe('1.0.0 native asset');
   });
@@ -88,7 +88,7 @@ describe('the installation', () => {
     await first.renew();
     expect(existsSync(home.file('.local'))).toBe(false);
 
-    await first.keep();
+    await first.installCopy();
     await (await cachedProgram('1.10.0')).renew();
     await first.renew();
     expect(run(installPaths().script)).toBe('1.10.0 main asset');
@@ -97,7 +97,7 @@ describe('the installation', () => {
   it('a new build of the same version replaces the copy, and only the build before it stays', async () => {
     const builds = home.file('.local/lib/aepkit/builds');
     for (const output of ['a', 'bb', 'ccc']) {
-      await (await cachedProgram('1.0.0', output)).keep();
+      await (await cachedProgram('1.0.0', output)).installCopy();
       for (const name of await fs.readdir(builds)) await fs.utimes(`${builds}/${name}`, 0, 0);
     }
     expect(run(installPaths().script)).toBe('ccc main asset');
@@ -108,7 +108,7 @@ describe('the installation', () => {
     vi.stubEnv('HOME', home.file('home'));
     vi.stubEnv('TMPDIR', home.file('tmp'));
     const runAfterEdit = async (modules: string): Promise<string> => {
-      await (await writeProgram(modules, '1.0.0', 'original')).keep();
+      await (await writeProgram(modules, '1.0.0', 'original')).installCopy();
       await write({ [`${modules}/@aepkit/cli/dist/main.js`]: 'module.exports = "edited"' });
       return run(installPaths().script);
     };
@@ -147,7 +147,7 @@ describe('the installation', () => {
   });
 
   it('if npm has removed the program, its command says so, and its service ends for good', async () => {
-    await (await cachedProgram('1.0.0')).keep();
+    await (await cachedProgram('1.0.0')).installCopy();
     await fs.rm(home.file('.local/lib/aepkit/builds'), { recursive: true });
     expect(() => run(installPaths().script)).toThrow('Install it again');
     vi.stubEnv('AEPKIT_SERVICE', '1');
@@ -200,9 +200,9 @@ describe('the installation', () => {
     expect(await fs.readFile(home.file(folder, 'aep'), 'utf8')).toBe('mine');
   });
 
-  it('keep names the folder that it cannot write', async () => {
+  it('installCopy names the folder that it cannot write', async () => {
     await write({ '.local/lib': 'a file' });
-    await expect((await cachedProgram('1.0.0')).keep()).rejects.toMatchObject({
+    await expect((await cachedProgram('1.0.0')).installCopy()).rejects.toMatchObject({
       code: 'copy-failed',
       message: expect.stringContaining(installPaths().folder) as string,
     });

@@ -80,9 +80,7 @@ export function parsePreview(
   { events, sent }: Pick<Previewed, 'events'> & { readonly sent: readonly unknown[] },
   options: LowerOptions,
 ): Previewed {
-  // An outdated hook command masks `secrets`, so its preview doesn't show the real call.
-  const isReal = value !== undefined && !ownString(value, 'secrets');
-  const preview = isReal ? limitPreview(readPreview(value), options) : undefined;
+  const preview = value === undefined ? undefined : limitPreview(readPreview(value), options);
   const checked = events.map((event, index) => {
     const data = own(sent[index], 'data');
     // Only waiting calls have this field.

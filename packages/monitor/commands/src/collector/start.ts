@@ -26,7 +26,7 @@ export function startCommand(context: MonitorContext) {
 export async function startInBackground(context: MonitorContext, data: string): Promise<void> {
   // Editors set these variables for people, too. Without a terminal, they would mark an agent.
   const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
-  await context.installation.keep();
+  await context.installation.installCopy();
   const { node, main } = installPaths();
   await launchCollector([node, main, 'collector'], Object.fromEntries(env));
   if (!(await waitForCollector(data))) {

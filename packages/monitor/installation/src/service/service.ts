@@ -117,7 +117,7 @@ export class Service {
    * @throws {@link ServiceError} `no-manager`, `foreign-file`; InstallationError `copy-failed`
    */
   async install(
-    installation: Pick<Installation, 'keep'>,
+    installation: Pick<Installation, 'installCopy'>,
     pathVariables: readonly string[] = [],
   ): Promise<void> {
     const { node, main } = installPaths();
@@ -125,7 +125,7 @@ export class Service {
     // First, so that nothing is copied on a machine without a service manager.
     await this.write({ node, main, env: selectVariables(pathVariables) });
     try {
-      await installation.keep();
+      await installation.installCopy();
     } catch (error) {
       if (!wasInstalled) await rm(this.file, { force: true });
       throw error;

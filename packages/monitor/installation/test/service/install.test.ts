@@ -25,8 +25,8 @@ async function createUser(files: Record<string, string> = { 'bin/systemctl': '#!
   };
 }
 
-const copies = () => ({ keep: vi.fn(() => Promise.resolve()) });
-const cannotCopy = { keep: () => Promise.reject(new Error('the disk is full')) };
+const copies = () => ({ installCopy: vi.fn(() => Promise.resolve()) });
+const cannotCopy = { installCopy: () => Promise.reject(new Error('the disk is full')) };
 
 it('the service runs the installed copy, and gets only the variables that it needs', async () => {
   await using user = await createUser();
@@ -34,7 +34,7 @@ it('the service runs the installed copy, and gets only the variables that it nee
   await user.service.install(installation, ['AGENT_HOME']);
 
   const unit = await readFile(user.service.file, 'utf8');
-  expect(installation.keep).toHaveBeenCalledOnce();
+  expect(installation.installCopy).toHaveBeenCalledOnce();
   expect(unit).toContain(installPaths().main);
   expect(unit).toContain('AGENT_HOME=/agent');
   expect(unit).not.toContain('hunter2');
@@ -44,7 +44,7 @@ it('nothing is copied on a machine without a service manager', async () => {
   await using user = await createUser({});
   const installation = copies();
   await expect(user.service.install(installation)).rejects.toMatchObject({ code: 'no-manager' });
-  expect(installation.keep).not.toHaveBeenCalled();
+  expect(installation.installCopy).not.toHaveBeenCalled();
 });
 
 it('a failed copy leaves no new service behind, but keeps one that was already installed', async () => {

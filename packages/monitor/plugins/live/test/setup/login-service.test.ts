@@ -24,13 +24,15 @@ interface Options {
 async function start({ hasProgram = true, failing = '', sources }: Options = {}) {
   const home = await freshHome();
   await fakePrograms({ systemctl: `shift; echo "$*" >> ~/calls; [ "$1" != "${failing}" ]` });
-  const keep = vi.fn(() => Promise.resolve());
-  const program = fakeService(PROGRAM, { installation: { keep } as unknown as Installation });
+  const installCopy = vi.fn(() => Promise.resolve());
+  const program = fakeService(PROGRAM, {
+    installation: { installCopy } as unknown as Installation,
+  });
   const plugins = [apiPlugin, ...(hasProgram ? [program] : []), loginServicePlugin];
   const endpoint = await startPlugins(plugins, { sources });
   onTestFinished(() => endpoint.close());
   return {
-    keep,
+    installCopy,
     file: home.file('.config/systemd/user/aepkit.service'),
     call: async (method: string) => (await endpoint.call(`${method} /api/setup/service`)).body,
     readCalls: () => readFile(home.file('calls'), 'utf8'),
@@ -38,11 +40,11 @@ async function start({ hasProgram = true, failing = '', sources }: Options = {})
 }
 
 it('the service is installed and removed without starting or stopping a collector', async () => {
-  const { call, file, keep, readCalls } = await start();
+  const { call, file, installCopy, readCalls } = await start();
   const before = await call('GET');
   expect(await call('PUT')).toEqual({ installed: true, file });
   expect(before).toEqual({ installed: false, file, text: await readFile(file, 'utf8') });
-  expect(keep).toHaveBeenCalledOnce();
+  expect(installCopy).toHaveBeenCalledOnce();
   expect(await call('DELETE')).toEqual({ installed: false, file });
   expect(await readCalls()).toMatch(/\nenable aepkit\ndisable aepkit\n$/);
 });
@@ -53,16 +55,16 @@ it.for<Options>([
   { sources: { config: '/dev/null' } },
   { failing: 'show' },
 ])('with %j, nothing is offered, installed or copied', async (options) => {
-  const { call, file, keep } = await start(options);
+  const { call, file, installCopy } = await start(options);
   expect(await call('GET')).toEqual({ installed: false, file });
   expect(await call('PUT')).toMatchObject({ error: 'no-service' });
-  expect([existsSync(file), keep.mock.calls]).toEqual([false, []]);
+  expect([existsSync(file), installCopy.mock.calls]).toEqual([false, []]);
 });
 
 it('a service that cannot be enabled, or has no program to run, is removed again', async () => {
-  const { call, file, keep } = await start({ failing: 'enable' });
+  const { call, file, installCopy } = await start({ failing: 'enable' });
   expect([await call('PUT'), existsSync(file)]).toMatchObject([{ error: 'no-service' }, false]);
-  keep.mockRejectedValue(new Error('/home/kim is full'));
+  installCopy.mockRejectedValue(new Error('/home/kim is full'));
   expect([await call('PUT'), existsSync(file)]).toMatchObject([{ error: 'internal-error' }, false]);
 });
 

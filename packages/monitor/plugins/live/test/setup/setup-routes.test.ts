@@ -20,8 +20,8 @@ async function start({ hasProgram = true } = {}) {
   const home = await freshHome();
   vi.stubEnv('PATH', '');
   const installation = {
-    keep: vi.fn(),
-    keepForHooks: vi.fn(),
+    installCopy: vi.fn(),
+    installForHooks: vi.fn(),
     commandStatus: vi.fn(() => ({})),
     addCommand: vi.fn(() => ({})),
   };
@@ -80,7 +80,11 @@ it('no preview writes anything', async () => {
   await call('GET', '');
   await call('GET', '/command');
   expect(await readdir(home.path)).toEqual([]);
-  for (const change of [installation.keep, installation.keepForHooks, installation.addCommand]) {
+  for (const change of [
+    installation.installCopy,
+    installation.installForHooks,
+    installation.addCommand,
+  ]) {
     expect(change).not.toHaveBeenCalled();
   }
 });
@@ -114,7 +118,7 @@ it('an add-on is installed and removed on its own', async () => {
     return addOns.filter(({ installed }) => installed).map(({ name }) => name);
   };
   expect(await findInstalled('PUT')).toEqual(['mcp']);
-  expect(installation.keep).toHaveBeenCalledOnce();
+  expect(installation.installCopy).toHaveBeenCalledOnce();
   expect(await findInstalled('DELETE')).toEqual([]);
   expect(existsSync(home.file('.claude.json'))).toBe(false);
 });

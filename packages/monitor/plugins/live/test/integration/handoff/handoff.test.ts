@@ -186,7 +186,7 @@ it('a huge session fits into 8,000 characters, and no cut exposes part of a secr
 it('only an agent with history search is told how to read the rest', async () => {
   const { turn, read, path } = await open();
   await turn('Fix the cart', 'Fixed.');
-  const installation = { keep: () => Promise.resolve() };
+  const installation = { installCopy: () => Promise.resolve() };
   await installAddOn('codex', 'mcp', { data: home.file('data'), program: '', installation });
   expect((await read('codex')).text).toMatch(
     `call read_session with session ${path.split('/')[3]}.`,
