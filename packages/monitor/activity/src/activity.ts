@@ -21,130 +21,128 @@ import {
 
 export const PHASE_NAMES = ['cancelling', 'pausing', 'paused'] as const;
 
-/** With `cancelling` and `pausing`, the agent is asked to, but has not done it yet. */
+/** `cancelling` and `pausing` mean that the agent has been asked, but hasn't complied yet. */
 export type PhaseName = (typeof PHASE_NAMES)[number];
 
-/** How a turn differs from one that simply works. */
+/** The state of a turn that has been asked to stop or pause. */
 export interface Phase {
   readonly name: PhaseName;
-  /** Milliseconds since 1970. */
   readonly since: number;
-  /** Number of the turn. */
+  /** The turn's number. */
   readonly turn: number;
 }
 
 /**
- * State of one session after the Events read so far. It is plain JSON: store it, and continue from
- * it later.
+ * A session's state after the Events read so far. It's plain JSON, so you can store it and continue
+ * later. Times are in Unix milliseconds.
  *
- * Times are in milliseconds since 1970. The size has a limit: the counts are those of the whole
- * session, but the lists contain only what a later Event can still change.
+ * Its size is bounded: counts cover the whole session, but lists only hold what a later Event could
+ * still change.
  */
 export interface SessionActivity extends Tokens, Work {
   readonly source: string;
   readonly session: string;
   /** Such as `claude-code`. Empty before the first Event. */
   agent: string;
-  /** Position of the last Event in the order of the session. */
+  /** The position of the last Event that was added. */
   last: EventOrder | null;
   startedAt: number;
   lastAt: number;
-  /** How far the time of the last Event was in the future at its arrival. 0: within a minute. */
+  /** How far in the future the last Event's time was on arrival, or 0 if within a minute. */
   clockAheadMs: number;
   /** Null while the session can continue. */
   endedAt: number | null;
-  /** Working folder. Agents report it from the capture level `redacted` on. */
+  /** The working folder, which is only reported at `redacted` and above. */
   folder: string | null;
   /**
-   * The folders that it has left, starting with the one where it began. Only present once it has
-   * moved. After 20 of them, an empty string stands for the rest.
+   * Previous working folders, oldest first, if the session has moved. Beyond 20, an empty string
+   * stands for the rest.
    */
   earlierFolders?: string[];
   /**
-   * Top folder of the project in which the session began: its Git repository (the main checkout,
-   * also for a worktree), or else its folder. Null if the capture level has left out the folder.
+   * The root of the project where the session began: its repository's main checkout (even from a
+   * worktree), or else its folder. Null if the capture level omits the folder.
    */
   project: string | null;
-  /** Top folder of the checkout that the session works in. Outside of Git, its folder. */
+  /** The root of the session's checkout or, outside Git, its folder. */
   worktree: string | null;
   /**
    * Whether the project was read from the repository while the session ran. Otherwise it's
    * inferred, and must not decide who may read the session.
    */
   isProjectRecorded: boolean;
-  /** The repository's remote as the agent has reported it, such as `github.com/acme/web`. */
+  /** The repository's remote as reported by the agent, such as `github.com/acme/web`. */
   remote: string | null;
-  /** Git branch that the agent works on, or the short hash of a detached HEAD. */
+  /** The current Git branch, or the short hash of a detached HEAD. */
   branch: string | null;
   /** The latest 32 branches with the time of each switch, oldest first. */
   branches: { readonly name: string; readonly since: number }[];
-  /** Title that the session has in the agent. See `findTitle`. */
+  /** The agent's own title for the session. Use `findTitle` for display. */
   label: string | null;
   /** The first prompt that names a task, as a title. */
   firstPrompt: { readonly text: string; readonly time: number } | null;
-  /** The periods whose turns a person has taken back. Only present after a rewind. */
+  /** The periods whose turns were undone by a rewind, if any. */
   rewinds?: { readonly since: number; readonly until: number }[];
-  /** How the latest turn has ended. Null while it's open, and before the first one. */
+  /** How the latest turn ended. Null while it's open, and before the first one. */
   outcome: Outcome | null;
   model: string | null;
   /** When the model was last reported. */
   modelAt: number;
-  /** Start of work outside of any turn, such as a shell command of the person. 0: there is none. */
+  /** When work outside any turn began, such as the user's own shell command, or 0 if none. */
   busyAt: number;
-  /** When such work last ended, or the session was last resumed. 0: never. */
+  /** When such work last ended or the session was last resumed, or 0 if never. */
   readyAt: number;
-  /** If a notice has started the latest turn: its number, and the person's prompt before it. */
+  /** If a notice started the latest turn, that turn's number and the user's previous prompt. */
   notice: { readonly turn: number; readonly prompt: string | null } | null;
   /** Set once a turn is asked to stop or pause. That turn may have ended. */
   phase?: Phase;
-  /** Number of calls when the latest pause was asked for. Only later ones wait in that pause. */
+  /** The call count when the latest pause was requested. Only later calls are held. */
   callsBeforePause?: number;
   /** Absent if the next request can't reuse a cached prompt, as after a compaction. */
   lastResponse?: LastResponse;
-  /** Session of the agent that started this one. */
+  /** The session of the agent that started this one. */
   parent: string | null;
-  /** The session that this one has taken over from, with a handoff. */
+  /** The session that handed off to this one. */
   continues?: string;
   turns: number;
   calls: number;
   failedCalls: number;
-  /** Number of questions to a person, not of requests to a model. */
+  /** Counts requests to the user, not to a model. */
   requests: number;
-  /** Number of `Usage` rows. */
+  /** Row counts for `Usage`, `Message`, `Edit` and `Commit`. */
   usages: number;
-  /** Numbers of `Message`, `Edit` and `Commit` rows. */
   messages: number;
   edits: number;
   commits: number;
-  /** Whether the capture level has left text in a turn, a message or a call. */
+  /** Whether any turn, message or call was captured with its text. */
   hasText: boolean;
-  /** Time in tools. Calls that run at the same time count separately. */
+  /** Time spent in tools. Concurrent calls count separately. */
   toolMs: number;
-  /** Time that the agent waited for an answer of a person. Waits at the same time count once. */
+  /** Time spent waiting for the user's decisions. Overlapping waits count once. */
   waitedMs: number;
-  /** Latest turns by their start, oldest first. */
+  /** The most recently started turns, oldest first. */
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
-  /** Edits of open calls, and of `awaitedDiffs`. A later Event may say more about them. */
+  /** Edits by open calls and `awaitedDiffs`, which a later Event may still refine. */
   openEdits: Edit[];
-  /** Latest completed calls whose exact diffs may still come from a transcript. */
+  /** Recently completed calls whose exact diffs may still come from a transcript. */
   awaitedDiffs: Pick<Call, 'callId' | 'number' | 'turn'>[];
-  /** How long open calls have waited for a person, by the number of the call. */
+  /** How long each open call has waited for the user. */
   callWaits: { readonly call: number; readonly ms: number }[];
-  /** Latest calls that ended, but whose agent cannot say whether they failed. */
+  /** Recent calls that ended without the agent saying whether they failed. */
   unclearCalls: UnclearCall[];
-  /** Latest commands that may have outlasted their call. */
+  /** Recent commands that may have outlived their call. */
   background: BackgroundCommand[];
-  /** Open calls that ask for the output of such a command. `of` is the number of its call. */
+  /** Open calls that poll a background command. `of` is the call that launched it. */
   polls: (Pick<Call, 'startEvent' | 'callId'> & { readonly of: number | null })[];
   /** Requests that the agent has not closed, oldest first. Their outcome is `open` or `sent`. */
   openRequests: Request[];
-  /** Inputs of the latest calls, oldest first. */
+  /** Recent call inputs, oldest first. */
   recentInputs: RecentInput[];
-  /** The latest command of the agent itself, not of a subagent. */
+  /** The main agent's latest command, ignoring subagents. */
   lastCommand: LastCommand | null;
-  /** The records behind `tests` and the numbers of files. */
+  /** The records behind `tests` and the file counts. */
   ledger: Ledger;
 }
 
@@ -154,37 +152,37 @@ export type LastCommand = Pick<
   'number' | 'turn' | 'text' | 'startedAt' | 'outcome' | 'errorLine' | keyof TestResult
 >;
 
-/** The latest response of a model, whose prompt stays in the cache for `cacheMs`. */
+/** The latest model response, whose prompt stays cached for `cacheMs`. */
 export interface LastResponse extends Pick<Usage, 'time' | 'model' | 'inputTokens'> {
   readonly cacheMs: number;
 }
 
-/** A call that has ended, but may turn out to have failed. It names its `Call` row. */
+/** A call that has ended, but may yet turn out to have failed. */
 type UnclearCall = [callId: string, number: number, turn: number | null, errorLine: string | null];
 
 /** A command whose output and exit status may come after the end of its call. */
 export interface BackgroundCommand {
   readonly call: Call;
-  /** The agent's id of the running command. Null if the call's own id has to do. */
+  /** The agent's id for the running command, or null if it goes by the call's id. */
   readonly task: string | null;
   exitCode: number | null;
   /** The line to quote if it fails. */
   errorLine: string | null;
-  /** Whether its output is known up to its end. */
+  /** Whether all of its output is known. */
   isComplete: boolean;
 }
 
-/** Place of an Event in the order of its session. */
+/** An Event's sort key within its session. */
 export type EventOrder = readonly [epoch: number, seq: number, id: string];
 
 /**
- * A row that an Event added or changed. Rows of one kind have numbers from 1. Later Events change
- * the same row object, so store the row before you add the next Event.
+ * A row that an Event added or changed. Each kind of row is numbered from 1. Later Events mutate
+ * the same object, so store it before adding the next Event.
  */
 export type Change =
   | { readonly kind: 'turn'; readonly row: Readonly<Turn> }
   | { readonly kind: 'call'; readonly row: Readonly<Call> }
-  /** A transcript has told how a call really ended: set these properties of its row. */
+  /** Properties to overwrite in a call's row, once it's known how the call really ended. */
   | { readonly kind: 'correction'; readonly row: Pick<Call, 'number'> & Partial<Call> }
   | { readonly kind: 'request'; readonly row: Readonly<Request> }
   | { readonly kind: 'usage'; readonly row: Readonly<Usage> }
@@ -192,7 +190,7 @@ export type Change =
   | { readonly kind: 'edit'; readonly row: Readonly<Edit> }
   | { readonly kind: 'commit'; readonly row: Readonly<Commit> };
 
-/** Returns the activity of a session without Events. */
+/** Returns the state of a session before its first Event. */
 export function emptyActivity(source: string, session: string): SessionActivity {
   return {
     source,
@@ -254,10 +252,10 @@ export function emptyActivity(source: string, session: string): SessionActivity 
   };
 }
 
-/** Rows contain only the beginning of a longer string. The Event has all of it. */
+/** Longer strings are truncated in rows. The Event keeps the full text. */
 const MAX_TEXT_LENGTH = 1000;
 
-/** The Event that is being added, and the activity it is added to. */
+/** The Event being added, and the activity that it updates. */
 export interface Step {
   readonly activity: SessionActivity;
   readonly event: AepEvent;
@@ -275,11 +273,11 @@ export function memberAt(
   return path.reduce(own, data);
 }
 
-/** Returns the string at a path, cut to the length for rows, or null if it is missing or empty. */
+/** Returns the string at a path, truncated for a row, or null if it's missing or empty. */
 export function stringAt(data: JsonValue | undefined, ...path: readonly string[]): string | null {
   const value = memberAt(data, ...path);
   if (typeof value !== 'string' || value === '') return null;
-  // A cut must not leave half a character.
+  // Don't split a surrogate pair.
   return value.length > MAX_TEXT_LENGTH
     ? value.slice(0, MAX_TEXT_LENGTH).replace(/[\uD800-\uDBFF]$/, '')
     : value;

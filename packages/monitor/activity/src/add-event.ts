@@ -1,4 +1,4 @@
-// An activity is the summary of one session. Rows are its details, such as turns and calls. The
+// An activity summarizes one session, and rows hold its details, such as turns and calls. The
 // protocol calls a turn a "run".
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { epochOf } from '@aepkit/envelope/internal';
@@ -40,8 +40,8 @@ import { addUsage } from './usage.js';
 import { plainType, UNREPORTED } from './vendor-events.js';
 
 /**
- * Returns whether an Event comes after all that were added, so that {@link addEvent} takes it. It
- * is false for Events of other sessions, and for Events without a position, such as commands.
+ * Returns whether {@link addEvent} accepts an Event, because it follows all those added so far.
+ * That excludes other sessions' Events, and those without a position, such as commands.
  */
 export function isNext(activity: SessionActivity, event: AepEvent): boolean {
   if (
@@ -55,13 +55,13 @@ export function isNext(activity: SessionActivity, event: AepEvent): boolean {
 }
 
 /**
- * Adds the next Event of a session, and returns the rows that it added or changed.
+ * Adds a session's next Event, and returns the rows that it added or changed.
  *
- * Events have to come in the order of their session (AEP-0001 §7.3). If one is late, start again:
- * {@link buildActivity} with all of them.
+ * Events must be added in session order (AEP-0001 §7.3). If one arrives late, start over with
+ * {@link buildActivity}.
  *
- * @param arrivedAt when the Event was stored, in milliseconds since 1970. An Event from the future
- *   counts as having happened then. Default: its own time always counts
+ * @param arrivedAt when the Event was stored, in Unix milliseconds. If given, it replaces a
+ * timestamp from the future
  * @throws RangeError if {@link isNext} is false
  */
 export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?: number): Change[] {
@@ -80,7 +80,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   activity.lastAt = Math.max(activity.lastAt, time);
   activity.hasText ||= hasText(event);
 
-  // One Event can change a row several times. The map returns each row once.
+  // An Event can change a row several times, but each row should be returned once.
   const changes = new Map<Change['row'], Change>();
   const type = plainType(event.type);
   const read = READERS.get(type);
@@ -97,15 +97,12 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
     noteChangedFiles(activity, change);
     noteWork(activity, change);
   }
-  // The session's folders decide what is a scratch file.
+  // Which files count as scratch files depends on the session's folders.
   if (type === 'session.started' || type === 'session.project') outdateCounts(activity, null);
   return [...changes.values()];
 }
 
-/**
- * Returns the activity of a session from all its Events, in any order, and calls back with each row
- * that changes.
- */
+/** Builds a session's activity from its Events in any order, reporting each changed row. */
 export function buildActivity(
   source: string,
   session: string,
@@ -113,8 +110,7 @@ export function buildActivity(
   onChange: (change: Change) => void = () => undefined,
 ): SessionActivity {
   const activity = emptyActivity(source, session);
-  // The activity is still empty, so this only drops Events of other sessions, and those without a
-  // position.
+  // On an empty activity, this only drops other sessions' Events and those without a position.
   const ordered = [...events]
     .filter((event) => isNext(activity, event))
     .sort((a, b) => compareOrder(orderOf(a), orderOf(b)));
@@ -129,7 +125,7 @@ export function buildActivity(
     if (kind === 'correction') Object.assign(calls[index] ?? {}, row);
   };
   for (const event of ordered) {
-    // The same Event can come twice.
+    // Skip duplicates.
     if (!isNext(activity, event)) continue;
     const run = findForgottenRun(activity, event);
     const forgotten = run === undefined ? run : turns.findLast((turn) => turn.run === run);
@@ -149,7 +145,7 @@ export function buildActivity(
   return activity;
 }
 
-/** Only the conversation counts. The level `default` keeps folders, titles and requests, too. */
+/** Only the conversation counts, since even `default` keeps folders, titles and requests. */
 function hasText({ type, capture }: AepEvent): boolean {
   return (capture === 'redacted' || capture === 'full') && /^(?:run|tool)\.|\.message\./.test(type);
 }
@@ -158,10 +154,7 @@ function orderOf(event: AepEvent): EventOrder {
   return [epochOf(event), event.seq ?? 0, event.id];
 }
 
-/**
- * Compares by epoch, `seq` and id. Two Events at one position break the rules, but their ids give
- * every reader the same order.
- */
+/** Two Events shouldn't share a position, but if they do, their ids break the tie. */
 function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: EventOrder): number {
   if (epochA !== epochB) return epochA - epochB;
   if (seqA !== seqB) return seqA - seqB;
@@ -169,7 +162,7 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
   return idA < idB ? -1 : 1;
 }
 
-/** Effect of each type of Event. Other types only show that the session is alive. */
+/** The handler for each Event type. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
   ['session.project', setProject],
@@ -210,7 +203,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['attention.timeout', endRequest],
 ]);
 
-/** An import can add the model of the past after that of the present. */
+/** An import can deliver an earlier model after the current one. */
 function setModel({ activity, time }: Step, model: string | null): void {
   if (model === null || (activity.model !== null && time < activity.modelAt)) return;
   activity.model = model;
@@ -245,15 +238,14 @@ function endSession(step: Step): void {
 function startRun(step: Step): void {
   resume(step);
   step.activity.busyAt = 0;
-  // Stop waiting for the real ends of calls that are `unfinished`. Keep calls that started after
-  // this turn: an import can add a turn from the past. Keep those of subagents too, which can work
-  // on in the background. Otherwise their ends would count as further calls.
+  // Stop waiting for `unfinished` calls to end. The exceptions are calls that started after this
+  // turn, which an import may be backfilling, and subagents' calls, which can continue in the
+  // background. Their ends would otherwise be counted as new calls.
   step.activity.openCalls = step.activity.openCalls.filter(
     ({ outcome, startedAt, subagent }) =>
       outcome === 'running' || startedAt > step.time || subagent !== null,
   );
-  // An agent has one turn at a time. If an earlier turn does continue, its next call opens it
-  // again.
+  // An agent runs one turn at a time. If an earlier one does continue, its next call reopens it.
   endOpenTurns(step);
   startTurn(step);
 }
@@ -264,7 +256,7 @@ function finishRun(step: Step): void {
   addUsage(step);
 }
 
-/** At the capture level `none`, only the subject says that the agent has crashed. */
+/** At capture level `none`, only the subject reveals a crash. */
 function failRun(step: Step): void {
   const isCrash = (stringAt(step.data, 'reason') ?? step.event.subject) === 'crashed';
   endTurn(step, isCrash ? 'crashed' : classifyError(step.data));
@@ -282,23 +274,19 @@ function useTool(step: Step): void {
 
 function ask(step: Step): void {
   resume(step);
-  // `idle_prompt` only says that Claude Code waits for the next prompt. It comes as a request, but
-  // nobody has to answer it.
+  // `idle_prompt` looks like a request, but only means that Claude Code awaits the next prompt.
   if (step.event.subject === 'idle_prompt') endOpenTurns(step);
   else startRequest(step);
 }
 
-/** Opens an ended session again, unless the Event is from before its end. */
+/** Reopens an ended session, unless the Event predates its end. */
 function resume({ activity, time }: Step): void {
   if (activity.endedAt === null || time < activity.endedAt) return;
   activity.endedAt = null;
   activity.readyAt = time;
 }
 
-/**
- * A transcript says that a turn has failed. Hooks have reported no end of it, or have assumed that
- * it was cancelled.
- */
+/** Applies a failure from a transcript, where hooks reported no end or assumed a cancellation. */
 function correctEnd(step: Step): void {
   const turn = findTurn(step);
   if (turn === undefined || endedInError(turn)) return;
@@ -308,8 +296,8 @@ function correctEnd(step: Step): void {
 }
 
 /**
- * The agent has continued after the end of its turn, and the last answer counts. With `is_answer`,
- * a transcript says that the turn has finished after all.
+ * Applies an answer that came after the turn's end, since the last one wins. With `is_answer`, a
+ * transcript says that the turn finished normally after all.
  */
 function correctAnswer(step: Step): void {
   addAnswer(step);
@@ -321,11 +309,11 @@ function correctAnswer(step: Step): void {
   endTurn(step, 'finished');
 }
 
-/** A session that has ended can be resumed under its old name. */
+/** An ended session can be resumed under the same id. */
 function startSession(step: Step): void {
   const { activity, data } = step;
   resume(step);
-  // After a quick restart, no end of the session comes between the crash and this.
+  // After a quick restart, no `session.ended` separates the crash from this start.
   if (activity.outcome === 'crashed') activity.readyAt = Math.max(activity.readyAt, step.time);
   setFolder(step);
   setLabel(step, stringAt(data, 'label'));

@@ -1,5 +1,5 @@
-// A command that an agent polls or runs in the background is one call. Its polls get no rows:
-// their output, and the exit status, go to the call that has launched it.
+// A polled or background command counts as one call. Its polls get no rows of their own: their
+// output and the exit status are added to the call that launched it.
 import { type BackgroundCommand, type SessionActivity, type Step, stringAt } from './activity.js';
 import { readOutput } from './command-output.js';
 import {
@@ -24,12 +24,12 @@ const MAX_OUTPUT_EVENTS = 100;
 /** Codex waits at least this long for a command before it starts to poll. */
 const MIN_POLLED_MS = 250;
 
-/** Remembers a call that has ended, or was left unfinished, if there may be news of its command. */
+/** Keeps tracking a closed or unfinished call if its command may still report output. */
 export function followCommand({ activity, data, event }: Step, call: Call): void {
   if (findToolAction(call.tool) !== 'command') return;
   forgetCommand(activity, call.number);
   const task = call.outcome === 'completed' ? findLaunchedTask(data) : undefined;
-  // Of a command that Codex has polled, its hook has only the last part.
+  // If Codex polled a command, its hook only reports the last part of the output.
   const mayBePart = stringAt(data, 'status') === 'unknown' && (call.ms ?? 0) >= MIN_POLLED_MS;
   if (task === undefined && !mayBePart && call.outcome !== 'unfinished') return;
 
@@ -70,7 +70,7 @@ export function startPoll({ activity, data, event }: Step): boolean {
   return !/[^\s\p{Cc}]/u.test(findString(input, 'chars', 'input') ?? '');
 }
 
-/** Handles the end of a call. Returns whether it's that of a poll, or one that's known already. */
+/** Handles a call's end. Returns whether it belongs to a poll or an already tracked command. */
 export function endPoll(step: Step): boolean {
   const { activity, data, event } = step;
   const id = stringAt(data, 'tool', 'call_id');
@@ -87,7 +87,7 @@ export function endPoll(step: Step): boolean {
   return true;
 }
 
-/** Handles `x.*.tool.exited`. It can overtake the hook that ends the call. */
+/** Handles `x.*.tool.exited`, which can arrive before the hook that ends the call. */
 export function endTask(step: Step): void {
   const { activity, data, event } = step;
   const task = stringAt(data, 'task');
@@ -136,7 +136,7 @@ function setExit(step: Step, command: BackgroundCommand, exitCode: number): void
   call.outcome = exitCode === 0 ? 'completed' : 'failed';
   call.exitCode = exitCode === 0 ? null : exitCode;
   call.endedAt = Math.max(time, call.startedAt);
-  // Nobody has waited for a server that ran until it was killed.
+  // A server that ran until it was killed didn't keep anyone waiting.
   if (toExit(exitCode) === 'unknown') return;
   const ms = call.endedAt - call.startedAt;
   addToTotal(step, call.turn, 'toolMs', ms - (call.ms ?? 0));
@@ -156,7 +156,7 @@ function addOutput(
   const ids = has === 'all' ? [] : (JSON.parse(call.outputEvents ?? '[]') as string[]);
   call.outputEvents = JSON.stringify([...ids, step.event.id].slice(-MAX_OUTPUT_EVENTS));
   command.errorLine = findErrorLine(has === 'all' ? output : [errorLine ?? '', ...output], true);
-  // A report with all output repeats the commits of earlier ones.
+  // A report with the full output repeats the commits from earlier reports.
   if (has === 'new' || !step.activity.ledger.committingCalls.includes(call.number)) {
     addCommits(step, call, () => output);
   }

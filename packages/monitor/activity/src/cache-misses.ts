@@ -1,16 +1,16 @@
-// Notices replies that arrived after the prompt cache had expired.
+// Detects replies that arrived after the prompt cache had expired.
 import type { LastResponse, SessionActivity } from './activity.js';
 import type { Usage } from './rows.js';
 
-/** The shortest time for which providers keep a prompt, and the longer one that they sell. */
+/** Providers' minimum cache lifetime, and the extended one that they charge extra for. */
 const CACHE_MS = 5 * 60_000;
 const LONG_CACHE_MS = 60 * 60_000;
 /** A warm cache also misses the end of a prompt, because providers store it in blocks. */
 const MIN_MISSED_SHARE = 0.2;
 
 /**
- * Returns what the first response of a turn lost to an expired cache. A cache belongs to one model,
- * and the sum of several requests doesn't show what the first of them found in it.
+ * Returns what a turn's first response lost to an expired cache. Caches are per model, and a total
+ * over several requests doesn't show what the first one found.
  */
 export function findCacheMiss(
   last: LastResponse | undefined,
@@ -28,10 +28,10 @@ export function findCacheMiss(
 export function rememberResponse(activity: SessionActivity, response: Usage): void {
   const { time, model, requests, inputTokens, cacheReadTokens, cacheWriteTokens } = response;
   const last = activity.lastResponse;
-  // The transcript of a subagent can be read after later responses of the main agent.
+  // A subagent's transcript can be read after the main agent's later responses.
   if (last !== undefined && time < last.time) return;
 
-  // Some providers report only reads, so after a miss the session has to show that it uses a cache.
+  // Some providers only report reads, so after a miss we rely on the session's earlier reads.
   const usesCache = cacheReadTokens + cacheWriteTokens + activity.cacheReadTokens > 0;
   if (requests !== 1 || !usesCache) {
     delete activity.lastResponse;

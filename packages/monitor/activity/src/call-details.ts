@@ -1,4 +1,4 @@
-// Reads details from the input and the result of a call. Each agent has its own forms.
+// Summarizes a call's input, whose shape differs from agent to agent.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, isObject } from '@aepkit/utils';
 
@@ -6,7 +6,7 @@ import { memberAt, stringAt } from './activity.js';
 import { FILE_MEMBERS } from './texts.js';
 import { describeStatusChange } from './todos.js';
 
-/** Members of an input that tell people what a call does, the best first. */
+/** The input fields that show what a call does, most descriptive first. */
 const DESCRIPTIVE_MEMBERS = [
   'command',
   'cmd',
@@ -32,15 +32,15 @@ const DESCRIPTIVE_MEMBERS = [
 const MAX_ARGUMENTS = 3;
 const MAX_ARGUMENT_CHARS = 100;
 
-/** Returns the member of an input that says most: a command, a file, a query. */
+/** Returns the most descriptive part of an input, such as a command, a file or a query. */
 export function describeInput(input: JsonValue | undefined): string | null {
-  // Without a path, `stringAt` cuts the string itself to the length for rows.
+  // Without a path, `stringAt` just truncates the string.
   if (typeof input === 'string') return stringAt(input);
   for (const name of DESCRIPTIVE_MEMBERS) {
     const value = memberAt(input, name);
     if (typeof value === 'string' && value !== '') return stringAt(value);
     if (!Array.isArray(value)) continue;
-    // `commands`, `files` and `questions` list several things. `command` lists the words of one.
+    // Plural fields list separate items, while `command` lists the words of one command.
     const separator = name.endsWith('s') ? '; ' : ' ';
     const parts = elementsOf(value).flatMap(
       (part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? [],

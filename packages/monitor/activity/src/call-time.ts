@@ -1,8 +1,8 @@
-// Keeps the time in which a call waits for a person out of its duration.
+// Excludes time spent waiting for the user from a call's duration.
 import type { Step } from './activity.js';
 import type { Call, Request } from './rows.js';
 
-/** Moves the start of a call past a wait for a person, which has just ended. */
+/** Moves a call's start past the request that has just been settled. */
 export function skipWait(step: Step, request: Request): void {
   const call = step.activity.openCalls.find(({ number }) => number === request.call);
   if (call === undefined) return;
@@ -11,7 +11,7 @@ export function skipWait(step: Step, request: Request): void {
   moveStart(step, call, request.kind === 'permission' ? call.startedAt : request.askedAt);
 }
 
-/** Moves the start of each call that has waited in a pause, which has just ended. */
+/** Moves each held call's start past the pause that has just ended. */
 export function skipPause(step: Step, pausedAt: number): void {
   for (const call of step.activity.openCalls) {
     if (call.outcome === 'held') moveStart(step, call, pausedAt);
@@ -33,7 +33,7 @@ function moveStart({ activity, time, changed }: Step, call: Call, waitedFrom: nu
 /**
  * Sets the duration of a call that has just ended.
  *
- * @param statedMs duration as the agent states it. Some agents count the wait for a person.
+ * @param statedMs the duration that the agent reported, which for some agents includes waiting
  */
 export function setDuration({ activity, time }: Step, call: Call, statedMs: number | null): void {
   const measuredMs = Math.max(0, time - call.startedAt);
@@ -44,7 +44,7 @@ export function setDuration({ activity, time }: Step, call: Call, statedMs: numb
   } else if (waitedMs === undefined) {
     call.ms = statedMs ?? measuredMs;
   } else if (measuredMs === 0) {
-    // Only the end of the call has shown that it was allowed, so we do not know when that was.
+    // We only learned from the call's end that it was allowed, so we don't know when.
     call.ms = statedMs;
     call.startedAt -= Math.min(statedMs ?? 0, waitedMs);
   } else {

@@ -1,5 +1,4 @@
-// Keeps track of the uses of tools. A `Step` has the Event that is being added, and the `activity`
-// that it changes: the state of its session.
+// Tracks tool calls from start to end.
 import { numberAt, type Step, stringAt } from './activity.js';
 import { endPoll, followCommand, forgetCommand, startPoll } from './background.js';
 import { describeInput } from './call-details.js';
@@ -20,8 +19,7 @@ import { findToolAction } from './tools.js';
 import { addToTotal, findTurn } from './turns.js';
 import { addChanges } from './work.js';
 
-// These limits keep an activity from growing with its session. The README says what happens beyond
-// each.
+// These keep an activity's size bounded. The README says what happens beyond each limit.
 const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_UNCLEAR_ERRORS = 10;
@@ -31,7 +29,7 @@ export function startCall(step: Step): void {
   if (startPoll(step)) return;
   const call = addCall(step, step.time);
   call.startEvent = step.event.id;
-  // An import can add a call after the end of its turn. It no longer runs, but its end may follow.
+  // An import can add a call after its turn has ended. It isn't running, but its end may follow.
   if (step.time <= (findTurn(step)?.endedAt ?? -1)) call.outcome = 'unfinished';
   const { openCalls } = step.activity;
   openCalls.push(call);
@@ -56,7 +54,7 @@ export function endCall(
 function closeCall(step: Step, open: Call | undefined, outcome: Call['outcome']): Call {
   const { activity, event, data, time } = step;
   const statedMs = numberAt(data, 'duration_ms');
-  // If the start of a call is missing, its end creates the row.
+  // If a call's start is missing, its end creates the row.
   const call = open ?? addCall(step, time - (statedMs ?? 0));
   step.changed({ kind: 'call', row: call });
 
@@ -75,19 +73,19 @@ function closeCall(step: Step, open: Call | undefined, outcome: Call['outcome'])
   else setDuration(step, call, statedMs);
   const errorLine = readResult(step, call);
 
-  // A denied call has not run.
+  // A denied call never ran.
   if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
-  // A status has counted this failure already.
+  // `x.*.tool.status` has already counted this failure.
   if (before === 'failed') return call;
   if (status === 'unknown') rememberUnclear(step, call, errorLine);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
   return call;
 }
 
-/** Returns the outcome of a call after its end. A denial or a status can have set it before. */
+/** Reconciles a call's reported outcome with one that a denial or a status set earlier. */
 function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call['outcome'] {
-  // Agents report the denial by a person as a failure, or not at all.
+  // Agents report a user's denial as a failure, or not at all.
   if (before === 'denied') return reported === 'completed' ? reported : before;
   if (before === 'held' && reported === 'unfinished') return 'denied';
   if (before === 'failed') return before;
@@ -95,8 +93,8 @@ function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call
 }
 
 /**
- * Marks a call as denied by a person. No Event of the call says so, because `tool.denied` is only
- * for rules (AEP-0002 §4.1). The call stays open, because the agent may still report its end.
+ * Marks a call as denied by the user. None of its own Events says so, because `tool.denied` is
+ * reserved for rules (AEP-0002 §4.1). It stays open in case the agent still reports its end.
  */
 export function denyCall(step: Step, number: number | null, reason: string | null): void {
   const call = step.activity.openCalls.find((open) => open.number === number);
@@ -107,7 +105,7 @@ export function denyCall(step: Step, number: number | null, reason: string | nul
   step.changed({ kind: 'call', row: call });
 }
 
-/** Returns the call that an Event ends: by its cause, or else by the agent's id of the call. */
+/** Finds the call that an Event ends, by its cause or else by the agent's call id. */
 function findOpenCall({ activity: { openCalls }, event, data }: Step): Call | undefined {
   const caused = openCalls.findLast(({ startEvent }) => startEvent === event.cause);
   const id = stringAt(data, 'tool', 'call_id');
@@ -122,12 +120,12 @@ function findUnfinishedCommand({ activity, data }: Step): Call | undefined {
   return calls.findLast(({ callId, outcome }) => callId === id && outcome === 'unfinished');
 }
 
-/** Returns the line that has the error, if the call has failed or may turn out to have. */
+/** Applies a call's result. Returns its error line if it failed, or may turn out to have. */
 function readResult(step: Step, call: Call): string | null {
   const { data } = step;
   const result = findResult(data);
   call.resultDigest = stringAt(data, 'result_digest');
-  // The agent's error about a denial must not pass for the reason that a person gave.
+  // Don't let the agent's error message replace the user's reason for a denial.
   if (call.outcome !== 'denied') {
     call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
   }
@@ -157,10 +155,7 @@ function readResult(step: Step, call: Call): string | null {
   return errorLine;
 }
 
-/**
- * Hooks of Codex do not always say whether a call failed. Its transcript may do so later: see
- * {@link correctCall}.
- */
+/** Codex's hooks don't always report a failure, but {@link correctCall} may learn of it later. */
 function rememberUnclear(
   { activity: { unclearCalls }, data }: Step,
   call: Call,
@@ -174,10 +169,7 @@ function rememberUnclear(
   if (unclearCalls.length > MAX_UNCLEAR_CALLS) unclearCalls.shift();
 }
 
-/**
- * Handles `x.*.tool.status`, with which a transcript reports a success, a failure or a denial that
- * the hooks of the agent left out.
- */
+/** Handles `x.*.tool.status`, a transcript's report of an outcome that hooks left out. */
 export function correctCall(step: Step): void {
   const status = stringAt(step.data, 'status');
   const open = findOpenCall(step);
@@ -229,7 +221,7 @@ function addCall(step: Step, startedAt: number): Call {
   const tool = stringAt(data, 'tool', 'name') ?? event.subject ?? '';
   const input = findInput(data);
   const diffs = findFileDiffs(tool, input);
-  // The first lines of a patch say less than the names of its files.
+  // A patch's file names are more informative than its first lines.
   const isPatch = diffs.length > 0 && findPatch(input) !== undefined;
   const call: Call = {
     number,

@@ -5,8 +5,8 @@ import { isWithin } from './paths.js';
 import type { Edit } from './rows.js';
 
 /**
- * When a call has ended. Some transcripts give many calls the same time, so their numbers decide.
- * The order of Events won't do: an import adds a subagent's calls after all others.
+ * When a call ended. Some transcripts give many calls the same time, so call numbers break ties.
+ * Event order won't do, because an import adds a subagent's calls after all others.
  */
 export interface Moment {
   readonly time: number;
@@ -14,7 +14,7 @@ export interface Moment {
   readonly turn: number | null;
 }
 
-/** `settled`: a command has committed the file's changes, or has thrown them away. */
+/** `settled` means that a command has committed or discarded the file's changes. */
 export type FileState = GitChange | 'settled';
 
 /** A file that a turn has changed, as of its last edit in that turn. */
@@ -27,13 +27,12 @@ export function compareMoments(a: Omit<Moment, 'turn'>, b: Omit<Moment, 'turn'>)
   return a.time - b.time || a.call - b.call;
 }
 
-/** Returns the state of a file after an edit. */
 export function stateAfterEdit(change: Edit['change'], before: FileState = 'settled'): FileState {
   if (before === 'untracked') return change === 'deleted' ? 'settled' : before;
   return before === 'settled' && change === 'added' ? 'untracked' : 'unstaged';
 }
 
-/** Returns the state of a file after an action that covers it. A stash can come back. */
+/** Returns a file's state after an action that covers it. Stashed changes can still come back. */
 export function stateAfterGit({ effect, takes, isVague }: GitAction, before: FileState): FileState {
   if (before === 'settled' || !takes.includes(before) || effect === 'stash') return before;
   if (effect === 'stage') return 'staged';
@@ -41,7 +40,7 @@ export function stateAfterGit({ effect, takes, isVague }: GitAction, before: Fil
   return effect === 'unstage' ? 'unstaged' : 'settled';
 }
 
-/** Whether an action covers a file of its worktree. */
+/** Returns whether an action applies to a file in its worktree. */
 export function coversFile(
   { effect, paths }: Pick<GitAction, 'effect' | 'paths'>,
   file: string,

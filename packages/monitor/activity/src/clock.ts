@@ -1,23 +1,20 @@
-// A clock that is wrong must not leave a time in the future behind: the session would count as
-// working until that time has come.
+// Guards against wrong clocks. A timestamp in the future would make a session count as working
+// until that time.
 import type { SessionActivity } from './activity.js';
 
-/** Clocks of two machines may differ by this much, in milliseconds. */
+/** The tolerated difference between two machines' clocks. */
 export const MAX_CLOCK_SKEW_MS = 60_000;
 
 const TIMES = ['lastAt', 'startedAt', 'modelAt', 'busyAt', 'readyAt'] as const;
 
-/**
- * Returns the time of an Event, or that of its arrival if it claims to be from the future. Both are
- * in milliseconds since 1970.
- */
+/** Returns an Event's time, or its arrival time if it claims to be from the future. */
 export function limitTime(time: number, arrivedAt: number): number {
   return time > arrivedAt + MAX_CLOCK_SKEW_MS ? arrivedAt : time;
 }
 
 /**
- * Moves the times back that decide the state of a session, if they are after the arrival of its
- * latest Event. Then our own clock was ahead, and has been corrected.
+ * Pulls a session's timestamps back if they're later than its newest Event's arrival, which means
+ * that our own clock was ahead and has been corrected.
  */
 export function rewindClock(activity: SessionActivity, arrivedAt: number): void {
   if (activity.lastAt <= arrivedAt + MAX_CLOCK_SKEW_MS) return;

@@ -10,12 +10,12 @@ const MIN_SLEEP_S = 5;
 /** Commands that finish at once, whatever they work on. */
 const INSTANT =
   /^(?:echo|printf|pwd|cd|export|touch|mkdir|ln|chmod|mv|ls|cat|head|which|date|git (?:add|status|diff|log|show|branch))$/;
-/** These can be slow, but rarely take the time or cause the failure of a line that has others. */
+/** These can be slow, but alongside other commands they're rarely why a line is slow or fails. */
 const USUALLY_QUICK =
   /^(?:tail|[ef]?grep|rg|wc|rm|cp|sed|awk|sort|uniq|cut|tr|tee|jq|xargs|command|type|test|\[\[?|p?kill|exit|wait|nvm use|git (?:checkout|switch))$/;
 const QUICK = new RegExp(`${INSTANT.source}|${USUALLY_QUICK.source}`);
 const SYNTAX = /^(?:for|done|fi|case|esac)$/;
-/** With the exit code 1, these say "no match" or "they differ". */
+/** For these, exit code 1 just means "no match" or "they differ". */
 const QUESTION =
   /^(?:[efz]?grep|rg|ag|ack|pgrep|pkill|pidof|lsof|diff|cmp|test|\[\[?|which|command|type|git (?:grep|diff|check-ignore|merge-base))$/;
 
@@ -48,8 +48,8 @@ const SYNONYMS: readonly (readonly [spelling: RegExp, usual: string])[] = [
 ];
 
 /**
- * Returns the program and subcommand of a line, such as `docker build` or `npm run e2e`. Several
- * that each take time are all named: `npm ci && npm test`. Null if the line runs nothing.
+ * Returns a line's program and subcommand, such as `docker build` or `npm run e2e`, or null if it
+ * runs nothing. If several commands take time, each is named: `npm ci && npm test`.
  */
 export function nameCommand(commands: readonly ShellCommand[]): string | null {
   const named = commands
@@ -63,7 +63,7 @@ export function nameCommand(commands: readonly ShellCommand[]): string | null {
   return (real[0] ?? named[0])?.name ?? null;
 }
 
-/** Returns whether a line has failed only because it found nothing, as `grep` does. */
+/** Returns whether a line only failed because it found nothing, as `grep` does. */
 export function isNegativeAnswer(
   line: string,
   { exitCode, errorLine }: { readonly exitCode: number | null; readonly errorLine: string | null },
@@ -72,7 +72,7 @@ export function isNegativeAnswer(
   const real = parseShell(line).filter((command) => command.setsStatus && !isIncidental(command));
   const names = real.map(({ words }) => nameWords(words));
   if (!names.some((name) => QUESTION.test(name))) return false;
-  // An error may be that of another command in the same chain.
+  // An error message may come from another command in the same chain.
   return errorLine === null || names.every((name) => QUESTION.test(name) || QUICK.test(name));
 }
 
@@ -121,7 +121,7 @@ export function isInstant(name: string): boolean {
   return INSTANT.test(name);
 }
 
-/** Returns whether a command is one of the small tools of a shell, such as `cat` or `grep`. */
+/** Returns whether a command is a small shell utility, such as `cat` or `grep`. */
 export function isUtility(words: readonly string[]): boolean {
   const name = nameWords(words);
   return QUICK.test(name) || QUESTION.test(name);

@@ -1,4 +1,4 @@
-// Reads what a command has printed, and how it has ended, from the forms of all agents.
+// Extracts a command's output and exit status from every agent's result format.
 import type { JsonValue } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
@@ -6,12 +6,12 @@ import { memberAt, numberAt } from './activity.js';
 import { CUT_MARK } from './cut-output.js';
 import { findResult, findResultText } from './payloads.js';
 
-/** Of a longer output, only the beginning and the end are read. Summaries are at the end. */
+/** Longer output loses its middle, since summaries come at the end. */
 const MAX_CHARS = 64_000;
 const MAX_LINE_CHARS = 2000;
 
 const COLOR = /\u001b\[[\d;?]{0,30}[A-Za-z]/g;
-/** Turborepo, pnpm and Docker Compose name the origin of each line. */
+/** Turborepo, pnpm and Docker Compose prefix each line with its origin. */
 const ORIGIN = /^(?:[\w@/.-]{1,60}[: ]test[\w:-]{0,30}: |[\w.-]{1,60}-\d+ {1,20}\| )/;
 /** Gemini CLI and Qwen Code label the first line. */
 const LABEL = /^Output: ?/;
@@ -38,7 +38,7 @@ export function readOutput(data: JsonValue | undefined): string[] {
     .map((line) => line.slice(0, MAX_LINE_CHARS).replace(LABEL, '').replace(ORIGIN, '').trimEnd());
 }
 
-/** Members of an input or a result that say that a command runs on after its call. */
+/** Input or result fields that mark a command as continuing after its call. */
 const BACKGROUND_MEMBERS = [
   'run_in_background',
   'is_background',
@@ -48,11 +48,11 @@ const BACKGROUND_MEMBERS = [
   'backgroundTaskId',
   'interrupted',
 ];
-/** The same, in the words of Codex, Copilot CLI, Gemini CLI, Claude Code and Kimi Code. */
+/** How Codex, Copilot CLI, Gemini CLI, Claude Code and Kimi Code say so in their output. */
 const STILL_RUNS =
   /^(?:Process running with session ID|<command (?:with|started in) |Command (?:moved to|(?:is )?running in) (?:the )?(?:background|terminal with ID)|Command did not complete within|Background (?:command|shell|task) started|task_id: bash-|Foreground command .* promoted to background)/i;
 
-/** Whether the input or the result of a call says that it ends before its command does. */
+/** Returns whether a call's input or result says that its command keeps running. */
 export function isDetached(value: JsonValue | undefined, output: readonly string[] = []): boolean {
   return (
     BACKGROUND_MEMBERS.some((name) => Boolean(memberAt(value, name))) ||
@@ -63,12 +63,12 @@ export function isDetached(value: JsonValue | undefined, output: readonly string
 
 const EXIT_CODE =
   /^(?:Exit code:?|(?:Command failed: )?(?:Process|Command) exited with code|Command failed with exit code:) (\d{1,3})\.?$/i;
-/** Number of lines that an agent puts before or after an output. */
+/** How many lines an agent may add before or after the output. */
 const FRAME_LINES = 6;
 
 /**
- * Returns the exit code of a command that has failed, if the agent states it. Claude Code and Codex
- * do so before the output, and the others after it.
+ * Returns a failed command's exit code, if the agent reports it. Claude Code and Codex put it
+ * before the output, and the others after.
  */
 export function findExitCode(
   data: JsonValue | undefined,

@@ -1,4 +1,4 @@
-// How each agent words the start, the output and the end of a command that outlasts its call.
+// Parses how each agent reports the start, output and end of a command that outlives its call.
 import type { JsonValue } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
@@ -13,7 +13,7 @@ export interface CommandReport {
   readonly has?: 'all' | 'new' | undefined;
 }
 
-/** Each has the agent's id of the running command: its task. */
+/** Each pattern captures the task, which is the agent's id for the running command. */
 const LAUNCHES = [
   // Codex; Copilot CLI; Kimi Code and Qwen Code.
   /^(?:.*\n){0,3}Process running with session ID (\d{1,20})\n/,
@@ -43,15 +43,15 @@ const FORMS: readonly (readonly [has: CommandReport['has'], form: RegExp])[] = [
     'all',
     /^(?:.*\n)?retrieval_status: (?:(?!exit_code).+\n){1,50}(?:exit_code: (?<code>\d+)\n(?:.+\n){0,50})?\n\[output\]\n(?<text>[^]*)/,
   ],
-  // Copilot CLI, whose adapter moves the code of a failure to the front.
+  // Copilot CLI, whose adapter moves a failure's exit code to the front.
   ['all', /^Exit code (?<code>\d+)\n(?<text>[^]*)/],
   ['all', /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/],
-  // Gemini CLI and VS Code, which tell no exit code.
+  // Gemini CLI and VS Code, which don't report an exit code.
   ['all', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
 ];
 const END_OF_FILE = /\n\[exited with code (\d+)\]\s*$/;
 
-/** Returns the task if the end of a call says that its command runs on. */
+/** Returns the task if a call's result says that its command is still running. */
 export function findLaunchedTask(data: JsonValue): string | undefined {
   const task = ownString(findResult(data), 'backgroundTaskId')?.slice(0, 100);
   const text = findText(data);
@@ -70,7 +70,7 @@ export function findPolledTask(tool: string, input: JsonValue | undefined): stri
     ?.toString();
 }
 
-/** Reads the data of `x.*.tool.exited`, or of the end of a launch or a poll. */
+/** Parses the data of `x.*.tool.exited`, or the result of a launch or poll. */
 export function readReport(data: JsonValue | undefined): CommandReport {
   const result = findResult(data);
   const stated = toCode(memberAt(data, 'exit_code'));
@@ -123,7 +123,7 @@ function toCode(value: JsonValue | undefined): number | undefined {
   return typeof code === 'number' && Number.isSafeInteger(code) ? code : undefined;
 }
 
-/** Returns the output of a command, given the data of its call's `outputEvents`. */
+/** Reassembles a command's output from the data of its call's `outputEvents`. */
 export function joinOutput(data: readonly (JsonValue | undefined)[]): string | undefined {
   const texts = data.flatMap((each) => readReport(each).text ?? []);
   return texts.length === 0 ? undefined : texts.join('');

@@ -1,5 +1,5 @@
-// Follows the command lines that run tests or Git. Each is read at its start, because a call's row
-// has only the beginning of a long one.
+// Tracks command lines that run tests or Git. They're parsed when the call starts, because its row
+// only keeps the beginning of a long line.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, quoteWord } from '@aepkit/utils';
 
@@ -31,7 +31,7 @@ const MAX_OPEN_COMMANDS = 10;
 /** The shell couldn't start the program, or it was stopped by `timeout` or a signal. */
 const CUT_SHORT = new Set([-1, 124, 126, 127, 129, 130, 137, 141, 143, 144]);
 
-/** Returns the command line in the input of a call that runs one. */
+/** Returns the command line in a shell call's input. */
 export function findCommandLine(input: JsonValue | undefined): string | undefined {
   const line = typeof input === 'string' ? input : findString(input, 'command', 'cmd');
   if (line !== undefined) return line;
@@ -42,7 +42,7 @@ export function findCommandLine(input: JsonValue | undefined): string | undefine
   return lines.join(' && ') || strings('command').map(quoteWord).join(' ') || undefined;
 }
 
-/** Returns the commands in the input of a call, and the folder in which they start. */
+/** Returns the commands in a call's input, and the folder they start in. */
 function readCommandCall(
   input: JsonValue | undefined,
   current: string | null,
@@ -53,10 +53,10 @@ function readCommandCall(
 }
 
 /**
- * Returns what the Git commands in the input of a shell call would do, in their order.
+ * Returns what a shell call's Git commands would do, in order.
  *
  * @param folder where the call starts, unless its input names a folder
- * @param end the data of its `tool.completed`. With it, only what has taken effect is returned
+ * @param end the data of its `tool.completed`. If given, only actions that took effect are returned
  */
 export function findGitActions(input: JsonValue, folder: string, end?: JsonValue): GitAction[] {
   const { commands, start } = readCommandCall(input, folder);
@@ -86,7 +86,7 @@ export function startCommand({ activity }: Step, call: Call, input: JsonValue | 
   activity.ledger.commands = [...activity.ledger.commands, command].slice(-MAX_OPEN_COMMANDS);
 }
 
-/** Takes the output of a call that has ended, and gives the call its test result. */
+/** Reads a finished call's output and records its test result. */
 export function endCommand(step: Step, call: Call, getOutput: () => readonly string[]): void {
   const { activity } = step;
   const command = activity.ledger.commands.find((open) => open.call === call.number);
@@ -94,7 +94,7 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
   const output = getOutput();
   command.ended = {
     time: step.time,
-    // A transcript has the start of a call before it's that call's turn to run.
+    // A transcript records a call's start while it may still be queued behind others.
     startedAt: step.time - Math.min(call.ms ?? 0, numberAt(step.data, 'duration_ms') ?? 0),
     call: call.number,
     turn: call.turn,
@@ -104,7 +104,7 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
   const runsOn = command.isDetached || isDetached(findResult(step.data), output);
   const exit = runsOn ? 'unknown' : findExit(step, call);
   Object.assign(call, judgeCommand(step, call.number, exit));
-  // After a status from a transcript, the call stays open: a hook may still bring its output.
+  // A call stays open after a transcript's status, since a hook may still deliver its output.
   if (
     !runsOn &&
     !activity.openCalls.includes(call) &&
@@ -114,7 +114,7 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
   }
 }
 
-/** Takes later news of a command, and returns what it changes in the row of its call. */
+/** Applies a later report on a background command, and returns the changes to its call's row. */
 export function continueCommand(
   step: Step,
   { call, task, exitCode, isComplete }: BackgroundCommand,
@@ -152,14 +152,14 @@ function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exi
     if (exitCode === null) return event.type === 'tool.failed' ? 'unknown' : 'failure';
     return toExit(exitCode || 1);
   }
-  // VS Code reports every command of its terminal as a success.
+  // VS Code reports every terminal command as a success.
   const isSuccess = (status ?? 'success') === 'success' && tool !== 'run_in_terminal';
   return isSuccess ? 'success' : 'unknown';
 }
 
 /**
- * Records what the command of a call has done, and returns that for its row. It's called again
- * if a transcript tells the exit status that a hook has left out.
+ * Records a command's effects and returns the changes to its call's row. This runs again if a
+ * transcript supplies an exit status that the hook left out.
  */
 export function judgeCommand(step: Step, call: number, exit: Exit): Partial<Call> | undefined {
   const command = step.activity.ledger.commands.find((open) => open.call === call);
@@ -189,7 +189,7 @@ function listRemoved(actions: readonly GitAction[], folder: string | null): stri
     .filter((path) => path !== resolvePath('*', folder));
 }
 
-/** Keeps `lastCommand` of an activity up to date with a row that has changed. */
+/** Updates `lastCommand` after a row has changed. */
 export function noteLastCommand(activity: SessionActivity, { kind, row }: Change): void {
   const last = activity.lastCommand;
   if (kind === 'correction' && row.number === last?.number) {

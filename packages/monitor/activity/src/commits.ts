@@ -1,11 +1,11 @@
-// Lists the commits and pull requests of calls.
+// Records the commits and pull requests that calls create.
 import { type Step, stringAt } from './activity.js';
 import type { Moment } from './changed-files.js';
 import { findCommits, type SeenCommit } from './git-results.js';
 import type { Call, Commit } from './rows.js';
 import { findToolAction } from './tools.js';
 
-/** Maximum number of pull requests from one call. */
+/** The most pull requests to record for one call. */
 const MAX_PER_CALL = 100;
 const MAX_CALLS = 10;
 
@@ -13,13 +13,13 @@ const COMMITS = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
 const CREATES_REQUEST = /\b(?:gh\s+pr|glab\s+mr)\s+create\b/;
 const REQUEST_TOOL = /create_(?:pull|merge)_request$/;
 const REQUEST_URL = /https:\/\/[\w.:/-]{1,300}\/(?:pull|merge_requests)\/\d{1,10}\b/g;
-/** `gh` names the pull request that the branch has already. */
+/** `gh` also prints a URL if the branch already has a pull request. */
 const EXISTING_REQUEST = /already exists:\s*https:\S+/g;
 const TITLE_FLAG = /\s(?:--title[\s=]|-t\s)\s*(?:"(?<double>[^"\n]*)"|'(?<single>[^'\n]*)')/;
 
 type Found = SeenCommit & Partial<Pick<Commit, 'kind'>>;
 
-/** Adds the commits and pull requests in the output of a call. It may have failed afterwards. */
+/** Adds the commits and pull requests in a call's output, even if the call failed afterwards. */
 export function addCommits(step: Step, call: Call, readOutput: () => readonly string[]): void {
   const command = findToolAction(call.tool) === 'command' ? (call.text ?? '') : '';
   // The row has only the beginning of a long command.

@@ -1,4 +1,4 @@
-/** A cost in US dollars, with its parts. The API's `Cost` explains them. */
+/** A cost in US dollars. The API's `Cost` documents the fields. */
 interface Cost {
   usd: number | null;
   estimatedUsd: number;
@@ -13,7 +13,7 @@ export function sumCosts(costs: Iterable<Readonly<Cost>>): Cost {
   return sum;
 }
 
-/** Adds a cost to `sum`. */
+/** Adds a cost to `sum` in place. */
 export function addCost(sum: Cost, cost: Readonly<Cost>): void {
   if (cost.usd !== null) sum.usd = (sum.usd ?? 0) + cost.usd;
   sum.estimatedUsd += cost.estimatedUsd;

@@ -2,17 +2,17 @@ import { OUTCOME_NAMES } from './outcome.js';
 import type { Outcome } from './rows.js';
 import { QUIET_AFTER_MS, type SessionOverview } from './status.js';
 
-/** What a list says about a session: what is going on, or else how its latest turn ended. */
+/** A session's status in lists: what's happening now, or else how its latest turn ended. */
 export type ListState = 'needs-you' | 'working' | Outcome;
 
-/** Names of these states for people, in the order of a menu. */
+/** Display names, in menu order. */
 export const LIST_STATE_NAMES: Readonly<Record<ListState, string>> = {
   'needs-you': 'Needs you',
   working: 'Working',
   ...OUTCOME_NAMES,
 };
 
-/** Returns the {@link ListState} of a session. Null if it's idle and has had no turn. */
+/** Returns a session's {@link ListState}, or null if it's idle and hasn't had a turn. */
 export function findListState({
   state,
   outcome,
@@ -21,10 +21,10 @@ export function findListState({
   return state === 'working' ? 'working' : outcome;
 }
 
-/** A result that nobody opens still leaves Now after a week. In milliseconds. */
+/** Even a result that nobody opens drops out of the Now view after a week. */
 export const UNSEEN_RESULT_MS: number = 7 * 24 * 3_600_000;
 
-/** The groups of Now and of `aep status`. */
+/** The groups in the Now view and in `aep status`. */
 export type Group = 'needs-you' | 'your-turn' | 'working' | 'programs';
 
 /** The names of the coding agents that aepkit has an adapter for. */
@@ -47,10 +47,10 @@ type Grouped = Pick<SessionOverview, 'agent' | 'state' | 'outcome' | 'lastAt'> &
 };
 
 /**
- * Returns the group in which a session is listed now, if any. A result stays until a person has
- * seen it, even if the agent is gone. Other sessions leave when they end, or after 30 idle minutes.
+ * Returns the group that a session is currently listed in, if any. A result stays until it has been
+ * seen, even if the agent is gone. Other sessions drop out when they end, or after 30 idle minutes.
  *
- * @param now milliseconds since 1970
+ * @param now in Unix milliseconds
  * @param codingAgents decides which group a session without turns is in, not whether it's listed
  */
 export function findGroup(

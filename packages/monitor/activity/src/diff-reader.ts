@@ -1,5 +1,5 @@
-// Reads the diffs of edits back from their Events. SQLite answers at once and PostgreSQL later, so
-// this code asks for each Event with `yield`, and runs on either.
+// Reads edits' diffs back from their Events. SQLite is synchronous and PostgreSQL isn't, so this
+// code requests each Event with `yield` and works with both.
 import type { AepEvent } from '@aepkit/envelope';
 
 import { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';
@@ -9,7 +9,7 @@ import { countLines, type DiffText, type FileDiff, type LineCounts, sumLines } f
 import { findInput, findResult } from './payloads.js';
 import type { Call, Edit } from './rows.js';
 
-/** The edits of one file are read up to this many characters of Events. */
+/** How much Event JSON to read for one file's edits. */
 const MAX_FILE_CHARS = 32_000_000;
 /** Replaying a line takes about as long as parsing this many characters. */
 const CHARS_PER_LINE = 50;
@@ -17,7 +17,7 @@ const CHARS_PER_LINE = 50;
 /** Work that needs stored Events. Run it with {@link readEvents} or {@link readEventsSync}. */
 export type Reading<Result> = Generator<string, Result, string | undefined>;
 
-/** Runs a reading. `find` returns the JSON of the session's Event with an id, if it's stored. */
+/** Runs a {@link Reading}. `find` looks up the JSON of one of the session's Events by id. */
 export async function readEvents<Result>(
   reading: Reading<Result>,
   find: (id: string) => Promise<string | undefined>,
@@ -40,7 +40,7 @@ export function readEventsSync<Result>(
 /** An edit whose call has completed. */
 export type DoneEdit = Edit & Pick<Call, 'turn' | 'tool' | 'startEvent' | 'endEvent'>;
 
-/** What some edits have done to a file. Without `isNet`, it has each one's diff, and their sums. */
+/** The combined effect of a file's edits. Unless `isNet`, it lists and sums them separately. */
 export interface NetChange extends LineCounts {
   readonly isNet: boolean;
   /** Whether a shell command made one of the edits. */
@@ -57,7 +57,7 @@ interface CallDiffs {
 
 type EditDiff = FileDiff & Omit<CallDiffs, 'diffs'>;
 
-/** Reads diffs from one state of one session. */
+/** Reads and caches diffs. Use a new reader for each session, and after it changes. */
 export class DiffReader {
   /** A measure of the work so far, in characters. */
   effort = 0;
@@ -73,7 +73,7 @@ export class DiffReader {
     return { ...diff, ...call, path, change, from: movedFrom ?? undefined };
   }
 
-  /** Returns the net change of a file, or null if it has ended up as it began. */
+  /** Returns a file's net change, or null if its edits cancel out. */
   *combine({ edits, change, isMixed }: FileHistory<DoneEdit>): Reading<NetChange | null> {
     const diffs: EditDiff[] = [];
     let chars = 0;
@@ -95,7 +95,7 @@ export class DiffReader {
 
     const isComplete = net.form === 'exact' || net.form === 'dedented';
     if (isComplete && net.hunks.length === 0 && change === 'modified') return null;
-    // The counts of a single edit include lines that aren't stored.
+    // A single edit's own counts are better, since they include lines that aren't stored.
     const counts = diffs.length === 1 ? {} : countLines(net.hunks);
     return { ...summary, ...counts, isNet: true, diffs: [net] };
   }

@@ -1,5 +1,4 @@
-// Keeps track of the files that calls change. A `Step` has the Event that is being added, and the
-// `activity` that it changes: the state of its session.
+// Tracks the files that calls change.
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
@@ -9,24 +8,21 @@ import { type DiffForm, sumLines } from './patches.js';
 import { resolvePath } from './paths.js';
 import type { Call, Edit } from './rows.js';
 
-// These limits keep an activity from growing with its session.
+// These keep an activity's size bounded.
 const MAX_OPEN_EDITS = 1000;
 const MAX_AWAITED_DIFFS = 50;
 
 /** A transcript may still improve on diffs of these forms: see {@link correctEdits}. */
 const PROVISIONAL = new Set<DiffForm>(['patch', 'write', 'unlisted']);
 
-/** Adds a row for each file of a new call, and gives the call their sums. */
+/** Adds a row for each file that a new call edits, and sets the call's line counts. */
 export function addEdits(step: Step, call: Call, diffs: readonly CountedDiff[]): void {
   if (diffs.length === 0) return;
   const edits = diffs.map((diff, part) => addEdit(step, call, diff, part));
   Object.assign(call, sumLines(edits));
 }
 
-/**
- * Corrects the edits of a call that has ended, as far as its result says more than its input.
- * Returns their rows.
- */
+/** Refines a finished call's edits with whatever its result adds, and returns their rows. */
 export function endEdits(step: Step, call: Call, result: JsonValue | undefined): readonly Edit[] {
   const { activity } = step;
   const edits = activity.openEdits.filter((open) => open.call === call.number);
@@ -77,8 +73,8 @@ function isProvisional({ form }: CountedDiff): boolean {
 }
 
 /**
- * Handles `x.*.tool.diffs`, with which a transcript reports the diffs that the hooks of the agent
- * left out. It can come before or after the end of its call.
+ * Handles `x.*.tool.diffs`, a transcript's report of diffs that hooks left out. It can arrive
+ * before or after its call ends.
  */
 export function correctEdits(step: Step): void {
   const { activity, data, event } = step;

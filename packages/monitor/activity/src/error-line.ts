@@ -3,23 +3,23 @@ import { cutText } from '@aepkit/utils';
 
 const MAX_CHARS = 300;
 
-/** What agents put around an output. Qwen Code repeats the command, and labels its error. */
+/** What agents wrap output in. Qwen Code repeats the command and labels its error. */
 const FRAME =
   /^(?:Exit code|Process (?:exited|Group)|Command(?::| exited| failed with exit)|Chunk ID|Wall time|Original token count|Directory:|Signal:|Background PIDs|Error: \(none\)|\[output truncated\]|\((?:empty|no output)\)$|<\/?\w+>$)/i;
-/** Lines that can have the word "error" without stating one. */
+/** Lines that can contain the word "error" without reporting one. */
 const NOISE = [
   // Tests that have passed, commands that a script echoes, source code and stack frames.
   /^(?:[✓✔√>$]|ok\b|PASS\b|\(pass\)|--- PASS|=== RUN|\d+ ?\||at |File "|Traceback|(?:throw|raise|except|catch) )|(?:\.\.\. ok|PASSED)\b/,
   /^(?:\S+ )?\W{0,3}(?:warn(?:ing)?|note|hint|help|info|debug)\b(?!\] Code style)|Warning: /i,
   /^\W*(?:\d+ pass\w*|0 (?:fail|error)\w*|(?:ℹ )?fail 0)$|[,;] 0 fail(?:ed|ures)\b/,
-  // Tools that only pass on the failure of another.
+  // Tools that merely relay another tool's failure.
   /^npm (?:ERR!|error) ?(?:$|code |errno |path |command |syscall |Lifecycle |workspace |location |A complete log|Failed at)|ELIFECYCLE|^error Command failed|^g?make(?:\[\d+\])?: \*\*\* \[|^error: (?:test failed|script ".*" exited|could not compile|aborting due|\|-$)/i,
   /^[\W_]*(?:FAILURES|ERRORS|failures|failing tests|Failed Tests \d+|Failed examples)?[\W_]*$/,
 ];
 
-/** Signs of an error, from the most telling one. The first line with the best sign wins. */
+/** Signs of an error, strongest first. The first line with the strongest sign wins. */
 const SIGNS = [
-  // A cause in the environment explains the failed assertions that follow from it.
+  // A problem with the environment explains any failed assertions that follow.
   /\bE(?:CONN[A-Z]+|ADDRINUSE|ACCES|NOSPC|NOTFOUND|TIMEDOUT)\b|(?:command|\d: \S+:) not found|[Cc]onnection refused|Cannot find (?:module|package)|No module named|No space left/,
   /^(?:E {2,}\S|(?:[\w.$:]{0,80}(?:Error|Exception)(?: \[\w+\])?|error(?:\[\w+\])?|ERROR|fatal|FATAL|panic): \S)|\berror (?:TS|CS)\d+|\d: (?:fatal )?error\b|^\d+:\d+ +error /,
   /^assertion .*failed|^Failed asserting|^expect\(|^[Ee]xpected\b|^\S+\.go:\d+(?::\d+)?: |^npm (?:ERR!|error) /,
@@ -33,10 +33,8 @@ const CONTINUES = /:$|^[Ee]xpected: /;
 const INTRODUCTION = /^\S+ \S+ .+:$/;
 
 /**
- * Returns the line that states the error. Without one, it's the sentence that introduces a list, or
- * the only line. Otherwise null: the last line of an output could be anything.
- *
- * @param isCommand false for the error of another tool, which begins with what matters
+ * Returns the line in a command's output that states the error, falling back to the only line or to
+ * a sentence that introduces a list. Otherwise it's null, since the last line could be anything.
  */
 export function findErrorLine(output: readonly string[], isCommand: boolean): string | null {
   const lines = output
@@ -61,7 +59,7 @@ export function findErrorLine(output: readonly string[], isCommand: boolean): st
   return shorten(telling.find(isQuotable));
 }
 
-/** Whether a line is the agent's, and not the command's. */
+/** Returns whether a line was added by the agent rather than printed by the command. */
 export function isFrame(line: string): boolean {
   return FRAME.test(line);
 }

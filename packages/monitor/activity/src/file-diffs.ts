@@ -1,5 +1,5 @@
-// Reads what a call does to files. The result comes first: in the shared form of stored-edits.ts,
-// or in the agent's own. The input says only what the agent asked for, so it's the fallback.
+// Works out what a call does to files. The result is preferred, whether in the agent's format or
+// the shared one from stored-edits.ts. The input only shows intent, so it's the fallback.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, ownString } from '@aepkit/utils';
 
@@ -26,25 +26,25 @@ const BEFORE = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
 const AFTER = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
 const CONTENT = ['content', 'contents', 'file_text'];
 const EVERY_MATCH = ['replace_all', 'replaceAll', 'allow_multiple'];
-/** Members of an input with the text of an edit. */
+/** The input fields that hold an edit's text. */
 export const EDIT_MEMBERS: readonly string[] = [...BEFORE, ...AFTER, ...CONTENT, 'edits'];
 const CHANGES = ['added', 'modified', 'deleted'] as const;
 /**
- * A patch is the input of its own tool, or part of the command `apply_patch`. Without the
+ * A patch is either a tool's whole input or part of an `apply_patch` command. Without the
  * lookahead, a line that repeats that word would take quadratic time.
  */
 const PATCH = /^(?:(?=[^\n]*\bapply_?patch\b)[^\n]*\n)?\s*\*\*\* Begin Patch\r?\n/;
-/** How the results of agents begin if the file did not exist. */
+/** How agents' results begin for a new file. */
 const CREATED = /^(?:File created|Created (?:new )?file|Successfully created)/;
 
 /** A {@link FileDiff} with its counts, which include lines that were cut or left out. */
 export type CountedDiff = FileDiff & LineCounts;
 
 /**
- * Returns what a call does to files: nothing, unless it is an edit whose input or result was
+ * Returns what a call does to files. This is empty unless it's an edit whose input or result was
  * stored, or a command whose result lists its changes.
  *
- * @param result default: the call has not ended
+ * @param result omit this while the call is still running
  */
 export function findFileDiffs(
   tool: string,
@@ -55,7 +55,7 @@ export function findFileDiffs(
   if (action !== 'edit' && action !== 'command') return [];
   const shared = readSharedDiffs(result);
   if (shared.length === 0) return readOwnDiffs(tool, input, result).map(withCounts);
-  // The result of an edit of one file need not repeat its path.
+  // A single-file edit's result doesn't have to repeat the path.
   return shared.map((diff) => (diff.path === '' ? { ...diff, path: findPath(input) ?? '' } : diff));
 }
 
@@ -66,7 +66,7 @@ function readOwnDiffs(
 ): readonly FileDiff[] {
   const patch = findPatch(input);
   if (patch !== undefined) {
-    // At `redacted`, the input has only the names of the files, and the result has their lines.
+    // At `redacted`, the input only names the files, and the result has their lines.
     const isNameOnly = ({ hunks }: FileDiff) => result === undefined && hunks.length === 0;
     const diffs = parseFilePatch(patch).slice(0, MAX_PARTS);
     return diffs.map((diff) => (isNameOnly(diff) ? { ...diff, form: 'unlisted' } : diff));
@@ -85,7 +85,6 @@ function withCounts(diff: FileDiff): CountedDiff {
   return { ...diff, ...countLines(diff.hunks) };
 }
 
-/** Whether a result says that its file did not exist before. */
 function saysCreated(result: JsonValue | undefined): boolean {
   return (
     memberAt(result, 'type') === 'create' ||
@@ -99,14 +98,14 @@ export function findPath(input: JsonValue | undefined): string | undefined {
   return findString(input, ...FILE_MEMBERS, 'path');
 }
 
-/** Returns the patch for several files in an input. */
+/** Returns the multi-file patch in an input, if it has one. */
 export function findPatch(input: JsonValue | undefined): string | undefined {
   const text =
     typeof input === 'string' ? input : findString(input, 'command', 'patchText', 'patch', 'input');
   return text !== undefined && PATCH.test(text) ? text : undefined;
 }
 
-/** Whether the diffs of a call are the side effects of a command, rather than a patch. */
+/** Returns whether a call's diffs are a command's side effects rather than a patch. */
 export function isShellEdit(tool: string, input: JsonValue | undefined): boolean {
   return findToolAction(tool) === 'command' && findPatch(input) === undefined;
 }
@@ -134,7 +133,7 @@ function replacesAll(edit: JsonValue | undefined): boolean {
   return expected > 1 || EVERY_MATCH.some((name) => memberAt(edit, name) === true);
 }
 
-/** Reads `diffs` of a result, or of the data of `x.*.tool.diffs`. */
+/** Reads the `diffs` field of a result or of `x.*.tool.diffs`. */
 export function readSharedDiffs(result: JsonValue | undefined): CountedDiff[] {
   const diffs = elementsOf(memberAt(result, 'diffs')).slice(0, MAX_PARTS);
   if (!diffs.every((diff) => numberAt(diff, 'added') !== null)) return [];
@@ -160,7 +159,7 @@ function readSharedDiff(diff: JsonValue, previous: JsonValue | undefined): Count
   return { ...read, form: isWhole ? stated : 'cut' };
 }
 
-/** Earlier versions stored neither `form` nor `from`. */
+/** Stored Events are never rewritten, and older ones have neither `form` nor `from`. */
 function readOlderDiff(
   diff: Omit<CountedDiff, 'form'>,
   previous: JsonValue | undefined,

@@ -5,21 +5,21 @@ import type { Edit } from './rows.js';
 
 type FileEdit = Pick<Edit, 'path' | 'change' | 'movedFrom'>;
 
-/** What some edits have done to one file, all in all. */
+/** The overall effect of a series of edits on one file. */
 export interface FileHistory<Row> {
-  /** Its last path. For a deleted file, the one that it had at first. */
+  /** Its final path or, for a deleted file, its original one. */
   readonly path: string;
-  /** Its first path, if it is `renamed`. */
+  /** Its original path, if it was `renamed`. */
   readonly oldPath: string | null;
   readonly change: 'added' | 'modified' | 'deleted' | 'renamed';
-  /** In their order. Of the two rows of a move, only the second is here. */
+  /** In order. A move has two rows, but only the second is included. */
   readonly edits: readonly Row[];
-  /** Whether the edits are of different files that had this path, so they can't be combined. */
+  /** Whether different files had this path, so that the edits can't be combined. */
   readonly isMixed: boolean;
 }
 
 interface Track<Row> {
-  /** Null if the edits have created the file. */
+  /** Null if the edits created the file. */
   readonly first: string | null;
   /** Null while it is deleted. */
   path: string | null;
@@ -27,10 +27,10 @@ interface Track<Row> {
 }
 
 /**
- * Groups edits by their file, in the order of their first edits. A file that they create and then
- * delete is left out. No two results have the same `path`.
+ * Groups edits by file, ordered by each file's first edit. Files that were created and then deleted
+ * are omitted, and no two results have the same `path`.
  *
- * @param edits in the order in which they happened
+ * @param edits in chronological order
  */
 export function groupByFile<Row extends FileEdit>(edits: readonly Row[]): FileHistory<Row>[] {
   const histories = follow(edits).flatMap(toHistory);
@@ -62,7 +62,7 @@ function follow<Row extends FileEdit>(edits: readonly Row[]): Track<Row>[] {
     const overwritten = byPath.get(edit.path);
     if (overwritten !== undefined) overwritten.path = null;
     track.path = edit.change === 'deleted' ? null : edit.path;
-    // A deleted file waits at its first path, where a new file would be its next version.
+    // Keep a deleted file at its original path, where a new file would be its next version.
     const place = track.path ?? track.first;
     if (place !== null && (track.path !== null || !byPath.has(place))) byPath.set(place, track);
   }

@@ -1,15 +1,15 @@
-// Words for usage limits. The page, the command and notifications share them.
+// Formats usage limits for the page, the CLI and notifications.
 import { DAY_MS, formatAge, formatClock, formatDate, HOUR_MS, startOfDay } from './format-time.js';
 
-/** From this percentage on, a limit or a context is nearly full. */
+/** The threshold at which a limit or a context window counts as nearly full. */
 export const NEARLY_FULL_PERCENT = 80;
-/** From this percentage on, lists show the context of a session. */
+/** The threshold at which lists show a session's context usage. */
 export const NOTABLE_CONTEXT_PERCENT = 60;
 
-/** Lists mention a cache in its last ten minutes, if its end costs at least a quarter dollar. */
+/** Lists mention a cache in its last ten minutes, if losing it would cost at least $0.25. */
 const CACHE_NOTICE = { ms: 600_000, usd: 0.25 };
 
-/** Returns whether a cache ends soon, and is worth a remark. */
+/** Returns whether a cache is about to expire and valuable enough to mention. */
 export function isCacheEnding(
   { endsAt, extraUsd }: { readonly endsAt: number; readonly extraUsd: number | null },
   now: number,
@@ -17,14 +17,14 @@ export function isCacheEnding(
   return endsAt > now && endsAt - now <= CACHE_NOTICE.ms && (extraUsd ?? 0) >= CACHE_NOTICE.usd;
 }
 
-/** Returns the period of a limit: `5h`, `Week`, `30d`. */
+/** Formats a limit's period: `5h`, `Week`, `30d`. */
 export function formatWindow(ms: number): string {
   // Vendors have reported periods that are a minute short.
   const rounded = Math.round(ms / HOUR_MS) * HOUR_MS;
   return rounded === 7 * DAY_MS ? 'Week' : formatAge(rounded || ms);
 }
 
-/** Returns a whole percentage. It is 100 only if all is used. */
+/** Rounds a percentage, but never up to 100. */
 export function roundPercent(percent: number): number {
   return percent < 100 ? Math.min(99, Math.round(percent)) : 100;
 }

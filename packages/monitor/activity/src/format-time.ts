@@ -1,6 +1,6 @@
-// Times and durations as the page, the command, notifications and exports write them. Times are in
-// milliseconds since 1970, and are shown in the local zone. Dates avoid `Intl`, whose first use
-// would delay the page by 30 ms.
+// Formats times and durations for the page, the CLI, notifications and exports. Times are given in
+// Unix milliseconds and shown in the local zone. Dates avoid `Intl`, whose first use would delay
+// the page by 30 ms.
 const MINUTE_MS = 60_000;
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 86_400_000;
@@ -15,7 +15,7 @@ export function formatSeconds(at: number): string {
   return new Date(at).toTimeString().slice(0, 8);
 }
 
-/** Returns `Dec 17`, with the year if it isn't that of `now`. */
+/** Returns `Dec 17`, adding the year if `now` is in a different one. */
 export function formatDate(at: number, now: number = at): string {
   const date = new Date(at);
   const day = `${date.toDateString().slice(4, 7)} ${date.getDate()}`;
@@ -75,6 +75,6 @@ export function formatAgo(at: number, now: number): string {
 
 /** Returns the duration of a call, with tenths below ten seconds: `0.4s`, `39s`. */
 export function formatCallDuration(ms: number): string {
-  // From 9950 ms on, the tenths would round to `10.0s`.
+  // 9950 ms and above would round to `10.0s`.
   return ms < 9950 ? `${(ms / 1000).toFixed(1)}s` : formatDuration(ms);
 }

@@ -1,5 +1,5 @@
-// The one grammar of Git commands: what a command line would do to changed files. It doesn't see
-// into scripts, aliases or `$(…)`.
+// Parses Git commands to predict what a command line would do to changed files. It can't see into
+// scripts, aliases or `$(…)`.
 import { cutText } from '@aepkit/utils';
 
 import { isAbsolute, resolvePath } from './paths.js';
@@ -11,16 +11,16 @@ export type GitChange = 'staged' | 'unstaged' | 'untracked';
 
 /** What one Git command, or `rm`, does to changed files. */
 export interface GitAction extends Pick<ShellCommand, 'setsStatus'> {
-  /** `remove` deletes files. `status` only tells something if it finds nothing to commit. */
+  /** `remove` deletes files. `status` only matters if it finds nothing to commit. */
   readonly effect: 'discard' | 'stash' | 'stage' | 'unstage' | 'commit' | 'remove' | 'status';
   readonly takes: readonly GitChange[];
   /** Where it runs. It may begin with `~`. Null if the session's folder is unknown. */
   readonly folder: string | null;
   /** Files and folders, each with at most one `*`. Without any, it covers the whole worktree. */
   readonly paths: readonly string[];
-  /** Whether it may take less than that, as with a variable or a name that could be a branch. */
+  /** Whether it may affect fewer files, as with a variable or a name that could be a branch. */
   readonly isVague: boolean;
-  /** Whether it runs whatever the commands before it do. */
+  /** Whether it runs regardless of how earlier commands exit. */
   readonly alwaysRuns: boolean;
   /** The subject of a commit, if the command spells it out. */
   readonly title?: string | null;
@@ -173,7 +173,7 @@ function removeTracked(given: Arguments): Effect[] {
   return [...when(has('-f', '--force'), discard(TRACKED, paths)), ...remove(given)];
 }
 
-/** Returns what a command line is about to do, in order, if it starts in a folder. */
+/** Returns what a command line would do, in order, when run in the folder `start`. */
 export function planGit(commands: readonly ShellCommand[], start: string | null): GitAction[] {
   const actions: GitAction[] = [];
   let canHaveFailed = false;
@@ -226,7 +226,7 @@ function findSubject({ get }: Arguments, documentLine: string | undefined): stri
   return /\$[({A-Za-z_]/.test(subject) ? null : toSubject(subject);
 }
 
-/** Returns each command of a line with the place in which it runs. */
+/** Pairs each command with the folder it runs in. */
 function followFolders(
   commands: readonly ShellCommand[],
   folder: string | null,

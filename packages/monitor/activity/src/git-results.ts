@@ -1,4 +1,4 @@
-// Decides from its output and exit status what a command line has really done.
+// Uses a command line's output and exit status to decide what it really did.
 import { type GitAction, toSubject } from './git-commands.js';
 import type { Commit } from './rows.js';
 import type { Exit } from './test-runs.js';
@@ -40,7 +40,7 @@ export function findCommits(
 }
 
 export function readGitOutput(actions: readonly GitAction[], output: readonly string[]): GitOutput {
-  // Further down, the same subject is that of an older commit.
+  // Further down the log, the same subject would belong to an older commit.
   const commits = actions.filter(({ effect }) => effect === 'commit');
   const log = findCommits(output, LOG_LINE).slice(0, commits.length);
   return {
@@ -51,7 +51,7 @@ export function readGitOutput(actions: readonly GitAction[], output: readonly st
   };
 }
 
-/** Returns what two consecutive parts of an output say together. */
+/** Merges the findings from two consecutive parts of the output. */
 export function joinGitOutputs(a: GitOutput, b: GitOutput): GitOutput {
   return {
     announced: [...a.announced, ...b.announced].slice(0, MAX_COMMITS),
@@ -76,12 +76,12 @@ export function judgeGit(
     if (exit === 'success' && setsStatus) return true;
     if (effect === 'stage') return hasCommittedAll || !hasError;
     if (effect !== 'commit') return alwaysRuns && !hasError && exit !== 'unknown';
-    // A hook can reject a commit in any words, so silence proves nothing.
+    // A Git hook can reject a commit with any message, so the lack of an error proves nothing.
     return hasCommittedAll || (!hasError && logged.some((commit) => commit.title === title));
   });
 }
 
-/** Returns the commits among the result of {@link judgeGit} that Git hasn't announced. */
+/** Returns the commits that {@link judgeGit} confirmed but Git didn't announce. */
 export function findQuietCommits(
   done: readonly GitAction[],
   { announced, logged }: GitOutput,

@@ -1,5 +1,5 @@
-// The request that a guardrail asks. Its payload has names and numbers only, so every capture
-// level keeps it. The page and notifications make their words from it.
+// The request that a guardrail raises. Its payload only has names and numbers, so it needs no
+// redaction, and the page and notifications build their text from it.
 import type { JsonValue } from '@aepkit/envelope';
 import { formatCount } from '@aepkit/utils';
 
@@ -12,7 +12,7 @@ import { formatCost } from './format.js';
  */
 export const GUARDRAIL_SUBJECT = 'brake';
 
-/** The ids of a guardrail's options. A request has those that its agent can carry out. */
+/** The ids of a guardrail's options. A request only offers those that its agent supports. */
 export const GUARDRAIL_OPTIONS: readonly string[] = ['go-on', 'deny', 'stop'];
 
 /** Returns the label of one of {@link GUARDRAIL_OPTIONS}, such as `Run anyway`. */
@@ -23,8 +23,8 @@ export function nameGuardrailOption(id: string, reason: GuardrailReason | undefi
 }
 
 /**
- * Why a guardrail has paused an agent. After "Continue", it asks again at `next`. With
- * `shared-folder`, a Git command could take the changed `files` of the session `sessionId`.
+ * Why a guardrail paused an agent. After "Continue", it asks again at `next`. For `shared-folder`,
+ * a Git command could affect `files` files that session `sessionId` changed.
  */
 export type GuardrailReason = Readonly<
   | { rule: 'failures'; tool: string; times: number; next: number }
@@ -35,7 +35,7 @@ export type GuardrailReason = Readonly<
 const EFFECTS = ['discard', 'stash', 'stage', 'commit'] as const;
 type SharedFolderEffect = (typeof EFFECTS)[number];
 
-/** Returns the reason in the payload of a request. Undefined if it isn't a guardrail's. */
+/** Returns the reason in a request's payload, or undefined if it isn't from a guardrail. */
 export function readGuardrailReason(payload: unknown): GuardrailReason | undefined {
   const data = payload as JsonValue;
   const rule = stringAt(data, GUARDRAIL_SUBJECT, 'rule');

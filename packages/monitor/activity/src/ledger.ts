@@ -1,11 +1,11 @@
-// The records from which `work.ts` sums up a turn or a session.
+// The records that `work.ts` uses to summarize a turn or a session.
 import type { ChangedFile, Moment } from './changed-files.js';
 import type { GitAction } from './git-commands.js';
 import type { GitOutput } from './git-results.js';
 import type { TestResult } from './rows.js';
 import type { Exit, TestOutput, TestPlan } from './test-runs.js';
 
-/** When a command has ended, and from when on it has missed any edits. */
+/** When a command ended. It can't have seen edits made after `startedAt`. */
 export interface CommandMoment extends Moment {
   readonly startedAt: number;
 }
@@ -16,15 +16,15 @@ interface OpenCommand {
   readonly tests: TestPlan | undefined;
   readonly git: readonly GitAction[];
   readonly isDetached: boolean;
-  /** As far as it's known. A transcript can report it before a hook brings the output. */
+  /** The status so far. A transcript can report it before a hook delivers the output. */
   exit: Exit;
-  /** Whether its quiet commits have their rows. */
+  /** Whether its unannounced commits already have rows. */
   hasListedCommits?: boolean;
   /** Set once its call has ended. */
   ended?: CommandMoment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
 }
 
-/** Each list has a limit, which the README states. */
+/** Every list is bounded. The README gives the limits. */
 export interface Ledger {
   commands: OpenCommand[];
   files: ChangedFile[];
@@ -32,7 +32,7 @@ export interface Ledger {
   testRuns: (TestResult & CommandMoment)[];
   /** The numbers of the latest calls that have `Commit` rows. */
   committingCalls: number[];
-  /** Time of the latest commit, for earlier edits that arrive after it. */
+  /** The time of the latest commit, which settles earlier edits that arrive late. */
   committedAt: number;
   /** The first turn whose changes need a recount. Null if all counts are up to date. */
   uncountedFrom: number | null;

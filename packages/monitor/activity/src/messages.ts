@@ -1,5 +1,5 @@
-// Keeps track of what is said in a session, besides the prompts that start its turns. A row only
-// points to its Event, so the text is stored once.
+// Tracks a session's messages, other than the prompts that start turns. Rows only point to their
+// Events, so the text is stored once.
 import { digest, type JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
@@ -10,16 +10,16 @@ import { notePrompt } from './title.js';
 import { findToolAction } from './tools.js';
 import { findTurn } from './turns.js';
 
-/** Kinds of rows, by `kind` in the data of a message. */
+/** Maps a message's `kind` to the kind of its row. */
 const KINDS = new Map<string | null, Message['kind']>([
   ['reasoning', 'thinking'],
   ['plan', 'plan'],
   ['report', 'report'],
 ]);
-/** The fingerprint of a text covers its length, and this many characters. */
+/** A fingerprint covers the text's length and this many leading characters. */
 const FINGERPRINT_CHARS = 100;
 
-/** Returns the whole text in the data of the Event that a {@link Message} points to. */
+/** Returns the full text, given the data of the Event that a {@link Message} points to. */
 export function findMessageText(data: JsonValue | undefined): string | undefined {
   return findString(data, 'text', 'summary');
 }
@@ -29,13 +29,13 @@ export function addAgentMessage(step: Step): void {
   addText(step, KINDS.get(stringAt(step.data, 'kind')) ?? 'text');
 }
 
-/** Handles `x.*.message.submitted`: a prompt that a person has typed during a turn. */
+/** Handles `x.*.message.submitted`, a prompt that the user typed during a turn. */
 export function addPrompt(step: Step): void {
   addText(step, 'prompt');
   notePrompt(step, findMessageText(step.data));
 }
 
-/** Handles the Events that have an answer as their `summary`. Several can have the same one. */
+/** Handles Events whose `summary` is an answer. Several of them can repeat the same answer. */
 export function addAnswer(step: Step): void {
   addText(step, 'text');
 }

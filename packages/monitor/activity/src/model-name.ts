@@ -8,8 +8,8 @@ const VENDOR = /^(claude|gpt|gemini|kimi)-(.+)$/;
 const WORD = /^(?:[a-z]+|k?\d{1,2}(?:\.\d+)?o?)$/;
 
 /**
- * Returns the name that people use for a model: `Sonnet 4.5` for `claude-sonnet-4-5-20250929`. An
- * id of an unknown form stays as it is.
+ * Returns a model's display name: `Sonnet 4.5` for `claude-sonnet-4-5-20250929`. An id in an
+ * unknown format is only escaped.
  */
 export function nameModel(id: string): string {
   const [, vendor, rest = ''] = VENDOR.exec(id.replace(PREFIX, '').replace(SUFFIX, '')) ?? [];

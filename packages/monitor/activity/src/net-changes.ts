@@ -1,6 +1,6 @@
-// The one definition of a session's changed files and lines. Net counts need the text of earlier
-// edits, which an activity has no room for. So Events only mark the counts as outdated, and a store
-// recounts before it saves the activity.
+// Defines a session's changed files and lines. Net counts need the text of earlier edits, which an
+// activity has no room for, so Events only mark the counts as outdated and the store recounts
+// before saving.
 import { BoundedMap, groupBy } from '@aepkit/utils';
 
 import type { Change, SessionActivity } from './activity.js';
@@ -15,7 +15,7 @@ const MAX_KNOWN_FILES = 20_000;
 const MAX_REMOVED_PATHS = 1000;
 /** A session with more edits is recounted only between turns. */
 const MAX_LIVE_EDITS = 2000;
-/** Commits wait for a count, so crafted edits must not make it endless. */
+/** Database commits wait for the count, so crafted edits must not be able to stall it. */
 const MAX_EFFORT = 200_000_000;
 
 const TEMPORARY = /^(?:\/private)?\/(?:tmp|var\/(?:tmp|folders))\/|\/AppData\/Local\/Temp\//;
@@ -59,7 +59,7 @@ function unalias(path: string): string {
   return path.replace(/^\/private(?=\/)/, '');
 }
 
-/** Returns the edits that have happened, in the order in which their calls ended. */
+/** Returns the completed edits, in the order that their calls ended. */
 export function listEdits({ edits, calls }: ChangeRows): DoneEdit[] {
   const byNumber = new Map(calls.map((call) => [call.number, call]));
   const done = edits.flatMap((edit) => {
@@ -99,12 +99,12 @@ export function listChangedFiles(
   });
 }
 
-/** Marks the counts of a session as outdated, with those of its turns from this one on. */
+/** Marks the counts as outdated for the session, and for this turn and later ones. */
 export function outdateCounts({ ledger, edits }: SessionActivity, turn: number | null): void {
   if (edits > 0) ledger.uncountedFrom = Math.min(ledger.uncountedFrom ?? Infinity, turn ?? 0);
 }
 
-/** Calls {@link outdateCounts} if a row is that of a call that has edited or removed files. */
+/** Calls {@link outdateCounts} if the row is a call that edited or removed files. */
 export function noteChangedFiles(activity: SessionActivity, { kind, row }: Change): void {
   if (kind !== 'call' || row.outcome === 'running') return;
   if ((row.linesAdded ?? row.removed) !== null) outdateCounts(activity, row.turn);
@@ -121,7 +121,7 @@ export class ChangeCounter {
   /** Null for a file whose edits cancel out. */
   readonly #known = new BoundedMap<LineCounts | null>(MAX_KNOWN_FILES);
 
-  /** Updates an activity's counts, and returns those to set on its turns' rows, by `number`. */
+  /** Updates an activity's counts, and returns the new counts for its turns by `number`. */
   *count(activity: SessionActivity, rows: ChangeRows): Reading<Map<number, ChangeCounts>> {
     const { ledger, recentTurns } = activity;
     const reader = new DiffReader();

@@ -1,5 +1,5 @@
-// Combines the edits of a file into one diff. We never have the file, so the edits are replayed on
-// what they reveal of it. Whatever contradicts that, or can't be placed in it, ends the attempt.
+// Combines a file's edits into one diff. We never have the file itself, so the edits are replayed
+// on the parts that they reveal. We give up if an edit contradicts those or can't be placed.
 import {
   compareLines,
   type DiffText,
@@ -17,7 +17,7 @@ const MAX_LINES = 200_000;
 /** Limits the work for one file: the sum of its lengths after each edit. */
 const MAX_REPLAYED_LINES = 20_000_000;
 
-/** One line of the file. While no edit changes it, all versions share the same object. */
+/** A line of the file. All versions share the same object until an edit changes it. */
 interface Line {
   /** Undefined until an edit shows it. */
   text?: string;
@@ -26,9 +26,9 @@ interface Line {
 }
 
 /**
- * Returns the net diff of consecutive edits of one file, or undefined if they can't be combined
- * exactly. It has no hunks if they cancel out. Its form is `write` if the file was overwritten and
- * its old content is unknown.
+ * Returns the net diff of consecutive edits to one file, or undefined if they can't be combined
+ * exactly. It has no hunks if they cancel out, and its form is `write` if they overwrote unknown
+ * content.
  */
 export function combineDiffs(diffs: readonly FileDiff[]): DiffText | undefined {
   const [first] = diffs;
@@ -45,9 +45,9 @@ function isCreation({ change, from }: FileDiff): boolean {
 }
 
 class Replay {
-  /** The file before the first edit, as far as the edits have reached into it. */
+  /** The original file, up to the last line that an edit has touched. */
   readonly #before: Line[] = [];
-  /** The file now, to the same point. Undefined after an edit that could not be placed. */
+  /** The current file, up to the same point. Undefined after an edit that couldn't be placed. */
   #now: Line[] | undefined = [];
   /** Whether these lists reach the end of their file. */
   #hasOldEnd: boolean;
@@ -110,7 +110,7 @@ class Replay {
     if (form === 'dedented') return this.#applyHunks(now, this.#indent(now, hunks));
     if (form !== 'patch' && form !== 'replace' && form !== 'replace-all') return undefined;
 
-    // Without numbers, an edit can only be placed in a file that is known in full.
+    // Without line numbers, an edit can only be placed in a fully known file.
     if (!this.#hasEnd || !now.every(isKnown)) return undefined;
     this.#replayedLines += now.length * hunks.length;
     if (this.#replayedLines > MAX_REPLAYED_LINES) return undefined;
@@ -191,7 +191,7 @@ class Replay {
       const line = old[next] ?? {};
       next += 1;
       if ((line.text ?? text) !== text) return undefined;
-      // An edit added this text elsewhere. Probably it's the same line, and something has moved it.
+      // An edit added this text elsewhere, so something we didn't see has probably moved the line.
       if (line.text === undefined && signed.startsWith('-') && this.#added.has(text)) {
         return undefined;
       }
@@ -207,7 +207,7 @@ class Replay {
   }
 }
 
-/** Returns hunks with more indentation. Empty lines stay empty. */
+/** Indents every nonempty line. */
 export function indentHunks(hunks: readonly Hunk[], indent: string): Hunk[] {
   return hunks.map((hunk) => ({
     ...hunk,
@@ -223,13 +223,13 @@ function textOf(line: Line): string {
   return line.text ?? '';
 }
 
-/** Returns the texts of the old (`-`) or the new (`+`) side of a hunk. */
+/** Returns the lines on a hunk's old (`-`) or new (`+`) side. */
 function sideOf(lines: readonly string[], sign: '-' | '+'): string[] {
   const isOnSide = (line: string): boolean => line.startsWith(sign) || line.startsWith(' ');
   return lines.filter(isOnSide).map((line) => line.slice(1));
 }
 
-/** Applies a hunk without numbers. Returns undefined unless its place is certain. */
+/** Applies a hunk without line numbers. Returns undefined unless its position is certain. */
 function replaceText(
   file: string,
   { lines }: Hunk,

@@ -1,10 +1,10 @@
-// How turns end, in the words that people see.
+// Maps the ways a turn can end to the outcomes that users see.
 import type { JsonObject } from '@aepkit/envelope';
 
 import { type SessionActivity, stringAt } from './activity.js';
 import type { Outcome, Turn } from './rows.js';
 
-/** Names of the outcomes for people. */
+/** Display names. */
 export const OUTCOME_NAMES: Readonly<Record<Outcome, string>> = {
   done: 'Done',
   stopped: 'Stopped',
@@ -24,12 +24,12 @@ const BY_TURN: Readonly<Record<Turn['outcome'], Outcome | null>> = {
   unfinished: 'interrupted',
 };
 
-/** Returns how a turn has ended. Null while it's open, and without a turn. */
+/** Returns how a turn ended, or null if it's still open or there is none. */
 export function toOutcome(outcome: Turn['outcome'] | undefined): Outcome | null {
   return outcome === undefined ? null : BY_TURN[outcome];
 }
 
-/** Returns the outcome of a session, from that of its latest turn. Resuming it clears a crash. */
+/** A session's outcome is its latest turn's, except that resuming it clears a crash. */
 export function toSessionOutcome(
   { readyAt, endedAt }: SessionActivity,
   turn: Pick<Turn, 'outcome' | 'endedAt'> | undefined,
@@ -44,14 +44,14 @@ export function isTrouble(outcome: Outcome | null): outcome is 'failed' | 'crash
   return outcome === 'failed' || outcome === 'crashed' || outcome === 'limited';
 }
 
-/** Whether the agent has ended a turn with an error. A usage limit is one. */
+/** Returns whether a turn ended with an error, including a usage limit. */
 export function endedInError(turn: Pick<Turn, 'outcome'> | null | undefined): boolean {
   return turn?.outcome === 'failed' || turn?.outcome === 'limited';
 }
 
 /**
- * How providers say that a quota, a budget or a rate is used up. A full context window and the
- * maximum length of an answer are other limits: waiting doesn't lift them.
+ * How providers report an exhausted quota, budget or rate limit. A full context window or an
+ * overlong response doesn't count, because waiting won't help.
  */
 const USAGE_LIMIT = [
   /(?:rate|usage|spend(?:ing)?|session|weekly|daily|monthly|hour)[ _-]?limit/i,
@@ -60,10 +60,10 @@ const USAGE_LIMIT = [
   /resource[ _]?exhausted|budget[ _]exceeded|billing_error|credit balance is too low/i,
   /^(?:\W*(?:API )?Error:? )?429\b|\b(?:status|code|HTTP)\W{1,3}429\b/i,
 ];
-/** Claude Code's words for a server that throttles everyone. */
+/** What Claude Code says when the server is throttling everyone. */
 const NOT_YOURS = /not your usage limit/i;
 
-/** Returns whether the data of `run.failed` tells of a usage limit, or of another error. */
+/** Tells a usage limit from other errors, given the data of `run.failed`. */
 export function classifyError(data: JsonObject): 'failed' | 'limited' {
   const texts = [
     stringAt(data, 'reason'),

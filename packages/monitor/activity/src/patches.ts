@@ -1,9 +1,9 @@
-// Makes hunks from the forms in which agents describe a change.
+// Converts the formats that agents use for changes into hunks.
 import { diffArrays } from 'diff';
 
 /** Consecutive lines of a unified diff. */
 export interface Hunk {
-  /** Numbers of its first line before and after the change, from 1. Null if they are unknown. */
+  /** Its first line's number before and after the change, counting from 1, or null if unknown. */
   readonly oldStart: number | null;
   readonly newStart: number | null;
   /**
@@ -54,25 +54,24 @@ export interface FileDiff {
   readonly from?: string | undefined;
   readonly form: DiffForm;
   readonly hunks: readonly Hunk[];
-  /** Length of the file before the edit, if known. It reveals changes between two edits. */
+  /** The file's length before the edit, if known, which reveals changes made between edits. */
   readonly linesBefore?: number | undefined;
 }
 
 /** The part of a {@link FileDiff} that describes its lines. */
 export type DiffText = Pick<FileDiff, 'form' | 'hunks'>;
 
-/** Numbers of added and removed lines. */
 export interface LineCounts {
   readonly linesAdded: number;
   readonly linesRemoved: number;
 }
 
-/** Git's remark after a last line that has no line ending. */
+/** Git's marker for a last line without a line ending. */
 export const NO_NEWLINE = '\\ No newline at end of file';
 /** How each placeholder for redacted text begins. */
 export const REDACTED = '[REDACTED:';
 
-/** With more changed lines, the search takes too long. All lines then count as replaced. */
+/** Diffing more changes takes too long, so every line then counts as replaced. */
 const MAX_CHANGED_LINES = 1000;
 const CONTEXT_LINES = 3;
 
@@ -80,14 +79,14 @@ const FILE_HEADING = /^\*\*\* (?<action>Add|Update|Delete) File: (?<path>.+)$/;
 const MOVE_HEADING = '*** Move to: ';
 const HUNK_HEADING = /^@@ -(\d{1,9})(?:,(\d+))? \+(\d{1,9})(?:,(\d+))? @@/;
 
-/** Returns the numbers of added and removed lines. */
+/** Counts the lines that hunks add and remove. */
 export function countLines(hunks: readonly Hunk[]): LineCounts {
   const lines = hunks.flatMap((hunk) => hunk.lines);
   const count = (sign: string): number => lines.filter((line) => line.startsWith(sign)).length;
   return { linesAdded: count('+'), linesRemoved: count('-') };
 }
 
-/** Returns the numbers of lines that some edits have added and removed. */
+/** Adds up the line counts of several edits. */
 export function sumLines(edits: readonly LineCounts[]): LineCounts {
   return {
     linesAdded: edits.reduce((sum, { linesAdded }) => sum + linesAdded, 0),
@@ -96,8 +95,8 @@ export function sumLines(edits: readonly LineCounts[]): LineCounts {
 }
 
 /**
- * Returns the lines of a file. A last line without a line ending gets a `\n`, which no other line
- * has, so it differs from the same text with one.
+ * Splits a file into lines. A last line that lacks a line ending is marked with a trailing `\n`, so
+ * that it differs from the same text with one.
  */
 export function splitFile(text: string): string[] {
   const lines = text.split(/\r?\n/);
@@ -110,7 +109,7 @@ export function joinFile(lines: readonly string[]): string {
   return lines.map((line) => (line.endsWith('\n') ? line.slice(0, -1) : `${line}\n`)).join('');
 }
 
-/** Returns the lines of a hunk, each with its sign, but otherwise as {@link splitFile} has them. */
+/** Returns a hunk's lines in the format of {@link splitFile}, but with their signs. */
 export function readLines({ lines }: Hunk): string[] {
   return lines.flatMap((line, index) => {
     if (line.startsWith('\\')) return [];
@@ -122,7 +121,7 @@ function writeLines(lines: readonly string[]): string[] {
   return lines.flatMap((line) => (line.endsWith('\n') ? [line.slice(0, -1), NO_NEWLINE] : line));
 }
 
-/** Returns the lines of both lists, each with its sign. Items are compared with `===`. */
+/** Diffs two lists with `===`, and returns every line with its sign. */
 export function compareLines<Line>(
   before: readonly Line[],
   after: readonly Line[],
@@ -137,7 +136,7 @@ export function compareLines<Line>(
   });
 }
 
-/** Cuts the result of {@link compareLines} into hunks. Its first line has the given numbers. */
+/** Splits the result of {@link compareLines} into hunks, starting at the given line numbers. */
 export function toHunks(lines: readonly string[], oldStart = 1, newStart = 1): Hunk[] {
   const hunks: (Hunk & { readonly lines: string[] })[] = [];
   let oldNumber = oldStart;
@@ -166,8 +165,8 @@ export function compareFiles(before: string, after: string): Hunk[] {
 }
 
 /**
- * Returns the hunk that replaces one text by another, at an unknown place in the file. Joined with
- * line feeds, the lines of each side are exactly its text.
+ * Returns a hunk that replaces one string with another at an unknown position. Joining either
+ * side's lines with newlines gives back exactly that string.
  */
 export function compareTexts(before: string, after: string): Hunk {
   const split = (text: string): string[] => text.split(/\r?\n/);
@@ -189,10 +188,7 @@ export function moveFile(from: string, path: string, text: DiffText): FileDiff[]
   ];
 }
 
-/**
- * Returns the files of a patch from `*** Begin Patch` to `*** End Patch`, as models of OpenAI write
- * it.
- */
+/** Parses the `*** Begin Patch` format that OpenAI's models write. */
 export function parseFilePatch(patch: string): FileDiff[] {
   return patch.split(/\r?\n(?=\*\*\* \w+ File: )/).flatMap((section): FileDiff[] => {
     const [heading = '', ...lines] = section.split(/\r?\n/);
@@ -228,7 +224,7 @@ export function formatHunks(hunks: readonly Hunk[]): string[] {
   });
 }
 
-/** Reads the unified diff of one file. It is `cut` if a hunk isn't as long as its heading says. */
+/** Parses one file's unified diff. It's `cut` if a hunk's length doesn't match its header. */
 export function parseUnifiedDiff(diff: string): DiffText {
   const lines = diff.replace(/\r?\n$/, '').split(/\r?\n/);
   const first = lines.findIndex((line) => HUNK_HEADING.test(line));

@@ -7,13 +7,13 @@ export function isAbsolute(path: string): boolean {
   return ABSOLUTE.test(path);
 }
 
-/** Whether a path is a folder, or inside it. */
+/** Returns whether `path` is `folder` or lies inside it. */
 export function isWithin(path: string, folder: string): boolean {
   const parent = folder.replace(/[\\/]$/, '');
   return path.startsWith(parent) && /^[\\/]?$/.test(path.charAt(parent.length));
 }
 
-/** Returns a path that begins with the folder, unless it is absolute or the folder is unknown. */
+/** Resolves a relative path against a folder, if that is known. */
 export function resolvePath(path: string, folder: string | null): string {
   if (folder === null || isAbsolute(path)) return path;
   const separator = folder.includes('\\') ? '\\' : '/';
@@ -25,12 +25,9 @@ export function resolvePath(path: string, folder: string | null): string {
   return parts.join(separator);
 }
 
-/**
- * Returns a text in which the paths inside a folder are relative to it. The text can be a single
- * path, or a command.
- */
+/** Makes paths inside `folder` relative, whether `text` is a single path or a command. */
 export function shortenPaths(text: string, folder: string | null): string {
-  // Below the root, a relative path would only lose its first character.
+  // For the root folder, this would only strip the leading slash.
   if (folder === null || folder.length < 2) return text;
   const literal = folder.replace(/[\\/]$/, '').replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
   return text.replace(new RegExp(`(?<=^|[\\s"'=(])${literal}[\\\\/](?=[^\\s"'])`, 'g'), '');

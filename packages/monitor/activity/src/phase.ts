@@ -5,7 +5,7 @@ import type { Call } from './rows.js';
 import { findToolAction } from './tools.js';
 import { findTurn } from './turns.js';
 
-/** Handles `progress.status`. Other phases than ours and `working` change nothing. */
+/** Handles `progress.status`, ignoring phases other than `working` and {@link PHASE_NAMES}. */
 export function setPhase(step: Step): void {
   const { activity, data, time } = step;
   const given = stringAt(data, 'phase');
@@ -25,7 +25,7 @@ export function setPhase(step: Step): void {
   holdCalls(step);
 }
 
-/** In a pause, the calls that came after the request to pause wait. Earlier ones run on. */
+/** Holds the calls that started after the pause was requested. Earlier ones keep running. */
 export function holdCalls(step: Step): void {
   if (findPhase(step.activity)?.name !== 'paused') return;
   const { openCalls, callsBeforePause = Infinity } = step.activity;
@@ -36,7 +36,7 @@ export function holdCalls(step: Step): void {
   }
 }
 
-/** Holds the command that caused a pause, and so came just before it. */
+/** Holds the command that triggered a pause, which therefore started just before it. */
 export function holdLastCommand(step: Step): void {
   const call = step.activity.openCalls.findLast(
     ({ tool, outcome }) => outcome === 'running' && findToolAction(tool) === 'command',
@@ -44,7 +44,7 @@ export function holdLastCommand(step: Step): void {
   if (call !== undefined) setOutcome(step, call, 'held');
 }
 
-/** Ends the wait of all held calls. `note` is what a person wrote with a denial. */
+/** Releases all held calls. `note` is the user's explanation for a denial. */
 export function releaseCalls(
   step: Step,
   outcome: 'running' | 'denied',
@@ -63,7 +63,7 @@ function setOutcome(step: Step, call: Call, outcome: Call['outcome']): void {
   step.changed({ kind: 'call', row: call });
 }
 
-/** Returns the phase of a session. It ends with its turn. */
+/** Returns the current phase, which only lasts as long as its turn. */
 export function findPhase({ phase, recentTurns }: SessionActivity): Phase | undefined {
   const turn = recentTurns.find(({ number }) => number === phase?.turn);
   return turn?.outcome === 'working' ? phase : undefined;

@@ -1,17 +1,17 @@
-// Markdown as a reader sees it, for places that can't render it. The repeats in these patterns are
-// bounded, because the text can be hostile.
+// Strips Markdown for places that can't render it. The patterns use bounded repetition, because the
+// text can be hostile.
 
 const FENCE = /^\s*(?:```|~~~)/;
-/** A horizontal rule, or the line below the head of a table. */
+/** A horizontal rule, or a table's delimiter row. */
 const RULE = /^[\s|:]*[-=*_]{3}[-=*_\s|:]*$/;
-/** The marks of quotes, headings, list items and their checkboxes. */
+/** Markers for quotes, headings, list items and checkboxes. */
 const BLOCK_MARKS = /^\s*(?:>\s?){0,8}(?:#{1,6}\s+|[-*+]\s+(?:\[[ xX]\]\s+)?)?/;
 const TABLE_ROW = /^\|(.*)\|\s*$/;
-/** Code, a link, or emphasis. `__init__`, `2*3*4` and `src/**` are none of them. */
+/** Code, links and emphasis, but not `__init__`, `2*3*4` or `src/**`. */
 const INLINE =
   /(`{1,2})([^`].{0,300}?)\1|!?\[([^[\]]{0,300})\]\(([^()\s]{1,500})\)|(?<![\w*/\\])(\*{1,3}|~~|_)([^\s*_/.].{0,300}?)(?<=[^\s*])\5(?![\w*])/g;
 
-/** Returns Markdown without its marks. Code stays as it is, and a web link keeps its address. */
+/** Removes Markdown syntax. Code is left alone, and web links keep their URL. */
 export function toPlainText(markdown: string): string {
   const lines: string[] = [];
   let isCode = false;

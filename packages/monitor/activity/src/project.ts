@@ -2,7 +2,6 @@
 // with its worktrees and subfolders, or else a folder. Nothing here looks at the disk.
 import { memberAt, type SessionActivity, type Step, stringAt } from './activity.js';
 
-/** Branches that an activity remembers. The oldest are dropped. */
 const MAX_BRANCHES = 32;
 const MAX_FOLDERS = 20;
 
@@ -23,13 +22,13 @@ const SHARED_WORKTREES = [
 /** A home folder isn't the repository of the worktrees that agents keep in it. */
 const HOME = /^(?:~|\/root|(?:[A-Za-z]:)?[\\/](?:home|Users)[\\/][^\\/]+)(?:[\\/]\..*)?$/;
 
-/** The top folders of a project and of one of its checkouts. */
+/** The root folders of a project and one of its checkouts. */
 export interface Checkout {
   readonly project: string;
   readonly worktree: string;
 }
 
-/** Returns the project that the path of a working folder suggests: usually the folder itself. */
+/** Guesses the project from a working folder's path. Usually, it's the folder itself. */
 export function guessProject(folder: string): Checkout {
   const match = NESTED_WORKTREE.exec(folder);
   const project = match?.groups?.project;
@@ -44,7 +43,7 @@ export function guessProject(folder: string): Checkout {
   return { project: plain, worktree: plain };
 }
 
-/** Handles the `cwd` of a start. A session stays in the project in which it began. */
+/** Handles the `cwd` of `session.started`. A session stays in the project where it began. */
 export function setFolder({ activity, data }: Step): void {
   const folder = stringAt(data, 'cwd');
   if (folder === null || folder === activity.folder) return;
@@ -69,11 +68,11 @@ export function setProject({ activity, data }: Step): void {
   activity.isProjectRecorded = isRecorded;
 }
 
-/** Handles `x.*.session.branch`. An import can add a past branch after the present one. */
+/** Handles `x.*.session.branch`. An import can deliver an earlier branch after the current one. */
 export function setBranch({ activity, data, time }: Step): void {
   const name = stringAt(data, 'branch');
   const current = activity.branches.findLast(({ since }) => since <= time);
-  // With a reftable, an agent that reads the file HEAD finds `.invalid` there.
+  // In a reftable repository, an agent that reads the HEAD file sees `.invalid`.
   if (name === null || name === '.invalid' || name === current?.name) return;
   activity.branches = [...activity.branches, { name, since: time }]
     .sort((a, b) => a.since - b.since)
@@ -81,7 +80,7 @@ export function setBranch({ activity, data, time }: Step): void {
   activity.branch = activity.branches.at(-1)?.name ?? null;
 }
 
-/** Returns the branch of a session at a time. Before the first report, it's the first branch. */
+/** Returns the branch at a given time, assuming the first one for any time before it. */
 export function findBranchAt({ branches }: SessionActivity, time: number): string | null {
   return (branches.findLast(({ since }) => since <= time) ?? branches[0])?.name ?? null;
 }
@@ -107,7 +106,7 @@ export function nameProjects(projects: Iterable<string>): ReadonlyMap<string, st
   );
 }
 
-/** Returns whether a name that a person has typed, such as `web` or `acme/web`, fits a project. */
+/** Returns whether a typed name, such as `web` or `acme/web`, matches a project. */
 export function isProjectNamed(project: string, name: string): boolean {
   const wanted = name.toLowerCase();
   return listEndings(project).some((ending) => ending.toLowerCase() === wanted);

@@ -1,21 +1,20 @@
-// Reads the calls in which an agent asks a person, with the answers in their results.
+// Parses the calls in which an agent asks the user questions, along with the answers.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, tryParseJson } from '@aepkit/utils';
 
 import { memberAt, stringAt } from './activity.js';
 import { findResultText, findString } from './payloads.js';
 
-/** Maximum number of questions in one call. */
 const MAX_QUESTIONS = 50;
 
-/** A question of an agent. Both texts are cut after 1,000 characters. */
+/** An agent's question and its answer, each truncated to 1,000 characters. */
 export interface AnsweredQuestion {
   readonly question: string | null;
-  /** Null if the person has not answered. */
+  /** Null if it wasn't answered. */
   readonly answer: string | null;
 }
 
-/** Returns the questions in the input of a call, with the answers in its result. */
+/** Pairs the questions in a call's input with the answers in its result. */
 export function findQuestions(
   input: JsonValue | undefined,
   result: JsonValue | undefined,
@@ -28,7 +27,7 @@ export function findQuestions(
     return question === null ? [] : [{ question, answer }];
   }
 
-  // Codex and Gemini CLI have JSON in a string.
+  // Codex and Gemini CLI return JSON inside a string.
   const parsed = tryParseJson(text);
   const answers = memberAt(result, 'answers') ?? memberAt(parsed, 'answers');
   return listed.map((entry, index) => ({
@@ -37,7 +36,7 @@ export function findQuestions(
   }));
 }
 
-/** An answer is stored under its question, under the id of that, or under its index. */
+/** Answers are keyed by the question's text, id or index. */
 function findInAnswers(
   answers: JsonValue | undefined,
   entry: unknown,

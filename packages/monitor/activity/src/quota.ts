@@ -1,4 +1,4 @@
-// Which agent has room for more work. The page, the command and notifications suggest the same one.
+// Finds the agent with the most quota left, for the page, the CLI and notifications.
 import { NEARLY_FULL_PERCENT, roundPercent } from './format-limits.js';
 
 interface ReportedLimits {
@@ -9,15 +9,15 @@ interface ReportedLimits {
 /** How much of its subscription an agent has used. */
 export interface Quota {
   readonly agent: string;
-  /** Of its tightest limit, as a whole number. Undefined if it reports none for this period. */
+  /** The rounded usage of its tightest limit. Undefined if it reports none for this period. */
   readonly usedPercent: number | undefined;
-  /** If a limit is used up: when the last such limit resets, in milliseconds since 1970. */
+  /** When the last of its exhausted limits resets, if any, in Unix milliseconds. */
   readonly blockedUntil: number | undefined;
 }
 
 /**
- * Returns the quotas of some agents, the one with the most left first. An agent that reports no
- * limit ranks above those that are nearly full, and below the rest. Ties keep their order.
+ * Ranks agents by remaining quota, most first. One that reports no limit ranks above those that are
+ * nearly full and below the rest. Ties keep their order.
  */
 export function rankByQuota(
   agents: readonly string[],

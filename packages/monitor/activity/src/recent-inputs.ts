@@ -1,9 +1,9 @@
-// Remembers the inputs of the latest calls, so that a row can say that an agent repeats itself.
+// Remembers recent call inputs, to detect when an agent repeats itself.
 
-/** Keeps an activity from growing with its session. An older input counts as new. */
+/** Keeps an activity's size bounded. An older input counts as new. */
 const MAX_RECENT_INPUTS = 40;
 
-/** Input of a tool. It is a tuple, because each commit stores all recent inputs as JSON. */
+/** A tuple to save space, since every database commit stores all recent inputs as JSON. */
 export type RecentInput = [
   digest: string,
   firstCall: number,
@@ -11,7 +11,7 @@ export type RecentInput = [
   lastMs: number | null,
 ];
 
-/** Counts the input of a call, and makes it the latest one. */
+/** Counts an input and marks it as the most recent. */
 export function countInput(
   inputs: RecentInput[],
   digest: string,
@@ -39,7 +39,7 @@ export function setLastDuration(
   inputs[inputs.indexOf(known)] = [knownDigest, firstCall, timesSeen, ms];
 }
 
-/** Returns how long the last call with this input took, in milliseconds. Null if unknown. */
+/** Returns how many milliseconds the last call with this input took, or null if unknown. */
 export function findLastDuration(
   inputs: readonly RecentInput[],
   digest: string | null,

@@ -1,15 +1,15 @@
-// The one rule for what is open. An agent does not report that time has passed, so the outcome of
-// a request also depends on the clock.
+// Decides which requests are open. Agents don't report the passing of time, so a request's outcome
+// also depends on the clock.
 import type { SessionActivity } from './activity.js';
 import type { Request } from './rows.js';
 
-/** Time that an agent has to confirm an answer, in milliseconds: 30 seconds. */
+/** How long an agent has to confirm an answer. */
 export const CONFIRM_WITHIN_MS = 30_000;
 
 /**
- * Returns the outcome of a request at a time, in milliseconds since 1970. An open request is
- * `expired` after its `expiresAt`. A sent answer is `unconfirmed` after {@link CONFIRM_WITHIN_MS},
- * although the agent can still confirm it.
+ * Returns a request's outcome at `now`, in Unix milliseconds. An open request is `expired` after
+ * `expiresAt`, and a sent answer is `unconfirmed` after {@link CONFIRM_WITHIN_MS}, although the
+ * agent can still confirm it.
  */
 export function computeOutcome(
   { outcome, expiresAt, settledAt }: Pick<Request, 'outcome' | 'expiresAt' | 'settledAt'>,
@@ -20,7 +20,7 @@ export function computeOutcome(
   return outcome;
 }
 
-/** Returns the requests that wait for a person at a time, oldest first. */
+/** Returns the requests that are waiting for a decision, oldest first. */
 export function findWaitingRequests({ openRequests }: SessionActivity, now: number): Request[] {
   return openRequests.filter((request) => computeOutcome(request, now) === 'open');
 }

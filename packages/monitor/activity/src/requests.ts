@@ -1,5 +1,4 @@
-// Keeps track of the questions of an agent to a person. A `Step` has the Event that is being added,
-// and the `activity` that it changes: the state of its session.
+// Tracks an agent's requests and the decisions on them.
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
@@ -11,16 +10,10 @@ import { holdLastCommand, releaseCalls } from './phase.js';
 import type { Request } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
 
-/**
- * Keeps an activity from growing with its session. If more requests are open, the oldest counts as
- * dismissed.
- */
+/** Keeps an activity's size bounded. Beyond this, the oldest request counts as dismissed. */
 const MAX_OPEN_REQUESTS = 50;
 
-/**
- * A prompt without content, after the id of its agent and without its subject (AEP-0002 §5.3 and
- * Annex A.1).
- */
+/** A generic prompt, once the agent's id and the subject are removed (AEP-0002 §5.3, Annex A.1). */
 const GENERAL_PROMPT = /^(?:asks (?:a|\d+) questions?|requests [a-z]+(?: \(\d+ fields?\))?)$/;
 
 /** Handles `attention.requested`. */
@@ -39,7 +32,7 @@ export function startRequest(step: Step): void {
     text: readRequestText(event),
     respondVia: elementsOf(data.respond_via).includes('control') ? 'control' : 'terminal',
     askedAt: time,
-    // An invalid time counts as none.
+    // Ignore an invalid timestamp.
     expiresAt: expires === null ? null : timeMs(expires) || null,
     settledAt: null,
     outcome: 'open',
@@ -57,16 +50,15 @@ export function startRequest(step: Step): void {
   }
 }
 
-/** Returns whether a prompt only says that the agent asks, as in `claude-code asks 1 question`. */
+/** Returns whether a prompt is generic, such as `claude-code asks 1 question`. */
 export function isGeneralPrompt(prompt: string, agent: string, subject = ''): boolean {
   const words = prompt.slice(agent.length + 1).replace(`: ${subject}`, '');
   return prompt.startsWith(`${agent} `) && GENERAL_PROMPT.test(words);
 }
 
 /**
- * Returns the beginning of the command or the question of `attention.requested`. If the prompt only
- * says that the agent asks, it returns the first question of its form. Returns null if the subject
- * of the Event says as much.
+ * Returns the start of the command or question in an `attention.requested`. For a generic prompt,
+ * that's its form's first question, or null if the Event's subject says as much.
  */
 export function readRequestText({ agent, subject, data }: AepEvent): string | null {
   const prompt = stringAt(data, 'prompt');
@@ -75,7 +67,7 @@ export function readRequestText({ agent, subject, data }: AepEvent): string | nu
 
   const [first, ...others] = elementsOf(data?.fields);
   const label = stringAt(first, 'label');
-  // Below the capture level `redacted`, the label is the id.
+  // Below `redacted`, the label is just the id.
   if (label !== null && label !== stringAt(first, 'id')) {
     return others.length === 0 ? label : `${label} (and ${others.length} more)`;
   }
@@ -83,10 +75,11 @@ export function readRequestText({ agent, subject, data }: AepEvent): string | nu
 }
 
 /**
- * Returns what an agent wants to do, and why, from the prompt of a request for a permission.
- * Adapters write `Permission requested: {tool} — {why}`, and `what` on the lines below. Without
- * such lines, `what` is the part after the dash, or else the tool. Any other prompt is returned as
- * it is.
+ * Splits a permission prompt into what the agent wants to do and why.
+ *
+ * Adapters write `Permission requested: {tool} — {why}`, with `what` on the following lines. If
+ * there are none, `what` is the part after the dash, or else the tool. Any other prompt is returned
+ * unchanged.
  */
 export function readPermission(prompt: string): {
   readonly what: string;
@@ -102,8 +95,8 @@ export function readPermission(prompt: string): {
 }
 
 /**
- * Handles `control.accepted`. With a request as its subject, it says that an answer is on its way
- * to the agent. An ack never says that a command has taken effect (AEP-0004 §1).
+ * Handles `control.accepted` for a request. The answer only counts as sent, because an ack never
+ * means that a command has taken effect (AEP-0004 §1).
  */
 export function sendAnswer(step: Step): void {
   const { activity, event, data } = step;
@@ -146,10 +139,7 @@ function deny(step: Step, { tool, call }: Request, note: string | null): void {
   else denyCall(step, call, note);
 }
 
-/**
- * Closes a request and counts the time that the agent waited. `auto`: it continued without an
- * answer.
- */
+/** Closes a request and counts the wait. `auto` means that the agent went on without an answer. */
 export function settleRequest(
   step: Step,
   request: Request,
@@ -170,7 +160,7 @@ function endWait(step: Step, request: Request): void {
   request.settledAt = step.time;
   skipWait(step, request);
   step.changed({ kind: 'request', row: request });
-  // Waits at the same time count once: the request that ends last adds the time that they share.
+  // Overlapping waits count once: the request that ends last adds the shared time.
   const others = step.activity.openRequests.filter(
     ({ turn, settledAt }) => turn === request.turn && settledAt === null,
   );

@@ -1,6 +1,5 @@
-// Reads the results of Claude Code, Gemini CLI and Qwen Code, whose hooks already describe their
-// edits. This isn't in their adapters, because the level `full` and older histories store these
-// results as they are.
+// Reads diffs from the results of Claude Code, Gemini CLI and Qwen Code. This can't live in their
+// adapters, because `full` and older histories store those results unchanged.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, groupBy, ownString } from '@aepkit/utils';
 
@@ -19,21 +18,21 @@ import {
   splitFile,
 } from './patches.js';
 
-/** Maximum number of files in one call, and of replacements in one file. */
+/** The limit on files per call, and on replacements per file. */
 export const MAX_PARTS = 1000;
-/** Member of a command's result with the files that it has changed. */
+/** The field in a command's result that lists the files it changed. */
 export const SHELL_DIFF = 'bashEditDiff';
 
 type ResultDiff = Pick<FileDiff, 'form' | 'hunks' | 'linesBefore'>;
 
-/** Returns what the result of an edit says about the lines of its file, if anything. */
+/** Returns the diff in an edit's result, if it has one. */
 export function findResultDiff(result: JsonValue | undefined): ResultDiff | undefined {
   const display = memberAt(result, 'returnDisplay');
   const fileDiff = ownString(display, 'fileDiff');
   if (fileDiff !== undefined) {
     // Qwen Code shortens a large diff for its transcript, or puts a notice in its place.
     if (memberAt(display, 'truncatedForSession') === true) return undefined;
-    // Some versions leave changes in white space out of their diff, so the contents come first.
+    // Some versions omit whitespace changes from their diff, so prefer the file contents.
     const before = readFile(display, 'originalContent');
     return preferFiles(parseUnifiedDiff(fileDiff), before, readFile(display, 'newContent'));
   }
@@ -47,7 +46,7 @@ export function findResultDiff(result: JsonValue | undefined): ResultDiff | unde
   return preferFiles(patch, before, isConfirmed ? after : undefined);
 }
 
-/** Returns a copy of a file, unless it was cut or redacted. */
+/** Returns a file's contents from a result, unless they were truncated or redacted. */
 function readFile(result: JsonValue | undefined, name: string): string | undefined {
   const text = ownString(result, name);
   return text === undefined || text.endsWith('…') || text.includes(REDACTED) ? undefined : text;
@@ -75,7 +74,7 @@ function replaceIn(file: string, result: JsonValue | undefined): string | undefi
   return parts.length > MAX_PARTS ? undefined : parts.join(to);
 }
 
-/** Whether hunks lead to the file `after`, apart from indentation. */
+/** Returns whether the hunks produce `after`, ignoring indentation. */
 function agreesWith(hunks: readonly Hunk[], before: string, after: string): boolean {
   const lines = splitFile(after);
   const { linesAdded, linesRemoved } = countLines(hunks);
@@ -87,7 +86,7 @@ function agreesWith(hunks: readonly Hunk[], before: string, after: string): bool
   );
 }
 
-/** Claude Code compares the work tree around a command. It only names files with large changes. */
+/** Claude Code diffs the worktree around a command. For large changes, it only lists the file. */
 export function findShellDiffs(result: JsonValue | undefined): readonly FileDiff[] {
   const list = (name: string): readonly JsonValue[] =>
     elementsOf(memberAt(result, SHELL_DIFF, name)).slice(0, MAX_PARTS);
@@ -127,7 +126,7 @@ function joinMoves(diffs: readonly FileDiff[]): FileDiff[] {
   return joined.filter((diff) => !moved.has(diff));
 }
 
-/** Reads hunks in the form of the library `diff`. */
+/** Reads hunks in the format of the `diff` library. */
 function readHunks(list: JsonValue | undefined): DiffText {
   const isLine = (line: unknown): line is string =>
     typeof line === 'string' && (/^[+\- ][^\n]*$/.test(line) || line === NO_NEWLINE);

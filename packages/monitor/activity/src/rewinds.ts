@@ -1,5 +1,5 @@
-// A person can rewind a conversation. The turns that this takes back keep their rows and their
-// cost. They're known by their time, because an import can bring them after the rewind.
+// Turns that were undone by a rewind keep their rows and their cost. They're identified by time,
+// because an import can deliver them after the rewind.
 import { numberAt, type SessionActivity, type Step } from './activity.js';
 
 const MAX_REWINDS = 50;
@@ -12,7 +12,7 @@ export function addRewind({ activity, data }: Step): void {
   activity.rewinds = [...(activity.rewinds ?? []), { since, until }].slice(-MAX_REWINDS);
 }
 
-/** Returns whether a person has taken back the turn that started at a time, as with `/rewind`. */
+/** Returns whether the turn that began at `startedAt` was undone, as with `/rewind`. */
 export function isTakenBack({ rewinds = [] }: SessionActivity, startedAt: number): boolean {
   return rewinds.some(({ since, until }) => since <= startedAt && startedAt < until);
 }

@@ -1,9 +1,9 @@
-// The rows that a session produces, one kind per table of a history. Times are in milliseconds
-// since 1970. `number` counts the rows of one kind in a session, from 1.
+// The rows that a session produces, one kind per history table. Times are in Unix milliseconds, and
+// `number` counts each kind of row within a session, starting at 1.
 
-/** Numbers of tokens. */
+/** Token counts. */
 export interface Tokens {
-  /** All input, including what came from and went to the cache. */
+  /** All input, including cache reads and writes. */
   inputTokens: number;
   outputTokens: number;
   cacheReadTokens: number;
@@ -18,10 +18,10 @@ export const NO_TOKENS: Readonly<Tokens> = {
   cacheWriteTokens: 0,
 };
 
-/** The ways in which a turn can end, and with it a session. */
+/** The ways that a turn, and with it a session, can end. */
 export const OUTCOMES = ['done', 'stopped', 'failed', 'crashed', 'limited', 'interrupted'] as const;
 
-/** How a turn has ended, as people see it. {@link Turn} says what each one means. */
+/** How a turn ended, as shown to users. {@link Turn} explains each value. */
 export type Outcome = (typeof OUTCOMES)[number];
 
 /** The result of a test run. Counts are null unless the runner has printed them. */
@@ -34,11 +34,11 @@ export interface TestResult {
 
 export const NO_TESTS: Readonly<TestResult> = { tests: null, testsPassed: null, testsFailed: null };
 
-/** What came of a turn or a session. It needs the capture level `redacted` or `full`. */
+/** The results of a turn or a session. Only available at `redacted` or `full`. */
 export interface Work extends Omit<TestResult, 'tests'> {
   /**
-   * Result of the last test run. `stale`: a file other than a document has changed since. Null if
-   * there was none, or if its result is unclear.
+   * The last test run's result, or `stale` if anything but documentation has changed since. Null if
+   * there was no run, or its result is unclear.
    */
   tests: TestResult['tests'] | 'stale';
   /** The net changes, as of the last run of a `ChangeCounter`. */
@@ -54,12 +54,12 @@ export const NO_WORK: Readonly<Work> = {
   linesRemoved: 0,
 };
 
-/** A prompt and all that the agent did until it stopped: a `run` of AEP. */
+/** A prompt and everything the agent did until it stopped. AEP calls this a `run`. */
 export interface Turn extends Tokens, Work {
   readonly number: number;
   readonly run: string | null;
   startedAt: number;
-  /** Null while the agent works. */
+  /** Null while the agent is working. */
   endedAt: number | null;
   /**
    * - `finished` (done): the agent ended it, even if calls have failed.
@@ -70,11 +70,11 @@ export interface Turn extends Tokens, Work {
    * - `unfinished` (interrupted): no end was reported, but the agent has moved on.
    */
   outcome: 'working' | 'finished' | 'failed' | 'limited' | 'crashed' | 'cancelled' | 'unfinished';
-  /** Beginning of the prompt, of the last message, and of the error. */
+  /** The prompt, last message and error are truncated. */
   prompt: string | null;
   answer: string | null;
   error: string | null;
-  /** Ids of the Events that started and ended it. They have the whole prompt and answer. */
+  /** The ids of its first and last Events, which have the full prompt and answer. */
   startEvent: string | null;
   endEvent: string | null;
   calls: number;
@@ -86,81 +86,79 @@ export interface Turn extends Tokens, Work {
 /** One use of a tool. */
 export interface Call extends TestResult {
   readonly number: number;
-  /** Number in `Turn`. Null outside of turns. */
+  /** The turn's number, or null outside a turn. */
   readonly turn: number | null;
   readonly tool: string;
-  /** Command, file or query that the agent gave to the tool. Null if the input was not stored. */
+  /** The command, file or query passed to the tool. Null if the input wasn't stored. */
   readonly text: string | null;
   /** For a shell command, its program and subcommand, such as `docker build`. Otherwise null. */
   command: string | null;
-  /** Id of the subagent that made the call. Null: the agent itself. */
+  /** The id of the subagent that made the call, or null for the main agent. */
   readonly subagent: string | null;
-  /** The agent's own id of the call. */
+  /** The agent's own id for the call. */
   readonly callId: string | null;
-  /** When it began to run. A wait for a person moves this, so that waiting is not tool time. */
+  /** When it began to run. This moves past any wait for the user, which isn't tool time. */
   startedAt: number;
   /** Null if no end was reported. */
   endedAt: number | null;
-  /** Duration without waits for a person: as the agent states it, or else measured. Or null. */
+  /** The reported or measured duration, excluding waits for the user. Null if unknown. */
   ms: number | null;
   /**
-   * - `held`: it waits in a pause, and hasn't started.
-   * - `denied`: a person or a rule kept it from running.
-   * - `unfinished`: no end was reported, and the turn has ended.
+   * - `held`: it's waiting out a pause, and hasn't started.
+   * - `denied`: the user or a rule kept it from running.
+   * - `unfinished`: the turn ended without the call's end being reported.
    */
   outcome: 'running' | 'held' | 'completed' | 'failed' | 'denied' | 'unfinished';
   /** Why it failed, or the reason that was given for denying it. */
   error: string | null;
-  /** The line of its output that has the error, if the call or its tests have failed. */
+  /** The output line that states the error, if the call or its tests failed. */
   errorLine: string | null;
-  /** Exit code of a command that failed. Null unless the stored output says it. */
+  /** A failed command's exit code, if the stored output includes it. */
   exitCode: number | null;
-  /**
-   * Changes to files. Null unless the stored input says them. They count even if the call fails.
-   */
+  /** Line counts for its edits, if they were stored. They're set even if the call fails. */
   linesAdded: number | null;
   linesRemoved: number | null;
-  /** The paths that its `rm` commands have deleted, one per line. Each can have a `*`. */
+  /** The paths that its `rm` commands deleted, one per line. Each can contain a `*`. */
   removed: string | null;
-  /** Hashes of input and result. They show equal content even if it is not stored. */
+  /** Hashes of the input and result, which reveal repeats even if the content isn't stored. */
   readonly inputDigest: string | null;
   resultDigest: string | null;
   /**
-   * Number of the first call with the same input, which may be this one. Only the latest 40
-   * different inputs are remembered. Null without a digest.
+   * The first call with the same input, possibly this one, or null without a digest. Only the last
+   * 40 distinct inputs are remembered.
    */
   readonly sameInputAs: number | null;
   /** How many calls had this input, from `sameInputAs` to this one. */
   readonly timesSeen: number;
   /**
-   * For a command that has outlasted its call: a JSON list of the ids of the Events with its
-   * output. `joinOutput` makes one text of their data.
+   * For a command that outlived its call, the ids of the Events with its output, as a JSON array.
+   * `joinOutput` reassembles the text.
    */
   outputEvents: string | null;
   startEvent: string | null;
   endEvent: string | null;
 }
 
-/** A question of the agent to a person: a permission prompt, a form, a sign-in. */
+/** Something that the agent asks of the user, such as a permission, a form or a sign-in. */
 export interface Request {
   readonly number: number;
   readonly turn: number | null;
-  /** Number in `Call` of the call that it is about. Null if the agent names none. */
+  /** The number of the call that it's about, if the agent names one. */
   readonly call: number | null;
-  /** Id of the Event that has the whole question. An answer refers to this id. */
+  /** The id of the Event with the full request, which answers refer to. */
   readonly event: string;
   /** `permission`, `input`, `auth`, `review`, `form` or `other`. */
   readonly kind: string;
-  /** Name of the tool, for a permission prompt. */
+  /** For a permission prompt, the tool's name. */
   readonly tool: string | null;
-  /** Command, file or address that the agent wants to use, or its question. */
+  /** The command, file or URL that the agent wants to use, or its question. */
   readonly text: string | null;
-  /** `control`: aepkit can take the answer. `terminal`: people answer in the agent's terminal. */
+  /** `control` if it can be answered through aepkit, or `terminal` if only in the agent. */
   readonly respondVia: 'control' | 'terminal';
   readonly askedAt: number;
-  /** When the agent stops waiting for an answer from elsewhere. */
+  /** When the agent stops waiting for a remote answer. */
   readonly expiresAt: number | null;
-  /** When it stopped waiting for a person. For an answer from elsewhere: when that was sent. */
+  /** When it stopped waiting for the user. For a remote answer, that's when it was sent. */
   settledAt: number | null;
   /**
    * - `sent`: an answer is on its way, and the agent has not confirmed it yet.
@@ -169,67 +167,62 @@ export interface Request {
    * - `expired`: nobody answered in time.
    */
   outcome: 'open' | 'sent' | 'answered' | 'unconfirmed' | 'dismissed' | 'auto' | 'expired';
-  /** Id of the option that was chosen, or the text that was given. */
+  /** The chosen option's id, or the text that was entered. */
   answer: string | null;
-  /** Name that the Event gives for who has answered. Its sender can write any name there. */
+  /** Who answered, according to the Event. Its sender can claim any name. */
   answeredBy: string | null;
-  /** Sender of the answer. Events do not contain it, so a history fills it in. */
+  /** The answer's sender. Events don't contain this, so the history fills it in. */
   approver: string | null;
-  /** `control`: over AEP. `oob` (out of band): in the agent's own terminal. */
+  /** `control` for an answer over AEP, or `oob` (out of band) for one in the agent's terminal. */
   answeredVia: string | null;
 }
 
 /** Tokens that a turn used with one model. */
 export interface Usage extends Readonly<Tokens> {
   readonly number: number;
-  /** Number in `Turn`. Null outside of turns. */
+  /** The turn's number, or null outside a turn. */
   readonly turn: number | null;
-  /** Run that used the tokens. It names the turn even if `turn` is null. */
+  /** The run that used the tokens, which identifies the turn even if `turn` is null. */
   readonly run: string | null;
   readonly time: number;
   readonly model: string | null;
-  /** Git branch at that time. Null if none had been reported yet. */
+  /** The Git branch at the time, or null if none had been reported yet. */
   readonly branch: string | null;
-  /** Speed or service tier that changes the price, such as `fast`. Null: the standard one. */
+  /** A speed or service tier that affects the price, such as `fast`, or null for the default. */
   readonly tier: string | null;
   /** Requests to the model, if the agent counts them. */
   readonly requests: number | null;
-  /**
-   * Part of `cacheWriteTokens` that the cache stores for an hour. That costs more than the usual
-   * minutes.
-   */
+  /** The part of `cacheWriteTokens` that is cached for an hour, at a higher price. */
   readonly cacheWrite1hTokens: number;
   /**
-   * If this answers a reply that came after the prompt cache had expired: the input that the cache
-   * would have supplied, and the time since the response before. Otherwise 0.
+   * For a reply that came after the prompt cache had expired, the input that would have been cached
+   * and the time since the previous response. Both are 0 otherwise.
    */
   readonly expiredTokens: number;
   readonly idleMs: number;
   /**
-   * Cost as the agent states it, and its currency (ISO 4217). If an Event reports several models,
-   * its first row has the whole cost, and the others have 0.
+   * The cost that the agent reported, and its ISO 4217 currency. If an Event covers several models,
+   * its first row has the whole cost and the others have 0.
    */
   readonly cost: number | null;
   readonly currency: string | null;
 }
 
 /**
- * Something that was said in a session. Its Event has the text. A message from a transcript arrives
- * after the calls that followed it, so order messages by `time`.
+ * Something that was said in a session. The text is in its Event. Messages from a transcript arrive
+ * after the calls that followed them, so sort by `time`.
  */
 export interface Message {
   readonly number: number;
-  /**
-   * Number in `Turn`. Null if its turn is unknown, or no longer among the 4 that are remembered.
-   */
+  /** The turn's number. Null if it's unknown, or no longer among the four most recent. */
   readonly turn: number | null;
   readonly time: number;
   /**
-   * - `prompt`: a person has typed it during a turn.
-   * - `text`, `thinking`, `plan`: words of the agent.
-   * - `report`: the last words of a `subagent`.
-   * - `delegation`: the result of a `call` has named its `subagent`. It has no text.
-   * - `compaction`: the agent has replaced the conversation by a summary. It has no text.
+   * - `prompt`: typed by the user during a turn.
+   * - `text`, `thinking`, `plan`: written by the agent.
+   * - `report`: a `subagent`'s final message.
+   * - `delegation`: links a `call` to the `subagent` that it started, and has no text.
+   * - `compaction`: marks where the conversation was replaced with a summary, and has no text.
    */
   readonly kind: 'prompt' | 'text' | 'thinking' | 'plan' | 'report' | 'delegation' | 'compaction';
   readonly event: string;
@@ -239,22 +232,22 @@ export interface Message {
   readonly call: number | null;
 }
 
-/** What a call does to one file. It has happened only if the outcome of the call is `completed`. */
+/** What a call does to one file. It only took effect if the call's outcome is `completed`. */
 export interface Edit {
   readonly number: number;
-  /** Number in `Call`. */
+  /** The call's number. */
   readonly call: number;
-  /** Index of the file among those of its call. */
+  /** The file's index within its call. */
   readonly part: number;
   /** When its call ended. Until then, when it started. */
   time: number;
-  /** Id of the Event that has the input of the call. */
+  /** The id of the Event with the call's input. */
   readonly event: string;
-  /** Id of the `x.*.tool.diffs` that has its diff. Null if the call's own Events have it. */
+  /** The id of the `x.*.tool.diffs` with its diff, or null if the call's own Events have it. */
   diffEvent: string | null;
-  /** Absolute, if the folder of the session is known. */
+  /** Absolute if the session's folder is known. */
   path: string;
-  /** Where an `added` file was moved from. The row before has that path, as `deleted`. */
+  /** Where an `added` file was moved from. The previous row lists that path as `deleted`. */
   movedFrom: string | null;
   change: 'added' | 'modified' | 'deleted';
   linesAdded: number;
@@ -264,11 +257,11 @@ export interface Edit {
 /** A commit or a pull request that the agent has made. */
 export interface Commit {
   readonly number: number;
-  /** Number in `Call`. */
+  /** The call's number. */
   readonly call: number;
   readonly time: number;
   readonly kind: 'commit' | 'pull-request';
-  /** Short hash of a commit, or address of a pull request. Null for a commit that printed none. */
+  /** A commit's short hash or a pull request's URL. Null if a commit didn't print its hash. */
   readonly ref: string | null;
   readonly branch: string | null;
   readonly title: string | null;

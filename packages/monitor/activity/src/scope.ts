@@ -4,11 +4,13 @@ import type { SessionActivity } from './activity.js';
 
 /** An agent's project. */
 interface ProjectScope {
-  /** The names of its top folder. */
+  /** The paths that its root folder goes by. */
   readonly scope: readonly string[];
-  /** Its worktrees outside of that folder, as far as they and the repository name each other. */
+  /**
+   * Its worktrees outside that folder, provided that they and the repository link to each other.
+   */
   readonly scopeWorktree?: readonly string[] | undefined;
-  /** Leaves out the subfolders, as for the home folder. Default false. */
+  /** Excludes subfolders, as needed for the home folder. */
   readonly scopeAlone?: boolean | undefined;
 }
 
@@ -20,10 +22,10 @@ interface Place extends Pick<
 }
 
 /**
- * Returns whether a session has begun in a project, and has stayed there. An inferred project never
- * adds a session by itself.
+ * Returns whether a session began in a project and stayed there. An inferred project is never
+ * enough on its own.
  *
- * @param isInFolder tells whether a path is a folder or lies below it, by the rules of this system
+ * @param isInFolder tests whether a path is at or below a folder, by this platform's rules
  */
 export function isInScope(
   { project, worktree, isProjectRecorded, folder, earlierFolders = [] }: Place,

@@ -36,7 +36,7 @@ export function unwrap(words: readonly string[]): readonly string[] {
   return rest;
 }
 
-/** Returns the words without the flags at their beginning. */
+/** Drops leading flags, along with the values of `valueFlags`. */
 export function skipFlags(words: readonly string[], valueFlags?: RegExp): readonly string[] {
   let at = 0;
   while (words[at]?.startsWith('-') === true) {

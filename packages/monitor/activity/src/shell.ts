@@ -1,5 +1,5 @@
-// Reads a command line as a POSIX shell would, far enough to say which programs it runs, and whose
-// exit status it returns. Nothing is expanded.
+// Parses just enough POSIX shell to tell which programs a line runs and whose exit status it
+// returns. Nothing is expanded.
 import { unwrap } from './shell-wrappers.js';
 
 /** A program with its arguments. */
@@ -11,9 +11,9 @@ export interface ShellCommand {
   readonly words: readonly string[];
   /** Whether it reads the output of the command before it. */
   readonly isPiped: boolean;
-  /** Whether it runs only if the command before it has succeeded, or failed. */
+  /** Whether it depends on an earlier command's success or failure. */
   readonly isConditional: boolean;
-  /** Whether the line can only succeed if this command has. A pipe, `;`, `||` or `&` hides that. */
+  /** Whether the line only succeeds if this command does. A pipe, `;`, `||` or `&` hides that. */
   readonly setsStatus: boolean;
   /** With `&`, the line can end before this command does. */
   readonly isInBackground?: true;
@@ -61,7 +61,7 @@ export function isIncidental({ words: [program = ''] }: Pick<ShellCommand, 'word
   return INCIDENTAL.has(program);
 }
 
-/** Returns the commands of a line in their order, including those inside `bash -c` and `( )`. */
+/** Returns a line's commands in order, including those inside `bash -c` and `( )`. */
 export function parseShell(line: string): ShellCommand[] {
   const commands = new Parser(line.slice(0, MAX_CHARS), 0).readList();
   // What we haven't read may decide the status.
@@ -91,7 +91,7 @@ class Parser {
   #at = 0;
   #hasPipefail = false;
   readonly #documents: HereDocument[] = [];
-  /** The documents from this index on begin after the current line. */
+  /** The index of the first here-document whose body starts after the current line. */
   #nextDocument = 0;
 
   constructor(text: string, depth: number) {
@@ -102,7 +102,7 @@ class Parser {
   /** Reads up to the end of the text, or of the group that has just opened. */
   readList(): ShellCommand[] {
     let commands: ShellCommand[] = [];
-    /** The operator before the next command, and where the current pipeline has begun. */
+    /** The operator before the next command, and the index where the current pipeline starts. */
     let operator = ';';
     let pipeline = 0;
     while (this.#at < this.#text.length && commands.length < MAX_COMMANDS) {
@@ -175,7 +175,7 @@ class Parser {
       if (redirection === undefined) words.push(word);
       else if (/^\d?<<(?!<)/.test(redirection)) this.#documents.push({ delimiter: word });
     }
-    // Such as a form feed. Without this, the same character would be read forever.
+    // Skip unusual whitespace such as a form feed, or the parser would never advance.
     this.#take(/[^\S\n]/y);
     return words;
   }
@@ -221,7 +221,7 @@ function inSubshell(commands: readonly ShellCommand[], place: number): ShellComm
   }));
 }
 
-/** Returns the commands after an operator. With `||`, a success doesn't show that they ran. */
+/** Applies an operator to the commands after it. With `||`, success doesn't prove they ran. */
 function join(
   commands: readonly ShellCommand[],
   operator: string,

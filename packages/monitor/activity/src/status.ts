@@ -6,7 +6,7 @@ import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Outcome, Request, Tokens, Turn, Work } from './rows.js';
 import { findOwnPrompt } from './turns.js';
 
-/** State of a session, for the person who runs the agent. */
+/** A session's state, from the point of view of the agent's user. */
 export interface SessionStatus {
   /**
    * - `ended`: the session has ended.
@@ -19,7 +19,7 @@ export interface SessionStatus {
    * - `your-turn`: the agent has finished and waits for a prompt.
    */
   readonly state: 'ended' | 'asks-you' | 'working' | 'failed' | 'quiet' | 'your-turn';
-  /** Start of this state, in milliseconds since 1970. */
+  /** When this state began, in Unix milliseconds. */
   readonly since: number;
   /**
    * Whether the state is a guess, because the agent never reported the end of its work: `quiet`
@@ -28,14 +28,13 @@ export interface SessionStatus {
   readonly inferred: boolean;
 }
 
-/** Silence after which a session is quiet, in milliseconds: 30 minutes. */
+/** A session is quiet after 30 minutes without activity. */
 export const QUIET_AFTER_MS = 1_800_000;
 
 /**
- * Returns the state of a session at a time.
+ * Returns a session's state at `now`. Times are in Unix milliseconds.
  *
- * @param now milliseconds since 1970
- * @param seenAt when a person last looked at the session, in milliseconds since 1970
+ * @param seenAt when the user last looked at the session
  */
 export function computeStatus(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
   const { endedAt, lastAt, recentTurns } = activity;
@@ -43,7 +42,7 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
   const [open] = findWaitingRequests(activity, now);
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
 
-  // A time far ahead comes from a clock that was wrong. It is no sign of life either.
+  // A time far in the future comes from a wrong clock, so it isn't a sign of life either.
   const isSilent = Math.abs(now - lastAt) >= QUIET_AFTER_MS;
   const workingSince = findStartOfWork(activity);
   if (workingSince !== undefined) {
@@ -62,8 +61,8 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
 }
 
 /**
- * Returns a turn as people should see it. In a quiet session, an open turn is `unfinished`, and
- * ends with the last sign of the agent. The stored row stays open, since the agent may continue.
+ * Returns a turn for display. In a quiet session, an open turn appears `unfinished` as of the
+ * agent's last activity. The stored row stays open, since the agent may continue.
  */
 export function viewTurn<Row extends Pick<Turn, 'outcome' | 'startedAt' | 'endedAt'>>(
   turn: Row,
@@ -73,7 +72,7 @@ export function viewTurn<Row extends Pick<Turn, 'outcome' | 'startedAt' | 'ended
   return { ...turn, outcome: 'unfinished', endedAt: Math.max(turn.startedAt, status.since) };
 }
 
-/** Returns a call as people should see it. In a quiet or ended session, no call runs. */
+/** Returns a call for display. Nothing appears to be running in a quiet or ended session. */
 export function viewCall<Row extends Pick<Call, 'outcome'>>(
   call: Row,
   { state }: SessionStatus,
@@ -111,26 +110,26 @@ type Totals = Pick<
   'turns' | 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens | keyof Work
 >;
 
-/** A session as a list shows it. Times are in milliseconds since 1970. */
+/** A session as it appears in lists. Times are in Unix milliseconds. */
 export interface SessionOverview extends SessionStatus, Readonly<Identity>, Readonly<Totals> {
-  /** How the latest turn has ended. Null while the agent works, and before the first turn. */
+  /** How the latest turn ended. Null while the agent is working, and before the first turn. */
   readonly outcome: Outcome | null;
-  /** The latest turn. If a notice has started it, `prompt` is the person's prompt before. */
+  /** The latest turn. If a notice started it, `prompt` is the user's previous prompt. */
   readonly turn: Readonly<Turn> | null;
-  /** The call that runs now. `usualMs` is how long the last call with the same input took. */
+  /** The running call. `usualMs` is how long the last call with the same input took. */
   readonly doing:
     (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
-  /** The latest command, such as the one during which the agent has crashed. */
+  /** The latest command, which shows what the agent was doing if it crashed. */
   readonly lastCommand: Readonly<LastCommand> | null;
-  /** Only while the open turn is asked to stop or pause. */
+  /** Only present if the open turn has been asked to stop or pause. */
   readonly phase?: Phase;
-  /** The oldest request that waits for an answer. */
+  /** The oldest request that is waiting for an answer. */
   readonly asks: Pick<Request, 'kind' | 'tool' | 'text'> | null;
-  /** Number of requests without a reported end, including expired ones and sent answers. */
+  /** How many requests the agent hasn't closed, including expired ones and sent answers. */
   readonly openRequests: number;
 }
 
-/** Returns what a list of sessions shows. For the parameters see {@link computeStatus}. */
+/** Summarizes a session for lists. Takes the same parameters as {@link computeStatus}. */
 export function toOverview(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
   const [request] = findWaitingRequests(activity, now);
   const status = computeStatus(activity, now, seenAt);

@@ -1,7 +1,7 @@
-// Entry `@aepkit/activity/stored-edits`: the form in which adapters report edits, and what the
-// level `redacted` keeps of calls that work on files. Agents repeat an edit in several fields, and
-// nothing says that a bare `old_string` is a password. So the edit is stored once, as a diff in the
-// result, with the lines around it.
+// `@aepkit/activity/stored-edits`: the format that adapters report edits in, and what `redacted`
+// keeps of calls that work on files. Agents repeat an edit in several fields, and a bare
+// `old_string` gives no hint that it's a password. So the edit is stored just once, as a diff with
+// context lines in the result.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { cutText, defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
@@ -33,7 +33,7 @@ const MAX_NAME_CHARS = 300;
 const PATCH_HEADING = /^\s*\*\*\* (?:(?:Begin|End) Patch|\w+ File: |Move to: )/;
 const MAX_MESSAGE_CHARS = 300;
 
-/** Whether a path names a file such as `.env`, whose content is stored only at the level `full`. */
+/** Returns whether a path names a file such as `.env`, whose content is only stored at `full`. */
 function isSecretFile(path: string): boolean {
   const end = path.trim().slice(-MAX_NAME_CHARS);
   return !TEMPLATE.test(end) && SECRET_FILES.some((pattern) => pattern.test(end));
@@ -46,7 +46,7 @@ export function touchesSecretFile(input: JsonValue | undefined): boolean {
   return patchHeadings(patch).some((line) => isSecretFile(line.slice(line.indexOf(': ') + 1)));
 }
 
-/** Returns the input of a call without the text of its edit. Any other input is returned as is. */
+/** Removes an edit's text from a call's input. Any other input is returned as is. */
 export function withoutEditText(tool: string, input: JsonValue): JsonValue {
   const action = findToolAction(tool);
   if (action === 'read' || action === 'search') return input;
@@ -74,9 +74,12 @@ export interface EndedCall {
 }
 
 /**
- * Returns the result to store for a call. That of a read is {@link OMITTED_FILE}. That of an edit
- * has `message`, the first line of what the agent said, and `diffs`: see {@link shareDiffs}. A
- * command that reports its changes gets `diffs` beside its output. Any other result stays as is.
+ * Returns the result to store for a call:
+ *
+ * - For a read, {@link OMITTED_FILE}.
+ * - For an edit, the first line of its text as `message`, and `diffs` from {@link shareDiffs}.
+ * - For a command that reports its changes, its output plus `diffs`.
+ * - For anything else, the original result.
  */
 export function toStoredResult(
   tool: string,
@@ -84,7 +87,7 @@ export function toStoredResult(
 ): JsonValue | undefined {
   const action = findToolAction(tool);
   const isSecret = touchesSecretFile(input);
-  // The patch in a shell command stays in the command, unless it has to go.
+  // A patch stays inside its shell command, unless it touches a secret file.
   const isEdit = action === 'edit' || (isSecret && findPatch(input) !== undefined);
   if (!isEdit) {
     const isOmitted = result !== undefined && (isSecret || readsFile(tool, input));
@@ -101,12 +104,12 @@ export function toStoredResult(
   };
 }
 
-/** The output of a background command counts as that, even if the agent reads it from a file. */
+/** Reading a background command's output file counts as polling, not as a file read. */
 function readsFile(tool: string, input: JsonValue): boolean {
   return findToolAction(tool) === 'read' && findPolledTask(tool, input) === undefined;
 }
 
-/** The agent's own list has the lines of files such as `.env`, so it goes whatever its form is. */
+/** Always drops the agent's own list of changes, which includes lines of files such as `.env`. */
 function withStoredShellDiffs(
   tool: string,
   input: JsonValue,
@@ -119,8 +122,8 @@ function withStoredShellDiffs(
 }
 
 /**
- * Returns a result in the shared form: the agent's text as `content`, and the `diffs` of
- * {@link shareDiffs}. Without diffs, that is just the text, and the input serves as the fallback.
+ * Returns a result in the shared format, with the agent's text as `content` and `diffs` from
+ * {@link shareDiffs}. Without diffs, it's just the text, and readers fall back to the input.
  */
 export function withDiffs<Text extends JsonValue | undefined>(
   text: Text,
@@ -130,9 +133,9 @@ export function withDiffs<Text extends JsonValue | undefined>(
 }
 
 /**
- * Returns diffs as Events have them. Each has `path`, `change`, `form`, the counts `added` and
- * `removed`, and `diff`, a unified diff without file names. `from` and `old_length` are optional.
- * An empty `path` stands for the file that the input names.
+ * Converts diffs to their format in Events: `path`, `change`, `form`, the `added` and `removed`
+ * counts, and a unified `diff` without file names. `from` and `old_length` are optional, and an
+ * empty `path` means the file that the input names.
  */
 export function shareDiffs(diffs: readonly FileDiff[]): JsonObject[] {
   return diffs.map(({ path, change, from, form, hunks, linesBefore }) => {
@@ -142,7 +145,7 @@ export function shareDiffs(diffs: readonly FileDiff[]): JsonObject[] {
   });
 }
 
-/** Returns shared diffs without the member `diff` of files such as `.env`. */
+/** Removes `diff` from the shared diffs of files such as `.env`. */
 export function withoutSecretLines(list: JsonValue | undefined): JsonObject[] {
   const diffs = elementsOf(list).filter(isObject);
   const isSecret = (diff: JsonObject): boolean => isSecretFile(ownString(diff, 'path') ?? '');

@@ -3,8 +3,8 @@ import { isUtility } from './command-name.js';
 import { skipFlags, unwrap } from './shell-wrappers.js';
 
 /**
- * `surely`: it's a test run, whatever it prints. `possibly`: it's one if its output has the summary
- * of a test runner, as with `make check` or `./run-tests.sh`.
+ * A command that `possibly` runs tests, such as `make check` or `./run-tests.sh`, only counts if it
+ * prints a test runner's summary.
  */
 export type RunsTests = 'surely' | 'possibly' | 'no';
 
@@ -27,7 +27,7 @@ const WITH_SUBCOMMAND = new RegExp(
 const INTERPRETERS = anyOf('python[\\d.]* py php ruby perl node tsx (?:ba|z)?sh');
 const PACKAGE_MANAGERS = anyOf('npm pnpm yarn bun composer');
 const MANAGER_FLAGS = anyOf('-[CFwd] --(?:filter|prefix|dir|cwd|workspace|working-dir)');
-/** Programs whose arguments are the names of tasks. */
+/** Programs whose arguments are task names. */
 const TASK_RUNNERS = anyOf('g?make just task mise rake turbo nx lerna mvnw? gradlew? sbt ant poe');
 const TASK_FLAGS = anyOf('-[CfFpP] -pl --(?:filter|scope|tests|directory|file|projects?)');
 const FANS_OUT = anyOf('-r --recursive --?ws (?:--)?workspaces turbo nx lerna tox nox');
@@ -46,7 +46,7 @@ const NO_RUN_LINE =
   /^(?:vitest (?:list|init|bench|watch)|go test (?:\S+ ){0,8}-c|ctest (?:\S+ ){0,8}-N|make -n|gradlew? (?:\S+ ){0,8}-x test) /;
 const MAX_WORDS = 40;
 
-/** Returns whether a command runs tests. Its words are those of a `ShellCommand`. */
+/** Returns whether a command runs tests, given the `words` of a `ShellCommand`. */
 export function runsTests(all: readonly string[]): RunsTests {
   const words = all.slice(0, MAX_WORDS);
   const found = checkProgram(words);
@@ -62,7 +62,7 @@ export function fansOut([program = '', ...rest]: readonly string[]): boolean {
 /** Whether an unknown program is given a test command, as in `doppler run -- bun test`. */
 function wrapsTests(words: readonly string[]): boolean {
   return words.slice(1).some((word, index) => {
-    // Elsewhere, a runner's name may be that of a package or a container.
+    // In other positions, a runner's name may refer to a package or a container.
     const isMention = RUNNERS.test(word) && index > 0 && words[index] !== '--';
     return !isMention && checkProgram(unwrap(words.slice(index + 1))) === 'surely';
   });

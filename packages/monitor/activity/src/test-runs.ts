@@ -1,20 +1,20 @@
-// Decides whether a test run has passed: by its exit status if the command line doesn't hide that,
-// and else by its output. When neither settles it, there is no result. Part of an output can prove
-// a failure, but not a pass.
+// Decides whether a test run passed, by its exit status or, if the command line hides that, by its
+// output. If neither is conclusive, there's no result. Partial output can prove a failure, but not
+// a pass.
 import { isCut } from './cut-output.js';
 import { NO_TESTS, type TestResult } from './rows.js';
 import { isIncidental, type ShellCommand } from './shell.js';
 import { fansOut, runsTests } from './test-commands.js';
 import { addSummaries, findTestSummary, type TestSummary } from './test-summary.js';
 
-/** How a command line has ended. `unknown` if the agent doesn't say, or if it was cut short. */
+/** How a command line ended. It's `unknown` if the agent doesn't say, or if it was cut short. */
 export type Exit = 'success' | 'failure' | 'unknown';
 
 /** What a command line says about its test run. */
 export interface TestPlan {
-  /** Number of commands that surely run tests. With 0, only a summary makes it a test run. */
+  /** How many commands definitely run tests. With 0, it takes a summary to count as a test run. */
   readonly runners: number;
-  /** Whether the line's success means that the tests have passed, and its failure the opposite. */
+  /** Whether the line's success implies passing tests, and its failure implies failing ones. */
   readonly showsSuccess: boolean;
   readonly showsFailure: boolean;
   /** Whether it may be stopped between two suites without its status showing that. */
@@ -25,14 +25,14 @@ export interface TestPlan {
   readonly maxLines: number;
 }
 
-/** What the output of a test run says. */
+/** What a test run's output reveals. */
 export interface TestOutput {
   readonly summary: TestSummary | undefined;
-  /** The runner wasn't found, or has found no tests. */
+  /** Whether the runner was missing or found no tests. */
   readonly hasNotRun: boolean;
-  /** Something around the runner has failed, such as another package or a check of coverage. */
+  /** Whether something else failed, such as another package or a coverage check. */
   readonly hasOtherFailure: boolean;
-  /** A part of it is missing, or still to come. */
+  /** Whether some output is missing or still to come. */
   readonly isPartial: boolean;
   readonly lines: number;
 }
@@ -46,10 +46,10 @@ const OTHER_FAILURE =
 const ECHOED_FAILURE = /^(?:\w+[ _])?exit(?:[ _]?(?:code|status))?[:= ]+[1-9]\d*$/i;
 /** Without a pipe, these may read a log of the run. */
 const FILTERS = ['head', 'tail', 'grep', 'egrep', 'rg', 'sed', 'awk'];
-/** Agents drop blank lines at both ends of an output. */
+/** Allows for the blank lines that agents trim from both ends of the output. */
 const TRIMMED_LINES = 3;
 
-/** Returns the plan of a command line. Undefined if it runs no tests. */
+/** Analyzes a command line, or returns undefined if it doesn't run tests. */
 export function planTests(commands: readonly ShellCommand[]): TestPlan | undefined {
   const candidates = commands.filter(({ words }) => runsTests(words) !== 'no');
   const runners = candidates.filter(({ words }) => runsTests(words) === 'surely');
@@ -131,7 +131,7 @@ export function readTestOutput(output: readonly string[]): TestOutput {
   };
 }
 
-/** Returns what two consecutive parts of an output say together. */
+/** Merges the findings from two consecutive parts of the output. */
 export function joinTestOutputs(a: TestOutput, b: TestOutput): TestOutput {
   const hasRun = [a, b].some(({ summary, hasNotRun }) => summary !== undefined && !hasNotRun);
   return {
@@ -143,14 +143,14 @@ export function joinTestOutputs(a: TestOutput, b: TestOutput): TestOutput {
   };
 }
 
-/** Returns the result of a call. Undefined if it has turned out to be no test run. */
+/** Returns a call's test result, or undefined if it turned out not to be a test run. */
 export function judgeTests(plan: TestPlan, output: TestOutput, exit: Exit): TestResult | undefined {
   const { summary, hasNotRun } = output;
   if (plan.runners === 0 && summary === undefined) return undefined;
   const tests = hasNotRun ? null : decide(plan, output, exit);
   if (tests === null) return NO_TESTS;
 
-  // Counts that lack the failure, or a part of the run, would mislead.
+  // Counts that miss the failure or part of the run would be misleading.
   const hasCounts =
     summary !== undefined &&
     (tests === 'passed' || (summary.failed ?? 0) > 0) &&

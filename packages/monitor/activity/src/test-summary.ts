@@ -1,7 +1,7 @@
 // Reads the summaries that test runners print.
 import { isFrame } from './error-line.js';
 
-/** The sum of the summaries in an output. */
+/** The totals across all summaries in a command's output. */
 export interface TestSummary {
   /** Null unless every summary has counts. */
   readonly passed: number | null;
@@ -9,15 +9,15 @@ export interface TestSummary {
   readonly hasFailures: boolean;
   /** Whether the output begins just where its runner would have finished listing failures. */
   readonly mayLackFailures: boolean;
-  /** Number of summaries. */
+  /** How many summaries there were. */
   readonly count: number;
-  /** Where the result is, so what a filter can drop: one line, a few, or one for each suite. */
+  /** Whether results span one line, a few, or one per suite, and so what a filter could drop. */
   readonly spread: 'line' | 'lines' | 'suites';
 }
 
 interface Format {
   readonly line: RegExp;
-  /** Returns the tests that have passed and failed. Default: from words such as `3 passed`. */
+  /** Extracts the counts. By default, they're read from phrases such as `3 passed`. */
   readonly read?: (line: string) => readonly [passed: number, failed: number];
   readonly spread?: TestSummary['spread'];
 }
@@ -87,7 +87,7 @@ const BELOW_FAILURES =
   /^Tests:? +\d+ [ps]|^\d+ (?:passed \(|skipped$|flaky$|did not run$)|^(?:\[[^\]/]+\] › )?\S+:\d+ › /;
 const UNITTEST_TOTAL = /^Ran (\d{1,9}) tests? in [\d.]+s$/;
 
-/** Returns what the summaries in an output say. Undefined if it has none. */
+/** Adds up the summaries in a command's output, or returns undefined if there are none. */
 export function findTestSummary(output: readonly string[]): TestSummary | undefined {
   const lines = output.map((line) => line.trim()).filter((line) => line !== '');
   const found = lines.flatMap((line, index) => readLine(line, lines[index - 1] ?? ''));

@@ -5,31 +5,28 @@ import { toPlainText } from './plain-text.js';
 import { plainType } from './vendor-events.js';
 
 /**
- * Origin of a string in an Event. The input of a tool is `path` if the tool works on one file, and
- * otherwise `command`.
+ * Where a piece of text came from. A tool's input is a `path` if the tool works on one file, and a
+ * `command` otherwise.
  */
 export type TextPlace =
   'prompt' | 'command' | 'path' | 'output' | 'answer' | 'thinking' | 'error' | 'request';
 
-/** A string that people search for. */
+/** An Event's searchable text. */
 export interface EventText {
   readonly place: TextPlace;
-  /** On one line, and without the marks of Markdown. */
+  /** On one line, without Markdown syntax. */
   readonly text: string;
 }
 
-/**
- * Maximum length of a string. A longer one loses its middle, because a build log has its errors at
- * the end.
- */
+/** Longer text loses its middle, because a build log has its errors at the end. */
 const MAX_CHARS = 4000;
 
-/** Adapters store this in place of the copy of a file. A search for "file" must not find it. */
+/** Adapters store this instead of a file's contents. A search for "file" must not find it. */
 export const OMITTED_FILE = '[OMITTED:file]';
 
 /**
- * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
- * since `args` has the same content as `args_redacted`.
+ * Each Event type's place, and the paths to its text in `data`. Only the first path with text is
+ * used, since `args` and `args_redacted` have the same content.
  */
 const MEMBERS: Readonly<
   Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>
@@ -53,10 +50,7 @@ const MEMBERS: Readonly<
   'error.raised': ['error', ['error', 'message']],
 };
 
-/**
- * Members of an input that name one file. `path` is not among them, because tools that search use
- * it for a folder.
- */
+/** The input fields that name a single file. Search tools use `path` for a folder. */
 export const FILE_MEMBERS: readonly string[] = [
   'file_path',
   'filePath',
@@ -64,10 +58,7 @@ export const FILE_MEMBERS: readonly string[] = [
   'absolute_path',
 ];
 
-/**
- * Returns the text of an Event that people search for. Undefined if it has none, as below the
- * capture level `redacted`.
- */
+/** Returns an Event's searchable text, or undefined if it has none, as below `redacted`. */
 export function findSearchText({ type, data }: AepEvent): EventText | undefined {
   const name = plainType(type);
   const members = Object.hasOwn(MEMBERS, name) ? MEMBERS[name] : undefined;
@@ -80,8 +71,7 @@ export function findSearchText({ type, data }: AepEvent): EventText | undefined 
     const text = shorten(parts.join(' '));
     const isProse = place === 'prompt' || place === 'answer' || place === 'request';
     const line = (isProse ? toPlainText(text) : text).replace(/[\s\0]+/g, ' ');
-    // macOS writes accents in file names as separate characters. `normalize` joins them, so that a
-    // typed name matches.
+    // macOS decomposes accents in file names, so recompose them to match what people type.
     return { place: refinePlace(place, data, path), text: line.normalize() };
   }
   return undefined;
@@ -102,7 +92,7 @@ function collectStrings(value: JsonValue | undefined, parts: string[]): void {
   }
 }
 
-/** Of a stored diff, people search for the path and the lines. The rest is bookkeeping. */
+/** Only a stored diff's path and lines are worth searching. */
 function findDiffTexts(diffs: JsonValue): JsonValue {
   if (!Array.isArray(diffs)) return diffs;
   return diffs.map((each: JsonValue) => {
@@ -114,7 +104,7 @@ function findDiffTexts(diffs: JsonValue): JsonValue {
 
 function shorten(text: string): string {
   if (text.length <= MAX_CHARS) return text;
-  // A cut must not leave half a character.
+  // Don't split a surrogate pair.
   const start = text.slice(0, MAX_CHARS / 2).replace(/[\uD800-\uDBFF]$/, '');
   const end = text.slice(-MAX_CHARS / 2).replace(/^[\uDC00-\uDFFF]/, '');
   return `${start}…${end}`;

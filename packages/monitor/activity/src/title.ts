@@ -5,13 +5,13 @@ import type { Change, SessionActivity, Step } from './activity.js';
 import { isTakenBack } from './rewinds.js';
 
 const MAX_TITLE_CHARS = 80;
-/** An id this short, such as `nightly`, is a name that its sender has chosen. */
+/** An id this short, such as `nightly`, is probably a name that its sender chose. */
 const MAX_NAME_ID_CHARS = 8;
-/** Context from an editor can come before the person's words, and be this long. */
+/** Leaves room for the context that an editor puts before the user's words. */
 const MAX_PROMPT_CHARS = 20_000;
 const MAX_ELEMENTS = 20;
 
-/** A prompt that has only these words answers the agent, and names no task. */
+/** A prompt made up of these words is just a response, and doesn't name a task. */
 const FILLER = new Set(
   `y n yes yeah yep yup no nope ok okay k sure fine good great nice cool perfect right correct
   please pls plz thanks thank you thx ty hi hello hey there continue proceed resume go ahead on
@@ -21,31 +21,31 @@ const FILLER = new Set(
   dale vale gracias да нет продолжай продолжить давай 继续 繼續 好 好的 是 是的 可以 你好 はい 続けて
   続けてください お願いします 네 응 계속`.split(/\s+/),
 );
-/** `/review 12` and `!ls` are for the agent's program. `/src/app.ts is broken` is a prompt. */
+/** Matches commands such as `/review 12` and `!ls`, but not `/src/app.ts is broken`. */
 const COMMAND = /^(?:\/[\w:-]+(?:\s|$)|!(?!\[))/;
-/** The model answers these commands too, but they only look after the conversation. */
+/** The model responds to these commands too, but they only manage the conversation. */
 const HOUSEKEEPING = /^\/(?:compact|compress|summarize|clear|new|resume|model)(?:\s|$)/;
 /** How Claude Code and Codex hand an approved plan to their model. */
 const PLAN_INTRODUCTION =
   /^(?:(?:please )?implement (?:the following|this|the) plan(?::|\.?$)|A previous agent produced the plan below.*)\s*/i;
 const PLAN_LABEL =
   /^#+ +(?:(?:implementation )?plan|context|summary|overview|goal|problem|background)(?::| [-–—]|$) */gim;
-/** What programs put in the place of a prompt, or of an attachment. */
+/** Placeholders for a prompt or an attachment. */
 const PLACEHOLDER =
   /\[(?:Request interrupted|Image|Pasted|REDACTED|OMITTED)[^\]\n]{0,200}\]|!\[[^\]\n]{0,200}\]\([^)\n]{0,500}\)/gi;
 const GENERATED =
   /^(?:Caveat: The messages below|This session is being continued from|# AGENTS\.md instructions)/;
-/** Editors put the open files first, and the person's words after this heading or in this tag. */
+/** Editors list the open files first, and mark the user's own words with a heading or tag. */
 const OWN_WORDS = /^#+ My request for \w+:|<(?:user_query|user_input|task)\b[^<>]{0,200}>/m;
 const OPENING_TAG = /^<([a-z][\w-]{0,60})(?:\s[^<>]{0,500})?>/i;
 const CLOSING_TAG = /<\/(?:user_query|user_input|task)>[^]*/;
 
 /**
- * Returns the title of a session: the person's, else the agent's, else the first prompt that names
- * a task. Without any of them, it's the name of the project's folder, or else `Session 1284`.
+ * Returns a session's title. In order of preference, that's the user's, the agent's, the first
+ * prompt that names a task, the project folder's name, or `Session 1284`.
  *
  * @param number the session's number in the history
- * @param ownTitle the title that a person has given in aepkit
+ * @param ownTitle the title that the user set in aepkit
  */
 export function findTitle(
   activity: Pick<SessionActivity, 'label' | 'firstPrompt' | 'project' | 'folder' | 'session'>,
@@ -61,7 +61,7 @@ export function findTitle(
   );
 }
 
-/** Takes the name that an agent gives to a session. Some just repeat a prompt, whatever it is. */
+/** Adopts the agent's name for a session, unless it just echoes a command or a filler prompt. */
 export function setLabel({ activity }: Step, name: string | null): void {
   const words = findOwnWords(name ?? '').replace(/\s+/g, ' ');
   const isEcho =
@@ -71,7 +71,7 @@ export function setLabel({ activity }: Step, name: string | null): void {
   if (words !== '' && !isEcho) activity.label = words;
 }
 
-/** Takes a person's prompt if it's the earliest that names a task. Imports can add earlier ones. */
+/** Keeps the earliest prompt that names a task. An import can add earlier ones at any time. */
 export function notePrompt(
   { activity, time }: Pick<Step, 'activity' | 'time'>,
   prompt: string | undefined,
@@ -82,7 +82,7 @@ export function notePrompt(
   if (text !== undefined) activity.firstPrompt = { text, time };
 }
 
-/** A slash command becomes a prompt once a row shows that it has set the model to work. */
+/** A slash command counts as a prompt once a row shows that it put the model to work. */
 export function noteWork(activity: SessionActivity, { kind, row }: Change): void {
   if (kind !== 'call' && (kind !== 'message' || row.kind === 'compaction')) return;
   const turn = activity.recentTurns.findLast(({ number }) => number === (row.turn ?? number));
@@ -91,7 +91,7 @@ export function noteWork(activity: SessionActivity, { kind, row }: Change): void
   }
 }
 
-/** Replaces a title whose turn was taken back. The next prompt can be known before the rewind. */
+/** Replaces a title whose turn was rewound. The next prompt may have arrived before the rewind. */
 export function renewTitle(activity: SessionActivity): void {
   const { firstPrompt, label, recentTurns, notice } = activity;
   if (firstPrompt === null || !isTakenBack(activity, firstPrompt.time)) return;
@@ -113,7 +113,7 @@ function toTitle(prompt: string, hasWorked: boolean): string | undefined {
     .replace(PLAN_LABEL, '')
     .replace(PLACEHOLDER, '')
     .replace(/^```[^]*?(?:^```|$(?![^]))/gm, '')
-    // A sentence can go on in the next line.
+    // Join a sentence that wraps onto the next line.
     .replace(/(?<=[\p{L},]) ?\r?\n(?=\p{Ll})/gu, ' ')
     .split('\n')
     .map(withoutMarkdown);
@@ -124,7 +124,7 @@ function toTitle(prompt: string, hasWorked: boolean): string | undefined {
   return shorten(line.endsWith(':') ? `${line} ${rest[0] ?? ''}`.trim() : line);
 }
 
-/** Returns a text without the elements that programs put before a person's words. */
+/** Strips the XML-like elements that programs put before the user's words. */
 function findOwnWords(text: string): string {
   const marker = OWN_WORDS.exec(text);
   let rest = text.slice(marker === null ? 0 : marker.index + marker[0].length);
@@ -133,7 +133,7 @@ function findOwnWords(text: string): string {
     const name = OPENING_TAG.exec(rest)?.[1];
     if (name === undefined) return rest;
     const end = rest.indexOf(`</${name}>`);
-    // `<Button> is too wide` is a person's. A program's element may have been cut.
+    // An unclosed tag is either the user's, as in `<Button> is too wide`, or a truncated element.
     if (end < 0) return /[_-]/.test(name) ? '' : rest;
     rest = rest.slice(end + `</${name}>`.length).trim();
   }
@@ -155,7 +155,7 @@ function namesTask(line: string): boolean {
   return words.some((word) => !FILLER.has(word));
 }
 
-/** Cuts between words, unless that would lose much. */
+/** Truncates at a word boundary, unless that would lose too much. */
 function shorten(line: string): string {
   if (line.length <= MAX_TITLE_CHARS) return line;
   const space = line.lastIndexOf(' ', MAX_TITLE_CHARS - 1);

@@ -1,14 +1,13 @@
-// Reads to-do lists. Most agents send the whole list with each change. Claude Code can also add and
-// change single steps.
+// Parses to-do lists. Most agents resend the whole list on every change, but Claude Code can also
+// add and update individual steps.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
 import { memberAt, stringAt } from './activity.js';
 import { findResultText, findString } from './payloads.js';
 
-/** Maximum number of steps in a list. */
 const MAX_TODOS = 200;
-/** Older versions of Copilot CLI write the list in Markdown. Newer ones keep it in SQL, unread. */
+/** Older versions of Copilot CLI use Markdown. Newer ones use SQL, which we don't parse. */
 const CHECKBOX = /^[ \t]*[-*] \[(?<mark>[ xX])\] (?<text>.+)$/gm;
 const STATUSES = new Map<string | null, Todo['status']>([
   ['pending', 'pending'],
@@ -19,9 +18,9 @@ const STATUSES = new Map<string | null, Todo['status']>([
   ['cancelled', 'cancelled'],
 ]);
 
-/** A step in the to-do list of an agent. */
+/** A step in an agent's to-do list. */
 export interface Todo {
-  /** The agent's name for the step. Null if it only replaces whole lists. */
+  /** The agent's id for the step, or null if it only ever replaces whole lists. */
   readonly id: string | null;
   readonly text: string;
   readonly status: 'pending' | 'in-progress' | 'completed' | 'cancelled';
@@ -34,7 +33,7 @@ export type TodoChange =
   | { readonly kind: 'remove'; readonly id: string }
   | { readonly kind: 'update'; readonly id: string; readonly todo: Partial<Todo> };
 
-/** Returns what a call of a to-do tool does. Undefined if its input has no known form. */
+/** Returns what a to-do call does, or undefined if its input isn't recognized. */
 export function findTodoChange(
   input: JsonValue | undefined,
   result: JsonValue | undefined,
@@ -59,14 +58,14 @@ export function findTodoChange(
   return { kind: 'add', todo: { id: newId, text, status: 'pending' } };
 }
 
-/** Describes a call that changes the status of one step. Null for any other input. */
+/** Describes a change to one step's status, or returns null for any other input. */
 export function describeStatusChange(input: JsonValue | undefined): string | null {
   const id = stringAt(input, 'taskId');
   const status = stringAt(input, 'status')?.replace('_', ' ');
   return id === null || status === undefined ? null : stringAt(`step ${id}: ${status}`);
 }
 
-/** Returns a list after a change. If all its steps are done, a new step begins a new list. */
+/** Returns the updated list. Adding a step to a fully completed list starts a new one. */
 export function applyTodoChange(todos: readonly Todo[], change: TodoChange): readonly Todo[] {
   switch (change.kind) {
     case 'replace':

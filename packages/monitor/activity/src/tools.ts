@@ -1,4 +1,4 @@
-// Says what a tool does, from its name. The name is all that each capture level has.
+// Classifies tools by name, which is all that every capture level keeps.
 
 /** What a tool does. `delegate` starts a subagent, and `todo` changes the to-do list. */
 export type ToolAction =
@@ -13,7 +13,7 @@ export type ToolAction =
   | 'delegate'
   | 'other';
 
-/** Names of the tools of all agents, in lower case and without `_`. */
+/** Every agent's tool names, in lowercase and without underscores. */
 const NAMES: Readonly<Record<Exclude<ToolAction, 'other'>, string>> = {
   read: 'read readfile readfiles readmanyfiles readmediafile view viewimage notebookread',
   search:
@@ -33,7 +33,7 @@ const ACTIONS = new Map(
   ),
 );
 
-/** Returns what a tool does. Tools of MCP servers and unknown ones are `other`. */
+/** Returns what a tool does. MCP tools and unknown ones are `other`. */
 export function findToolAction(tool: string): ToolAction {
   return ACTIONS.get(tool.toLowerCase().replaceAll('_', '')) ?? 'other';
 }

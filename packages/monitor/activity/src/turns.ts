@@ -1,5 +1,4 @@
-// Keeps track of turns. A `Step` has the Event that is being added, and the `activity` that it
-// changes: the state of its session.
+// Tracks turns from start to end.
 import type { AepEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
@@ -8,13 +7,13 @@ import { endedInError } from './outcome.js';
 import { NO_TOKENS, NO_WORK, type Turn } from './rows.js';
 import { notePrompt } from './title.js';
 
-/** Number of turns in an activity. An Event of an older one needs {@link recallTurn}. */
+/** An Event that belongs to an older turn needs {@link recallTurn} first. */
 const MAX_RECENT_TURNS = 4;
 
-/** A number that both a session and each of its turns add up. */
+/** The totals that are kept both per session and per turn. */
 type Total = 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs';
 
-/** Returns the turn of an Event: the one of its run, or the latest one if it names no run. */
+/** Returns the turn for an Event's run, or the latest turn if it doesn't name one. */
 export function findTurn({ activity, event }: Step): Turn | undefined {
   return event.run === undefined
     ? activity.recentTurns.at(-1)
@@ -22,9 +21,9 @@ export function findTurn({ activity, event }: Step): Turn | undefined {
 }
 
 /**
- * Returns the run of an Event if its turn may have left the activity. Transcripts bring tokens and
- * the calls of subagents for any turn. Look for the latest row with this run, and pass it to
- * {@link recallTurn} before you add the Event.
+ * Returns an Event's run if its turn may have been evicted from the activity, since transcripts can
+ * deliver tokens and subagents' calls for any turn. Look up the latest row with this run, and pass
+ * it to {@link recallTurn} before adding the Event.
  */
 export function findForgottenRun(
   activity: SessionActivity,
@@ -35,7 +34,7 @@ export function findForgottenRun(
   return recentTurns.some((turn) => turn.run === run) ? undefined : run;
 }
 
-/** Puts a turn into an activity, in place of the oldest one if there is no room. */
+/** Inserts a turn into an activity, evicting the oldest one if needed. */
 export function recallTurn({ recentTurns }: SessionActivity, turn: Turn): void {
   // An imported turn can be older than those in the list.
   const isBefore = ({ startedAt, number }: Turn): boolean =>
@@ -46,7 +45,7 @@ export function recallTurn({ recentTurns }: SessionActivity, turn: Turn): void {
   if (recentTurns.length > MAX_RECENT_TURNS) recentTurns.splice(at === 0 ? 1 : 0, 1);
 }
 
-/** Adds to a total of the session, and to that of a turn if it is a recent one. */
+/** Adds to a session's total, and to the turn's if it's still in the activity. */
 export function addToTotal(
   { activity, changed }: Step,
   turnNumber: number | null,
@@ -78,12 +77,12 @@ function rememberNotice({ activity }: Step, turn: Turn): void {
   activity.notice = { turn: turn.number, prompt: findOwnPrompt(activity, before) };
 }
 
-/** Returns the prompt of the latest turn. If that is a notice, returns the one of the person. */
+/** Returns a turn's prompt or, if a notice started it, the user's previous prompt. */
 export function findOwnPrompt({ notice }: SessionActivity, turn: Readonly<Turn>): string | null {
   return notice?.turn === turn.number ? notice.prompt : turn.prompt;
 }
 
-/** Handles `x.*.run.prompt`: the prompt of a turn that has started without it. */
+/** Handles `x.*.run.prompt`, which supplies the prompt for a turn that started without one. */
 export function setLatePrompt(step: Step): void {
   const turn = findTurn(step);
   if (turn?.prompt !== null) return;
@@ -94,7 +93,7 @@ export function setLatePrompt(step: Step): void {
 }
 
 /**
- * Marks the turn of a call as working. Adds the turn if its start is missing, and reopens it if
+ * Marks a call's turn as working. It's added if its start is missing, and reopened if
  * {@link endOpenTurns} ended it as `unfinished`.
  */
 export function continueTurn(step: Step): void {
@@ -102,7 +101,7 @@ export function continueTurn(step: Step): void {
   if (turn === undefined && step.event.run !== undefined) {
     setOutcome(step, addTurn(step, step.time), 'working');
   }
-  // An import can add a call from before that end.
+  // A call that an import adds from before the turn's end doesn't reopen it.
   if (
     turn?.outcome === 'unfinished' &&
     turn.endEvent === null &&
@@ -129,8 +128,8 @@ export function endTurn(step: Step, outcome: Exclude<Turn['outcome'], 'working'>
 }
 
 /**
- * Ends open turns as unfinished. Turns that started after the Event stay open, because an import
- * adds the past after the present.
+ * Ends open turns as unfinished, except for those that started after the Event, since an import
+ * delivers old Events after newer ones.
  */
 export function endOpenTurns(step: Step): void {
   for (const turn of step.activity.recentTurns) {
@@ -140,7 +139,7 @@ export function endOpenTurns(step: Step): void {
   }
 }
 
-/** Sets the outcome of a turn. After its end, calls that are still running count as unfinished. */
+/** Once a turn ends, its running calls count as unfinished and its held calls as denied. */
 function setOutcome({ activity, time, changed }: Step, turn: Turn, outcome: Turn['outcome']): void {
   turn.outcome = outcome;
   turn.endedAt = outcome === 'working' ? null : time;

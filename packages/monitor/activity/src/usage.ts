@@ -6,13 +6,10 @@ import { findBranchAt } from './project.js';
 import type { Tokens, Usage } from './rows.js';
 import { findTurn } from './turns.js';
 
-/** Maximum number of models in one Event. Further ones are ignored. */
+/** Any further models in an Event are ignored. */
 const MAX_MODELS = 100;
 
-/**
- * Handles `run.finished` with usage, and `x.*.run.usage`, which brings tokens from a transcript or
- * a plugin.
- */
+/** Handles the usage in `run.finished`, and `x.*.run.usage` from a transcript or plugin. */
 export function addUsage(step: Step): void {
   const { activity, data, time } = step;
   // `@aepkit/emitter` reports each response, and repeats the totals for other consumers.
@@ -24,11 +21,9 @@ export function addUsage(step: Step): void {
     : [modelTokens(turnTokens(data))];
   const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
-    // The first row has the cost of all models. The others have 0, so that readers do not add an
-    // estimate for them.
+    // The first row carries the whole cost. The others get 0, so that nobody estimates theirs.
     const stated = index > 0 && cost !== null ? 0 : cost;
-    // Most hooks report neither tokens nor cost, and get no row. The tokens of the cache need no
-    // check, because `inputTokens` includes them.
+    // Most hooks report neither tokens nor cost. `inputTokens` already includes cached tokens.
     if (part.inputTokens + part.outputTokens === 0 && !stated) continue;
     activity.usages += 1;
     // Some agents name their model only here.
@@ -61,7 +56,7 @@ function trackCache(
   usage: Usage,
   index: number,
 ): void {
-  // Further items of an Event are side requests to other models.
+  // An Event's later items are side requests to other models.
   if (index > 0) return;
   const isFirstOfTurn = turn?.inputTokens === 0;
   if (isFirstOfTurn) Object.assign(usage, findCacheMiss(activity.lastResponse, usage));
@@ -77,10 +72,7 @@ function addTokens(total: Tokens, part: Tokens): void {
 
 type Part = Pick<Usage, keyof Tokens | 'model' | 'tier' | 'requests' | 'cacheWrite1hTokens'>;
 
-/**
- * Returns the tokens that `run.finished` reports without a model, in the form of an item of
- * `models`.
- */
+/** Converts the model-less totals of `run.finished` to an item of `models`. */
 function turnTokens(data: JsonValue): JsonValue {
   const count = (name: string): number | null => numberAt(data, `gen_ai.usage.${name}_tokens`);
   return {

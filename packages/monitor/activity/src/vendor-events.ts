@@ -1,5 +1,5 @@
-// The Event types that aepkit adds to AEP-0002, for what coding agents do and the taxonomy can't
-// say. Each is sent as `x.{agent}.{name}`. The README has the same table for other readers.
+// The Event types that aepkit adds to AEP-0002 for things that its taxonomy can't express. Each is
+// sent as `x.{agent}.{name}`. Keep the README's table in sync.
 import type { JsonObject } from '@aepkit/envelope';
 
 type Text = string | undefined;
@@ -17,8 +17,8 @@ export interface VendorData {
   /** A resumed session has ended again. AEP-0002 allows only one `session.ended`. */
   'session.ended': { readonly reason?: Text };
   /**
-   * The top folders of the session's project and worktree, or the remote of its repository.
-   * `recorded`: the collector has read them from the repository while the session ran.
+   * The roots of the session's project and worktree, or its repository's remote. `recorded` means
+   * that the collector read them from the repository while the session was running.
    */
   'session.project': {
     readonly project?: Text;
@@ -30,13 +30,13 @@ export interface VendorData {
   'session.branch': { readonly branch: string };
   /** The model that the session uses from now on. */
   'session.model': { readonly model: string };
-  /** The name that a person or the agent has given to the session. */
+  /** The name that the user or the agent gave the session. */
   'session.named': { readonly name: string };
-  /** The session has taken over from another one with a handoff. The subject is that session. */
+  /** The session received a handoff from the session in `subject`. */
   'session.handoff': NoData;
-  /** A person has taken back the turns that started in this period, in ms since 1970. */
+  /** The user undid the turns that started in this period, given in Unix milliseconds. */
   'session.rewound': { readonly since: number; readonly until: number };
-  /** The agent works outside of any turn, as on a shell command that a person has typed. */
+  /** The agent is working outside any turn, such as on a shell command that the user typed. */
   'session.busy': NoData;
   /** That work has ended without leading to a turn. */
   'session.idle': NoData;
@@ -50,7 +50,7 @@ export interface VendorData {
   'run.answer': Answer;
   /** The turn has failed, even if hooks have already reported another end. */
   'run.error': { readonly error: { readonly message: string } };
-  /** The tokens of one response, for each model that it has billed. */
+  /** One response's tokens, for each model that was billed. */
   'run.usage': {
     readonly models: readonly {
       readonly model?: Text;
@@ -63,7 +63,7 @@ export interface VendorData {
       /** The part of `cache_write` that the cache keeps for an hour. */
       readonly cache_write_1h?: Count;
     }[];
-    /** What the agent says that they cost, as in `run.finished`. */
+    /** The cost that the agent reported, as in `run.finished`. */
     readonly cost?: { readonly total: number; readonly currency: string };
   };
   /** A prompt that a person typed during the turn. */
@@ -115,8 +115,8 @@ export const VENDOR_NAMES = Object.keys({
 } satisfies Record<VendorName, true>) as readonly VendorName[];
 
 /**
- * Subject of a `run.cancelled` that only closes a run whose end is missing, since the protocol
- * wants every run to end. Nobody is known to have stopped it.
+ * The subject of a `run.cancelled` that merely closes a run whose end is missing, because the
+ * protocol requires every run to end. It doesn't mean that anyone stopped it.
  */
 export const UNREPORTED = 'unreported';
 
@@ -140,14 +140,14 @@ export function vendorEvent<Name extends VendorName>(
   return { type: vendorType(agent, name), data };
 }
 
-/** Returns the name in one of our vendor types, whatever its agent. Undefined for other types. */
+/** Strips `x.{agent}.` from one of our vendor types. Returns undefined for any other type. */
 export function vendorName(type = ''): VendorName | undefined {
   if (!type.startsWith('x.')) return undefined;
   const name = type.slice(type.indexOf('.', 'x.'.length) + 1);
   return VENDOR_NAMES.find((each) => each === name);
 }
 
-/** Returns a type without the prefix of our vendor types: `x.codex.run.usage` is `run.usage`. */
+/** Returns `run.usage` for `x.codex.run.usage`, and types that aren't ours unchanged. */
 export function plainType(type: string): string {
   return vendorName(type) ?? type;
 }

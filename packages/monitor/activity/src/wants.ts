@@ -1,10 +1,10 @@
-// The words for a request, on the page, in the terminal and in notifications.
+// Describes requests and decisions for the page, the CLI and notifications.
 import { nameTool } from './format.js';
 import { GUARDRAIL_SUBJECT } from './guardrails.js';
 import type { Request } from './rows.js';
 import { findToolAction, type ToolAction } from './tools.js';
 
-/** `verb` is followed by the input of the call, or by `object` if that isn't stored. */
+/** `verb` is followed by the call's input, or by `object` if that isn't stored. */
 interface Want {
   readonly verb: string;
   readonly object: string;
@@ -58,7 +58,7 @@ const PLAN_DECISIONS = new Map<string | null | undefined, string>([
   ['deny', 'Changes requested'],
 ]);
 
-/** Returns the word for a confirmed decision, such as `Allowed`, by its option and its tool. */
+/** Returns the label for a confirmed decision, such as `Allowed`. */
 export function nameDecision(option: string | null | undefined, tool: string | null): string {
   const isPlan = findToolAction(tool ?? '') === 'plan';
   return (isPlan ? PLAN_DECISIONS : DECISIONS).get(option) ?? 'Answered';

@@ -1,4 +1,4 @@
-// Sums up what came of a turn and of its session: its tests, and the files that are still open.
+// Tracks the results of a turn and its session: test runs, and files that may be uncommitted.
 import type { SessionActivity, Step } from './activity.js';
 import {
   type ChangedFile,
@@ -17,7 +17,7 @@ import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 const MAX_FILES = 200;
 const MAX_TEST_RUNS = 30;
 
-/** Editing these leaves a test result valid. Other `.txt` files can be inputs of a build. */
+/** Editing these doesn't invalidate a test result. Other `.txt` files can be build inputs. */
 const DOCUMENT =
   /\.(?:md|markdown|rst|adoc)$|(?:^|[\\/])(?:README|CHANGELOG|LICEN[CS]E)(?:\.txt)?$/i;
 
@@ -45,7 +45,7 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
   sumUp(step, turn);
 }
 
-/** Makes room, if possible by dropping a record that a later one of its file has replaced. */
+/** Evicts a record, preferably one that a later record for the same file supersedes. */
 function forgetFile(files: ChangedFile[]): void {
   const last = new Map(files.map((file) => [file.path, file]));
   const replaced = files.findIndex((file) => last.get(file.path) !== file);
@@ -81,14 +81,14 @@ function applyGit(activity: SessionActivity, action: GitAction, moment: Moment):
   for (const file of ledger.files) {
     if (compareMoments(file, moment) > 0 || !coversFile(scope, file.path)) continue;
     const state = stateAfterGit(action, file.state);
-    // Throwing an edit away changes the file again, which outdates a test result.
+    // Discarding an edit changes the file again, which makes a test result stale.
     const isReverted = effect === 'discard' && state !== file.state;
     Object.assign(file, { state }, isReverted && { time: moment.time, call: moment.call });
   }
   if (effect === 'commit') ledger.committedAt = Math.max(ledger.committedAt, moment.time);
 }
 
-/** Returns the files that a session has changed, and wasn't seen to commit or discard since. */
+/** Returns the files that a session changed and, as far as we know, didn't commit or discard. */
 export function listOpenFiles({ ledger }: SessionActivity): ChangedFile[] {
   const latest = new Map(ledger.files.toSorted(compareMoments).map((file) => [file.path, file]));
   return [...latest.values()].filter(({ state }) => state !== 'settled');

@@ -1,5 +1,5 @@
-// Messages recommend a command as "run: aep …", whichever package they come from. This adapts them
-// to the caller, so that none of them leads to "command not found" or to a refusal.
+// Messages from every package recommend commands as "run: aep …". These are rewritten for the
+// caller, so that following them never ends in "command not found" or a refusal.
 
 /** "Ask its owner to run" is already addressed to somebody else. */
 const RECOMMENDATION = /(?<!\bto )\b([Rr])un(?=(?:: | `)aep (.+?)(?:[.,] |[`)]|\.?$))/g;
@@ -13,7 +13,7 @@ export interface Caller {
   readonly mayRun: (words: string) => boolean;
 }
 
-/** Returns a message whose commands work for this caller, or are left to their user. */
+/** Rewrites the commands in a message for this caller, or tells an agent to ask its user. */
 export function adaptAdvice(text: string, { commandName, mayRun }: Caller): string {
   return text
     .replace(RECOMMENDATION, (verb, initial: string, words: string) => {

@@ -2,7 +2,7 @@ import type { LoadCommand } from '@aepkit/commands';
 
 import type { MonitorContext } from './context.js';
 
-/** The commands of the monitor. Each is imported only when it is needed. */
+/** The monitor's commands, each imported on demand. */
 export const monitorCommands = {
   access: async (context) => (await import('./access/access.js')).accessCommand(context),
   open: async (context) => (await import('./access/open.js')).openCommand(context),

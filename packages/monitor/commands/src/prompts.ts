@@ -5,12 +5,13 @@ import * as clack from '@clack/prompts';
 
 import { hasTerminal, type MonitorContext } from './context.js';
 
-/** Answers of a script. All questions share one reader, because it reads ahead. */
+/** Piped answers. All questions have to share one reader, because it reads ahead. */
 const scripts = new WeakMap<MonitorContext, AsyncIterator<string, undefined>>();
 
 /**
- * Asks before a step that cannot be taken back. The default is no. Throws CliError without a
- * terminal, and at Ctrl-C.
+ * Asks for confirmation before an irreversible step, defaulting to no.
+ *
+ * @throws {@link CliError} if there's no terminal, or on Ctrl-C
  */
 export async function confirm(context: MonitorContext, message: string): Promise<boolean> {
   if (!context.stdin.isTTY) {
@@ -30,9 +31,10 @@ export async function confirm(context: MonitorContext, message: string): Promise
 }
 
 /**
- * Lets a person choose from a menu, and returns the value of the choice. A script writes that value
- * as a line, or an empty line for the default. Throws CliError at the end of the input, and at
- * Ctrl-C.
+ * Shows a menu and returns the chosen value. A script can pipe in that value as a line, or an empty
+ * line for the default.
+ *
+ * @throws {@link CliError} if the input ends, or on Ctrl-C
  */
 export async function choose(
   context: MonitorContext,
@@ -72,7 +74,11 @@ export async function choose(
   return chosen?.value ?? (await choose(context, question, labels, initialValue));
 }
 
-/** Asks a person in a terminal for a line of text. Throws CliError at Ctrl-C. */
+/**
+ * Prompts for a line of text in a terminal.
+ *
+ * @throws {@link CliError} on Ctrl-C
+ */
 export async function askText(context: MonitorContext, message: string): Promise<string> {
   return unlessCancelled(
     await clack.text({ message, input: context.stdin, output: context.stdout }),

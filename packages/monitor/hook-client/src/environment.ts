@@ -1,17 +1,13 @@
-// Reads the variables of an agent. They are those of the collector, but we do not use
-// `@aepkit/config`: the agent waits for this process.
+// Reads settings from the agent's environment. They're the same variables as the collector's, but
+// loading `@aepkit/config` would keep the agent waiting.
 import type { CaptureSettings } from './protocol/capture-options.js';
 
-/** Environment of a process. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Variables with which the environment of an agent limits nothing. */
+/** The values that impose no limits beyond the collector's own. */
 export const NO_LIMITS: Environment = { AEP_CAPTURE: 'full', AEP_REDACT_PII: 'false' };
 
-/**
- * Variables that a request cannot pass on to the collector. `launch.sh` in `@aepkit/agents` has the
- * same list.
- */
+/** Settings that a request can't forward. Keep in sync with `launch.sh` in `@aepkit/agents`. */
 const HOOK_ONLY_SETTINGS = [
   'AEP_CAPTURE_CATEGORY',
   'AEP_REDACT_ENV',
@@ -21,9 +17,9 @@ const HOOK_ONLY_SETTINGS = [
 ];
 
 /**
- * Returns whether the agent's environment sets a limit other than `AEP_CAPTURE=redacted`. The hook
- * command leaves only that one to the collector, in the header `aep-capture`. `launch.sh` cannot
- * reduce a call, so it also sends `none` and `metadata` in that header.
+ * Returns whether the agent's environment sets any limit other than `AEP_CAPTURE=redacted`, the
+ * only one that the hook command delegates to the collector through the `aep-capture` header.
+ * (`launch.sh` can't reduce a call, so it sends `none` and `metadata` that way too.)
  */
 export function mustReduce(env: Environment): boolean {
   const { capture, 'redact-pii': redactsPii } = readCaptureSettings({ ...NO_LIMITS, ...env });
@@ -34,12 +30,12 @@ export function mustReduce(env: Environment): boolean {
   );
 }
 
-/** Returns the variables that are not empty. An empty one counts as unset. */
+/** Drops empty variables, which count as unset. */
 export function withoutEmpty(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== ''));
 }
 
-/** Returns the capture settings in an environment, unchecked. */
+/** Reads the capture settings without validating them. */
 export function readCaptureSettings(env: Environment): CaptureSettings {
   return {
     capture: env.AEP_CAPTURE ?? 'default',
@@ -59,7 +55,7 @@ function splitList(text = ''): string[] {
     .filter((item) => item !== '');
 }
 
-/** Returns the integer in a variable, or undefined if it is missing or out of range. */
+/** Returns undefined if the value is missing, malformed or out of range. */
 export function parseInteger(
   text: string | undefined,
   min: number,

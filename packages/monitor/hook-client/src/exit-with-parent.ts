@@ -1,10 +1,9 @@
 import { ignoreErrors } from '@aepkit/utils';
 
 const PARENT = process.ppid;
-/** How often a waiting hook command checks that its parent runs, in milliseconds. */
 const PARENT_CHECK_MS = 500;
 
-/** Ends this process soon after its parent. Returns the timer that checks it. */
+/** Exits soon after the parent process does. Returns the polling timer. */
 export function exitWithParent(): NodeJS.Timeout {
   const check = (): void => {
     if (hasParentEnded()) process.exit();
@@ -12,7 +11,7 @@ export function exitWithParent(): NodeJS.Timeout {
   return setInterval(check, PARENT_CHECK_MS).unref();
 }
 
-/** Windows gives an orphan no new parent. Signal 0 only checks that a process exists. */
+/** Windows doesn't reparent orphans, so probe the parent with signal 0 there. */
 function hasParentEnded(): boolean {
   if (process.platform !== 'win32') return process.ppid !== PARENT;
   return ignoreErrors(() => process.kill(PARENT, 0)) !== true;

@@ -1,4 +1,4 @@
-// A spool is a queue on disk. The hook command puts its calls there if no collector answers.
+// A spool is the on-disk queue where the hook command leaves calls that it couldn't deliver.
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,14 +6,13 @@ import { join } from 'node:path';
 import { hookFolder, spoolFolder } from '@aepkit/config/folders';
 import { openSpool, type SpoolStats } from '@aepkit/spool';
 
-/** A spool of this user. */
 export interface FoundSpool {
   /** `collector` for the spool in the data folder. Others are named after a URL: `local-8787`. */
   readonly target: string;
   readonly path: string;
 }
 
-/** Returns the spools of this user. */
+/** Lists the user's spools, starting with the one in the data folder. */
 export async function findSpools(data: string): Promise<readonly FoundSpool[]> {
   const root = spoolFolder();
   if (root === undefined) return [];
@@ -24,7 +23,11 @@ export async function findSpools(data: string): Promise<readonly FoundSpool[]> {
   return existsSync(own) ? [{ target: 'collector', path: own }, ...others] : others;
 }
 
-/** Returns how many calls wait in a spool. Throws SpoolError. */
+/**
+ * Counts the calls in a spool.
+ *
+ * @throws {@link SpoolError} if the spool can't be opened
+ */
 export async function readSpoolStats(path: string): Promise<SpoolStats> {
   const spool = await openSpool({ path });
   return await spool.stats();

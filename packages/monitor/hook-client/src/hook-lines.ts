@@ -1,41 +1,36 @@
 import { exitWithParent } from './exit-with-parent.js';
 import type { PauseResponse } from './protocol/pause-point.js';
 
-/**
- * Maximum size of the calls that wait in memory, in characters. Further calls wait in the agent.
- */
+/** How much input to buffer before applying backpressure to the agent. */
 const MAX_WAITING_CHARS = 67_108_864;
 
-/** Beginning of a line that is not a hook call, but a {@link HostRequest}. */
+/** Matches a line that holds a {@link HostRequest} rather than a hook call. */
 const HOST_REQUEST = /^\{"(?:listen|gate)":/;
 
-/** A request from `plugin-host.ts` of `@aepkit/agents`. */
+/** A request from `plugin-host.ts` in `@aepkit/agents`. */
 type HostRequest = { readonly listen: readonly string[] } | { readonly gate: string };
 
-/** Handlers of {@link passLines} for each kind of line. No function throws or rejects. */
+/** One handler for each kind of line. They must never throw or reject. */
 export interface LineHandlers {
-  /**
-   * Passes on a hook call. It calls `onPending` if the collector has the call, and the call waits
-   * for a decision, as a permission prompt does.
-   */
+  /** Forwards a hook call. Calls `onPending` once the collector is holding it for a decision. */
   readonly pass: (body: Buffer, onPending: () => void) => Promise<unknown>;
   readonly waitAtPausePoint: (ticket: string) => Promise<PauseResponse>;
-  /** Sets the sessions that get messages. */
+  /** Sets which sessions to receive messages for. */
   readonly listen: (sessions: readonly string[]) => void;
 }
 
 /**
- * Passes on the hook calls of a plugin, one from each line of standard input, in order. It reads
- * ahead, so that the agent can exit while the collector is slow.
+ * Forwards a plugin's hook calls in order, one per line of standard input. It reads ahead, so that
+ * a slow collector doesn't keep the agent from exiting.
  */
 export async function passLines(handlers: LineHandlers): Promise<void> {
-  // Only plugins need `readline`. Importing it here lets the other hook calls start faster.
+  // Only plugins need `readline`, so other hooks shouldn't pay for loading it.
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: process.stdin });
   let passed = Promise.resolve();
   let waiting = 0;
 
-  // The agent may be gone when a decision comes.
+  // The agent may be gone by the time a decision arrives.
   process.stdout.on('error', () => undefined);
   lines.on('error', () => lines.close());
   lines.on('line', (line) => {
@@ -43,7 +38,7 @@ export async function passLines(handlers: LineHandlers): Promise<void> {
     waiting += line.length;
     if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
     passed = passed.then(async () => {
-      // The next call starts when this one is done, or as soon as this one waits for a decision.
+      // Start the next call as soon as this one finishes or begins waiting for a decision.
       await new Promise<void>((startNext) => {
         if (HOST_REQUEST.test(line)) void serveHost(line, handlers, startNext).catch(startNext);
         else void handlers.pass(Buffer.from(line), startNext).then(() => startNext());
@@ -52,8 +47,8 @@ export async function passLines(handlers: LineHandlers): Promise<void> {
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
     });
   });
-  // After the last call, only requests that wait for a decision keep this process running. They
-  // must not outlive the agent.
+  // After the last call, only pending requests keep this process alive, and they must not outlive
+  // the agent.
   lines.on('close', () => {
     void passed.then(() => {
       handlers.listen([]);

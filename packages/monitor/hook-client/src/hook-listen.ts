@@ -1,4 +1,4 @@
-// Fetches the messages of the collector for a plugin, with one long poll for each session.
+// Receives the collector's messages for a plugin, with one long poll per session.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ownString, parseBoundedJson } from '@aepkit/utils';
@@ -7,7 +7,6 @@ import { type HookRequest, postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
 import { LISTEN_MS, LISTEN_TYPE, RELEASED } from './protocol/pause-point.js';
 
-/** Time between two attempts to reach the collector, in milliseconds. */
 export const RETRY_MS = 2000;
 
 /**
@@ -39,7 +38,7 @@ async function listen(agent: string, session: string, signal: AbortSignal): Prom
   }
 }
 
-/** Returns the next message for a session, or undefined. Rejects as {@link postHook} does. */
+/** Long-polls for a session's next message. Rejects like {@link postHook}. */
 export async function poll(
   agent: string,
   session: string,

@@ -1,4 +1,4 @@
-// The hook that waits beside a session, and wakes its agent with a note.
+// A background hook that waits for a note and wakes the agent with it.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ownString } from '@aepkit/utils';
@@ -7,12 +7,12 @@ import { exitWithParent } from './exit-with-parent.js';
 import { poll, RETRY_MS } from './hook-listen.js';
 import { RELEASED } from './protocol/pause-point.js';
 
-/** For a hook in the background, this exit code means "wake the agent". */
+/** For a background hook, this exit code means "wake the agent". */
 const WAKE = 2;
 
 /**
- * Waits for one note, and prints it on standard error. It ends without one when the next hook takes
- * its place, or with the session.
+ * Waits for a note and prints it to standard error. Returns without one if a newer hook takes over
+ * or the session ends.
  */
 export async function waitForNote(agent: string, session: string): Promise<void> {
   exitWithParent();

@@ -6,14 +6,14 @@ import { findHookTarget } from './hook-target.js';
 import { type PauseResponse, TICKET_TYPE } from './protocol/pause-point.js';
 import { report } from './report.js';
 
-/** Time in which the collector has to take the ticket, in milliseconds. */
+/** How long the collector has to acknowledge a ticket. */
 const TICKET_MS = 10_000;
 
 /**
- * Returns the verdict of the collector. Never rejects: if the collector ends, fails or hangs, the
+ * Returns the collector's verdict. It never rejects: if the collector stops, fails or hangs, the
  * agent continues.
  *
- * @param findWaitMs returns how long an agent may wait. With 0, it only learns of a stop
+ * @param findWaitMs returns how long the agent may be paused. With 0, it can only be stopped
  */
 export async function waitAtPausePoint(
   ticket: string,

@@ -1,4 +1,4 @@
-// The HTTP client of `aep hook`.
+// The hook command's HTTP client.
 import { connect, isIP, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 
@@ -10,41 +10,32 @@ import { type LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from './protocol/pause-p
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
 import { type ResponseHead, ResponseReader } from './response-reader.js';
 
-/**
- * A request to the route for hooks. A new call also has its idempotency key, and may wait for a
- * decision.
- */
+/** A request to the hook route. New calls carry an idempotency key and may await a decision. */
 export interface HookRequest extends Partial<
   Pick<HookCall, 'idempotencyKey' | 'approvalWaitMs' | 'onPending'>
 > {
   readonly type:
     'application/json' | 'application/x-ndjson' | typeof TICKET_TYPE | typeof LISTEN_TYPE;
   readonly body: Uint8Array;
-  /** Ends the request. */
   readonly signal?: AbortSignal;
 }
 
-/** A response of the collector without an error. */
+/** A successful response from the collector. */
 export interface HookResponse {
-  /** Empty unless the request has waited, or is a ticket. */
+  /** Empty unless the request was held or carried a ticket. */
   readonly body: string;
   /** Set if the agent is at an armed pause point. */
   readonly ticket: string | undefined;
-  /** Whether the agent that has called expects `{}`. */
+  /** Whether the calling agent expects `{}` as output. */
   readonly expectsJson: boolean;
 }
 
-/** Maximum number of bytes to read from the body of an error response. */
 const MAX_ERROR_BYTES = 500;
-/** Maximum size of the decision about a permission prompt in bytes. */
 const MAX_DECISION_BYTES = 262_144;
-/**
- * A permission prompt waits `approvalWaitMs` for a decision. The response of the collector may take
- * this many milliseconds longer.
- */
+/** How much longer than `approvalWaitMs` the collector may take to respond. */
 export const APPROVAL_SLACK_MS = 3000;
 
-/** An error response of the collector, or of a proxy in front of it. */
+/** An error response from the collector, or from a proxy in front of it. */
 export class StatusError extends Error {
   readonly status: number;
   /** Only the collector can tell that a call itself is at fault. */
@@ -58,17 +49,17 @@ export class StatusError extends Error {
 }
 
 /**
- * Posts to the route for hooks. The error for a rejected request has its `status`.
+ * Posts to the hook route. `timeoutMs` includes connecting, and is replaced by `approvalWaitMs`
+ * once the collector reports that it's holding the request for a decision.
  *
- * Rejects if there is no response within `timeoutMs`, connecting included. If the collector says in
- * that time that a permission prompt waits for its decision, the limit is `approvalWaitMs`.
+ * Another user could be listening on a stopped collector's port, so nothing is sent until the peer
+ * has proved its identity, with its certificate or, over plain HTTP, the shared secret.
  *
- * Nothing is sent before the other side has proved that it is the collector: by its certificate, or
- * on plain HTTP by the secret that both know. While the collector is not running, another user may
- * listen on its port.
+ * We speak HTTP by hand because the agent waits for this process before every tool call, and
+ * loading `node:http` takes as long as starting Node.
  *
- * HTTP is written by hand, since an agent waits for this process before each tool call, and
- * `node:http` takes as long to load as Node to start.
+ * @throws {@link StatusError} if the response has an error status
+ * @throws Error if the connection or the proof fails, or on a timeout
  */
 export async function postHook(
   target: HookTarget,
@@ -79,7 +70,7 @@ export async function postHook(
   const { approvalWaitMs = 0 } = request;
   const requestHead = formatRequestHead(target, request);
   const socket = await open(target);
-  // The body follows the head in a second write, which could wait 40 ms for an acknowledgement.
+  // The body is a second write, which Nagle's algorithm could delay by 40 ms.
   socket.setNoDelay();
   if (request.signal !== undefined) addAbortSignal(request.signal, socket);
 
@@ -96,8 +87,8 @@ export async function postHook(
     let isPending = false;
     let head = await responses.head();
     for (; head.status < 200; head = await responses.head()) {
-      // A status below 200 is an interim response (RFC 9110 §15.2). With 102, the collector says
-      // that it has the call, and that the request waits.
+      // Skip interim responses (RFC 9110 §15.2). A 102 means that the collector has received the
+      // request and is holding it.
       if (head.status !== 102 || approvalWaitMs === 0 || isPending) continue;
       isPending = true;
       clearTimeout(timer);
@@ -122,8 +113,8 @@ export async function postHook(
 }
 
 /**
- * A certificate only proves the host, where a proxy may answer with its login page. The collector
- * answers in JSON, and acknowledges a call that does not wait with 202.
+ * A certificate only identifies the host, where a proxy may still serve its login page. A real
+ * collector acknowledges a call with a 202 and JSON.
  */
 function checkAcknowledgement(
   url: URL,
@@ -138,10 +129,7 @@ function checkAcknowledgement(
   );
 }
 
-/**
- * Returns the error message for a plain HTTP address whose collector cannot be identified: there is
- * no socket, no hook key and no `AEP_TOKEN`.
- */
+/** The error for a plain HTTP address without a socket, hook key or `AEP_TOKEN` to verify it. */
 export function describeNotRunning({ host }: URL): string {
   return `your collector does not run at ${host}. Start it with: aep collector. For a collector elsewhere, set AEP_TOKEN`;
 }
@@ -150,7 +138,7 @@ async function open({ url, collector }: HookTarget): Promise<Socket> {
   if (url.protocol === 'https:') {
     const { host, port } = toAddress(url, 443);
     const tls = await import('node:tls');
-    // An IP address must not be sent as the name of the server (RFC 6066 §3).
+    // SNI doesn't allow IP addresses (RFC 6066 §3).
     const isName = isIP(host) === 0;
     return tls.connect(isName ? { host, port, servername: host } : { host, port });
   }
@@ -169,8 +157,8 @@ function toAddress(
 }
 
 /**
- * Rejects unless the other side knows the secret of the collector. Only the collector can listen on
- * the socket, so no proof is needed there.
+ * Rejects unless the peer knows the collector's secret. The Unix socket needs no proof, because
+ * only the collector can listen on it.
  */
 async function checkProof(
   { url, collector }: HookTarget,
@@ -202,8 +190,7 @@ function formatRequestHead(target: HookTarget, request: HookRequest): string {
     'content-type': type,
     'content-length': body.length,
     'idempotency-key': idempotencyKey,
-    // With this header, even a collector at `full` redacts the call. For a level below `redacted`,
-    // the hook command reduces the call itself: see `mustReduce`.
+    // Makes even a collector at `full` redact the call. For lower levels, see `mustReduce`.
     'aep-capture': capture.capture === 'redacted' ? 'redacted' : undefined,
     'aep-hold': approvalWaitMs === 0 ? undefined : approvalWaitMs,
     'aep-parent': target.isOwn ? describeParent() : undefined,
@@ -220,7 +207,7 @@ function formatRequestHead(target: HookTarget, request: HookRequest): string {
 
 function formatAuthorization({ token, url }: HookTarget): string | undefined {
   if (token !== undefined) {
-    // A line break in a value would begin another header.
+    // A line break would allow header injection.
     if (!/^[\t\x20-\x7e\x80-\xff]*$/.test(token)) {
       throw new Error('AEP_TOKEN has characters that are not allowed in a header');
     }

@@ -1,8 +1,9 @@
-// The slow part of `aep hook`, loaded only if needed. A record is a hook call that was reduced to
-// its capture level. A record leaves out the path of the transcript, although the collector then
-// cannot add the turn's tokens. With the path, the collector would also store error messages from
-// the transcript. It may not know the secrets in the environment of the agent, so it could not
-// remove them.
+// The hook command's slow path, loaded on demand. It turns a hook call into a record: the call
+// reduced to its capture level.
+//
+// Records omit the transcript's path, even though the collector then can't add the turn's tokens.
+// It would also store error messages from the transcript, and might not know the secrets in the
+// agent's environment that have to be redacted from them.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -41,18 +42,18 @@ import { collectorLog, startCollector } from './start-collector.js';
 export { loadAgent } from '@aepkit/agents';
 export { parsePayload } from '@aepkit/adapter-kit';
 
-/** Records in one request. */
+/** Records per request. */
 const BATCH_LINES = 200;
-/** Minimum time for another request, in milliseconds. */
+/** Don't start another request with less time left than this. */
 const MIN_REQUEST_MS = 20;
 
-/** The hook command of a plugin keeps running, and so remembers secrets from call to call. */
+/** A plugin's hook command keeps running, so it can remember secrets across calls. */
 const secrets = new SessionSecrets();
 
 /**
- * Reduces a call to its capture level and sends the record. If that fails, or other calls wait, it
- * puts the record into the spool. Rejects if the call is lost. `maySend` is false if the collector
- * is not there, or has already failed to take this call.
+ * Reduces a call to its capture level and sends the record, spooling it instead if that fails or
+ * there's a backlog. Rejects if the call is lost. `maySend` is false if the collector is absent or
+ * has already failed to accept this call.
  */
 export async function passRecord(
   call: HookCall,
@@ -64,11 +65,10 @@ export async function passRecord(
   if (caller === undefined) return;
   const { adapter: definition, hookSettings } = await loadAgent(caller);
   if (hookSettings.expectsJson === true) call.onExpectsJson();
-  // A record has no host, so any name will do. The collector adds its own when it creates the
-  // Events.
+  // Records have no host, so any name will do. The collector adds its own to the Events.
   const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target), secrets });
   const deadline = Date.now() + target.timeoutMs;
-  // Only a collector on this machine can watch the process of the agent.
+  // Only a collector on this machine can watch the agent's process.
   const isLocal = target.isOwn || target.folder !== undefined;
   const agentProcess = isLocal ? await findAgentProcess(describeParent()) : undefined;
   const record = defined({ ...(await readRecord(call, adapter)), process: agentProcess });
@@ -100,7 +100,7 @@ async function readRecord(call: HookCall, adapter: HookAdapter): Promise<HookRec
   try {
     return adapter.read(await call.payload(), { idempotencyKey, hooksOf: agent });
   } catch (error) {
-    // Put the reason into the spool, so that the collector counts the lost call. The message of an
+    // Spool the reason, so that the collector counts the lost call. This is safe because an
     // AdapterError never quotes the call.
     if (error instanceof AdapterError) {
       const text = JSON.stringify({ agent, lost: error.message });
@@ -116,7 +116,7 @@ async function mayBeArmed(record: HookRecord, { folder }: HookTarget): Promise<b
   return existsSync(join(folder, ARMED_FILE));
 }
 
-/** Rejects if the call is lost, and counts that. */
+/** If the call can't be spooled, counts it as lost and rejects. */
 async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise<Spool> {
   let spool: Spool | undefined;
   try {
@@ -128,7 +128,7 @@ async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise
     if (dropped > 0) report('the spool is full');
     return spool;
   } catch (error) {
-    // An open spool counts the lines that a full disk has no room for.
+    // An open spool keeps its own count of the lines lost to a full disk.
     const isFull = error instanceof SpoolError && error.code === 'no-space';
     if (spool === undefined || !isFull) {
       await countLostCall(target, (error as Error).message);
@@ -137,18 +137,18 @@ async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise
   }
 }
 
-/** Counts a call for `aep doctor`. Never rejects. */
+/** Records a lost call for `aep doctor`. Never rejects. */
 export function countLostCall({ folder }: HookTarget, reason: string): Promise<void> {
   return countLostCalls(folder ?? hookFolder(process.env.AEP_DATA), 1, reason);
 }
 
-/** A collector on another machine can't tell where the paths lead. */
+/** Resolves a request's paths here, since a remote collector can't. */
 async function locate(record: HookRecord): Promise<HookRecord> {
   const { hookSettings } = await loadAgent(record.agent);
   return await locateRequest(record, hookSettings.findStartFolder?.(process));
 }
 
-/** Sends the record of a call. Returns false if it has to be sent again later. */
+/** Returns false if the record has to be resent later. */
 async function sendRecord(
   call: HookCall,
   record: HookRecord,
@@ -158,8 +158,7 @@ async function sendRecord(
   const payload = await call.payload();
   // On plain HTTP, any machine between this one and the collector could forge the decision.
   const isTrusted = target.isOwn || target.url.protocol === 'https:';
-  // The collector can only remove a secret from later calls if it learns of it. Like the preview,
-  // that never leaves this machine.
+  // The collector needs these secrets to redact later calls. They never leave this machine.
   const known = target.isOwn ? secrets.of(record.session).values() : [];
   const found = known.length === 0 ? {} : { secrets: known };
 
@@ -171,8 +170,7 @@ async function sendRecord(
     const preview = target.isOwn ? waiting.preview : undefined;
     const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });
     const result = await sendCall(call, toRequest([line]));
-    // A collector that does not let the request wait rejects it, and then gets it as an ordinary
-    // call.
+    // A collector that won't hold the request rejects it, so resend it as an ordinary call.
     if (result !== 'rejected') return result === 'taken';
   }
 
@@ -180,19 +178,16 @@ async function sendRecord(
     { ...call, approvalWaitMs: 0 },
     toRequest([JSON.stringify({ ...record, ...found })]),
   );
-  // A record that is rejected or too large is dropped, since another attempt would end the same
-  // way.
+  // Drop a rejected or oversized record, since retrying wouldn't help.
   return result !== 'failed';
 }
 
-/**
- * Returns how long an agent may wait at a pause point, in milliseconds. 0 if no person attends it.
- */
+/** Returns how long an agent may wait at a pause point, which is 0 if it's unattended. */
 export async function findPauseMs(agent: string): Promise<number> {
   const { hookSettings } = await loadAgent(agent);
   const isCi = !['', '0', 'false'].includes(process.env.CI ?? '');
   if (isCi || hookSettings.isAttended?.(process.env) === false) return 0;
-  // Without `isScript`, the arguments are not read. On macOS, that would start `ps`.
+  // The arguments are only read if there's an `isScript`, since that spawns `ps` on macOS.
   return hookSettings.isScript?.(await readAgentArguments()) === true ? 0 : 1000 * MAX_PAUSE_S;
 }
 
@@ -200,13 +195,13 @@ async function readAgentArguments(): Promise<readonly string[]> {
   return readArguments((await findAgentProcess(describeParent())) ?? '');
 }
 
-/** Body of the response to a pending approval. `held` says how the wait has ended. */
+/** The response to a held request. `held` says how the wait ended. */
 interface ApprovalResponse {
   readonly held?: string;
   readonly decision?: Decision;
 }
 
-/** Prints the decision for the agent, if the response of the collector has one. */
+/** Prints the decision for the agent, if the response contains one. */
 export async function printOutput({ agent, payload }: HookCall, response: string): Promise<void> {
   const { held: outcome, decision } = parseBoundedJson(response) as ApprovalResponse;
   // Only a clear `allow` or `deny` may reach the agent.
@@ -225,10 +220,7 @@ function toRequest(lines: readonly string[]): HookRequest {
   return { type: 'application/x-ndjson', body: Buffer.from(`${lines.join('\n')}\n`) };
 }
 
-/**
- * Returns the options of an adapter. If the environment has an invalid setting, the call is stored
- * without content.
- */
+/** Fails closed: with an invalid setting, the call is stored without content. */
 function toAdapterOptions({ capture, collectorCapture }: HookTarget): Partial<AdapterOptions> {
   try {
     return collectorCapture === undefined
@@ -241,10 +233,10 @@ function toAdapterOptions({ capture, collectorCapture }: HookTarget): Partial<Ad
 }
 
 /**
- * Delivers the calls that wait in the spool. Removes only calls that the collector has accepted, so
- * that a wrong token does not lose any.
+ * Delivers spooled calls. Only those that the collector accepts are removed, so a wrong token loses
+ * nothing.
  *
- * @param deadline time after which no other request starts, in milliseconds since 1970
+ * @param deadline when to stop making requests, in Unix milliseconds
  */
 export async function deliverSpool(
   spool: Spool,
@@ -262,9 +254,9 @@ export async function deliverSpool(
     return spool.drain(deliver, { maxLines, signal: stop.signal });
   };
 
-  // One line shows whether the collector answers, before the others are read from the disk.
+  // Probe the collector with one line before reading the rest from disk.
   const first = await drain(1, () => true);
-  // `left`: more lines wait. `busy`: another process reads the spool.
+  // `busy` means that another process is draining the spool.
   if (!first.left || first.busy || isLate()) return first;
   const rest = await drain(BATCH_LINES, isLate);
   return { ...rest, delivered: first.delivered + rest.delivered };

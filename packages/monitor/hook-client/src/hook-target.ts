@@ -1,5 +1,4 @@
-// Decides where `aep hook` sends a call: to the socket of your collector, to a URL, or into a
-// spool.
+// Decides where a hook call goes: to the user's collector, to a URL, or into a spool.
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -22,60 +21,49 @@ import { type CommandSettings, readCommandSettings } from './protocol/command-se
 import { GUARDED_FILE } from './protocol/pause-point.js';
 import { folderHookKeyFile, hookKeyFile } from './protocol/proof.js';
 
-/**
- * Default for `AEP_URL`. With a socket, it only supplies path and Host header, so the collector can
- * have any port.
- */
+/** Over a socket, this only supplies the path and Host header, so the port doesn't matter. */
 const DEFAULT_URL = 'http://127.0.0.1:8787';
-/** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on this machine. */
+/** The default `AEP_HOOK_TIMEOUT_MS` for a local collector. */
 const DEFAULT_HOOK_TIMEOUT_MS = 250;
-/** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on another machine. */
 const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
-/** The same while a guardrail has to see each call. Agents end most hooks after 5 seconds. */
+/** Applies while a guardrail has to see every call. Agents kill most hooks after 5 seconds. */
 const GUARDED_HOOK_TIMEOUT_MS = 3000;
-/** Default for `AEP_SPOOL_BYTES`, the maximum size of a spool: 256 MiB. */
+/** The default `AEP_SPOOL_BYTES`: 256 MiB. */
 const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
 
-/** Destination of hook calls, and the spool for those that do not arrive. */
+/** Where hook calls go, and where they're spooled if they can't be delivered. */
 export interface HookTarget {
-  /** The route for hooks of the agent. */
+  /** The agent's hook route. */
   readonly url: URL;
   readonly token: string | undefined;
   readonly timeoutMs: number;
-  /**
-   * Whether the destination is this user's collector on this machine. Only that one may get a call
-   * with all its content.
-   */
+  /** Whether it's the user's own local collector, the only one that may get unreduced calls. */
   readonly isOwn: boolean;
   /**
-   * How to reach the collector without TLS. Only its owner can open a `socket`. At a `url`, the
-   * collector first has to prove that it knows the `token`. If this is undefined, calls are sent
-   * only to an HTTPS address.
+   * How to reach the collector without TLS. Only its owner can open a `socket`, while at a `url` it
+   * first has to prove that it knows the `token`. If undefined, calls are only sent over HTTPS.
    */
   readonly collector: { readonly socket: string } | Pick<OwnerToken, 'url' | 'token'> | undefined;
-  /** Hook folder of the collector on this machine. Undefined if `AEP_URL` names another one. */
+  /** The local collector's hook folder. Undefined if `AEP_URL` is set. */
   readonly folder: string | undefined;
-  /** Program and arguments that start the collector. Undefined if hooks do not start it. */
+  /** The command that starts the collector. Undefined unless `autostart` is on. */
   readonly start: CommandSettings['start'];
   readonly startEnv: CommandSettings['startEnv'];
-  /** Folder of the spool. Undefined if it is turned off. */
+  /** The spool's folder. Undefined if spooling is off. */
   readonly spool: string | undefined;
   readonly spoolBytes: number;
   /**
-   * Whether calls wait in a spool that the collector may not know. The hook command then delivers
-   * them, before its own call. Only the spool in the hook folder is left to the collector.
+   * Whether the hook command has to deliver spooled calls before its own. The collector only drains
+   * the spool in its hook folder, and may not know about any others.
    */
   readonly hasBacklog: boolean;
-  /** Capture settings in the environment of the agent. */
+  /** The capture settings from the agent's environment. */
   readonly capture: CaptureSettings;
-  /**
-   * Capture settings that this user's collector has saved. They apply as well, so a spool has no
-   * more content than the history.
-   */
+  /** The collector's saved settings apply too, so a spool never holds more than the history. */
   readonly collectorCapture: CaptureSettings | undefined;
   /** Whether the hook command has to apply `capture` itself, even for this user's collector. */
   readonly mustReduce: boolean;
-  /** See {@link GUARDED_FILE}. */
+  /** Whether {@link GUARDED_FILE} exists. */
   readonly isGuarded?: boolean;
 }
 
@@ -83,44 +71,37 @@ export interface HookTarget {
 export interface HookCall {
   readonly agent: string;
   readonly target: HookTarget;
-  /**
-   * Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not
-   * JSON.
-   */
+  /** Parses the body once. Rejects with `AdapterError` if it isn't JSON. */
   readonly payload: () => Promise<unknown>;
-  /** ULID of the call. */
+  /** A ULID. */
   readonly idempotencyKey: string;
-  /**
-   * How long a request of the agent waits for a decision in aepkit, in milliseconds. 0: not at
-   * all.
-   */
+  /** How long a request waits for a decision in aepkit, or 0 if it doesn't wait. */
   readonly approvalWaitMs: number;
-  /** How long such a request waits for a collector that is busy or restarts, in milliseconds. */
+  /** How long a request keeps retrying while the collector is busy or restarting. */
   readonly patienceMs: number;
   /**
-   * Called when the request starts to wait. Default: from then on, this process ends with its
-   * parent.
+   * Called once the request is being held. If undefined, the process then exits with its parent.
    */
   readonly onPending: (() => void) | undefined;
-  /** Called if the agent has to ask at its pause point before it continues. */
+  /** Called if the agent has to check in at its pause point before continuing. */
   readonly onTicket: (ticket: string) => void;
-  /** Called if the agent that has called expects `{}` from a hook that has nothing to say. */
+  /** Called if the agent expects `{}` from a hook that has no other output. */
   readonly onExpectsJson: () => void;
-  /**
-   * Prints the decision in a response of the collector. That needs an adapter, so `hook.ts` passes
-   * a function that loads it on first use.
-   */
+  /** Prints the decision in a response. It's injected so that the adapter can load lazily. */
   readonly printOutput: (response: string) => Promise<void>;
 }
 
-/** Reads the environment of a hook and finds the collector. Rejects if `AEP_URL` is not a URL. */
+/**
+ * Finds the collector for a hook's environment.
+ *
+ * @throws TypeError if `AEP_URL` isn't a URL
+ */
 export async function findHookTarget(agent: string, variables: Environment): Promise<HookTarget> {
   const env = withoutEmpty(variables);
   const { AEP_URL: url, AEP_TOKEN: token } = env;
-  // An installed hook command belongs to the collector of its folder, whatever the agent has set.
+  // An installed hook command sticks to its own folder, whatever the agent has set.
   const installedIn = findInstalledFolder();
   const ownFolder = installedIn ?? hookFolder(env.AEP_DATA);
-  // Without a URL, the collector is the one of that folder.
   const folder = url === undefined ? ownFolder : undefined;
   const inFolder = await findCollectorIn(folder);
   const base = findBase(url, inFolder);
@@ -128,8 +109,7 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
 
   const keyFile = hookKeyFile(base, toUserEnvironment(env));
   const ownCollector = inFolder ?? (isLocal ? await readOwnerToken(keyFile) : undefined);
-  // A local URL that needs a token leads to another collector, such as one in a container or at the
-  // end of a tunnel.
+  // A local URL that needs a token leads to another collector, as in a container or a tunnel.
   const needsToken = ownCollector === undefined && url !== undefined && token !== undefined;
   const saved: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(ownFolder) : { env: {} };
@@ -144,7 +124,8 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
-    // Only its own folder may name a program: `AEP_DATA` and `HOME` could lead into a project.
+    // Only trust a start command from our own folder: `AEP_DATA` or `HOME` may point into a
+    // project.
     start: installedIn === undefined ? undefined : saved.start,
     startEnv: saved.startEnv,
     spool,
@@ -170,14 +151,14 @@ function findTimeoutMs(env: Environment, isLocal: boolean, isGuarded: boolean): 
   return parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? defaultMs;
 }
 
-/** Returns the hook folder in which this hook command is, if it is in one. */
+/** Returns the hook folder that this script is installed in, if any. */
 function findInstalledFolder(): string | undefined {
   const [, file = ''] = process.argv;
   const folder = dirname(file);
   return basename(file) === 'aep.mjs' && basename(folder) === 'hook' ? folder : undefined;
 }
 
-/** Returns the socket of the collector of a hook folder, or else its URL and hook key. */
+/** Returns the collector's socket, falling back to its URL and hook key. */
 async function findCollectorIn(folder: string | undefined): Promise<HookTarget['collector']> {
   if (folder === undefined) return undefined;
   const socket = join(folder, 'socket');
@@ -195,7 +176,7 @@ function findSpool(base: URL, folder: string | undefined, env: Environment): str
   const root = spoolFolder(toUserEnvironment(env));
   // `AEP_SPOOL=off` turns off the spool in the hook folder too.
   if (root === undefined) return undefined;
-  // The collector may have another port and other variables. But both sides know the hook folder.
+  // The collector's port and environment may differ, but both sides know the hook folder.
   return folder === undefined ? join(root, 'hooks', targetName(base)) : join(folder, 'spool');
 }
 
@@ -206,8 +187,7 @@ function findCapture(
   if (!('AEP_CAPTURE' in saved.env)) {
     return { capture: readCaptureSettings(env), collectorCapture: undefined };
   }
-  // If the settings of the collector are known, a variable that the agent does not set limits
-  // nothing.
+  // The collector's settings apply anyway, so unset variables shouldn't add default limits.
   return {
     capture: readCaptureSettings({ ...NO_LIMITS, ...env }),
     collectorCapture: readCaptureSettings(withoutEmpty(saved.env)),

@@ -1,4 +1,4 @@
-// A request of an agent outlasts a collector that is busy or restarts.
+// Keeps an agent's request alive while the collector is busy or restarting.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { parseBoundedJson } from '@aepkit/utils';
@@ -8,26 +8,25 @@ import { type HookRequest, postHook, StatusError } from './hook-post.js';
 import { findHookTarget, type HookCall, type HookTarget } from './hook-target.js';
 import { STOPPING } from './protocol/approval.js';
 
-/** Time between two attempts to reach the collector again, in milliseconds. */
 const RETRY_MS = 250;
 
 /**
- * Sends a request, and returns the body of the response that ends its wait. If the connection
- * breaks while the request waits, it sends the request again. The collector knows it by its
- * idempotency key. Rejects as {@link postHook} does.
+ * Sends a request and returns the body of the final response. If the connection breaks while the
+ * request is held, it's resent, and the collector recognizes it by its idempotency key. Rejects
+ * like {@link postHook}.
  */
 export async function waitForDecision(call: HookCall, request: HookRequest): Promise<string> {
   const deadline = Date.now() + call.approvalWaitMs;
   let giveUpAt = Math.min(deadline, Date.now() + call.patienceMs);
   let parentCheck: NodeJS.Timeout | undefined;
-  /** How often the collector has said that the request waits. */
+  /** How many times the collector has confirmed that it's holding the request. */
   let waits = 0;
 
   const onPending = (): void => {
     waits += 1;
     if (waits > 1) return;
-    // If the user answers in the terminal, the agent may end only the parent shell of this process.
-    // Exiting then loses nothing: the collector has the call.
+    // If the user answers in the terminal, the agent may only kill our parent shell. It's safe to
+    // exit then, because the collector already has the call.
     if (call.onPending === undefined) parentCheck = exitWithParent();
     else call.onPending();
   };
@@ -50,7 +49,7 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
         return await post();
       } catch (error) {
         if (waits > waitsBefore) giveUpAt = Math.min(deadline, Date.now() + call.patienceMs);
-        // Without a collector, a new request goes to the spool, and the agent must not wait.
+        // A request that never reached a collector is spooled, so the agent doesn't have to wait.
         if (waits === 0 || isFinal(error) || Date.now() >= giveUpAt) throw error;
       }
       await sleep(RETRY_MS);
@@ -61,8 +60,8 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
 }
 
 /**
- * A collector that has restarted has another secret. Rejects unless it is of the same kind as
- * before, because only the user's own collector may get a call with all its content.
+ * A restarted collector has a new secret. Rejects if `isOwn` has changed, because only the user's
+ * own collector may receive unreduced calls.
  */
 async function findTargetAgain({ agent, target }: HookCall): Promise<HookTarget> {
   const found = await findHookTarget(agent, process.env);
@@ -74,7 +73,7 @@ function isStopping(response: string): boolean {
   return response !== '' && (parseBoundedJson(response) as { held?: unknown }).held === STOPPING;
 }
 
-/** A collector that starts or stops, or the proxy before it, responds with a server error. */
+/** A 5xx is worth retrying: it's what we get while the collector is starting or stopping. */
 function isFinal(error: unknown): boolean {
   return error instanceof SyntaxError || (error instanceof StatusError && error.status < 500);
 }

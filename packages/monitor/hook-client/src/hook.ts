@@ -12,43 +12,43 @@ import { readInput } from './read-input.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
 
-/** How long writing a call to the spool may take, in milliseconds. */
+/** How long spooling a call may take. */
 const MAX_DISK_MS = 5000;
-/** How long a hook that has timed out may take to count its call as lost, in milliseconds. */
+/** How long a hook that has timed out gets to record its call as lost. */
 const MAX_COUNTING_MS = 2000;
-/** A plugin does not block its agent, so its requests wait as long as the collector allows. */
+/** A plugin doesn't block its agent, so its requests can wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 /**
- * How long a request waits for a collector that is busy or restarts, in milliseconds. If the
- * terminal asks only after the hook, the person is kept waiting as well.
+ * How long a request waits for a busy or restarting collector. This is short if the terminal only
+ * prompts after the hook, because the user is kept waiting too.
  */
 const PATIENCE_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
-/** How long a Git command waits for a guardrail's check on a busy machine, in milliseconds. */
+/** How long a Git command waits for a guardrail's check on a busy machine. */
 const GIT_CHECK_MS = 20_000;
-/** Agents give only the hook before a call that much time. */
+/** Agents only allow that much time for the hook that runs before a call. */
 const BEFORE_CALL = /"(?:PreToolUse|BeforeTool)"/;
 
 type ApprovalWait = Pick<HookCall, 'approvalWaitMs' | 'patienceMs'>;
 const NO_WAIT: ApprovalWait = { approvalWaitMs: 0, patienceMs: 0 };
 
 /**
- * Loads adapters, redaction and spool. A usual call does not need them, so import them only here:
- * see `scripts/bundle-hook.mjs`.
+ * Loads adapters, redaction and the spool. Most calls don't need them, so don't import them
+ * anywhere else (see `scripts/bundle-hook.mjs`).
  */
 const loadSlowPart = () => import('./hook-record.js');
 
 /**
- * Runs `aep hook AGENT [--hold SECONDS [--hold-subagents SECONDS]]`: sends a hook call from
- * standard input to the collector, or puts it into the spool.
+ * Runs `aep hook AGENT [--hold SECONDS [--hold-subagents SECONDS]]`, which reads a hook call from
+ * standard input and sends it to the collector, or spools it.
  *
- * It ends soon, with exit code 0 unless it hangs and kills itself. For an agent, exit code 2 means
- * "block this call", and output is an answer. So it prints nothing but the answer to a request of
- * the agent, a stop, or `{}` for an agent that expects JSON. With `--hold` it waits for that
- * answer, if the collector allows it.
+ * Agents treat exit code 2 as "block this call" and any output as an answer. So the hook exits with
+ * 0 unless it hangs and kills itself, and only ever prints a decision, a stop, or `{}` for an agent
+ * that expects JSON.
  *
- * Plugins pass `--lines`, which takes a call from each line until the input ends.
- * With `--notes`, it runs in the background, and passes on no call: see `hook-note.ts`.
- * The launcher passes `--gate TICKET` if it has sent the call itself.
+ * - `--hold` waits for a decision, if the collector allows it.
+ * - `--lines` reads one call per line until the input ends. Plugins use it.
+ * - `--notes` waits in the background instead of forwarding the call (see `hook-note.ts`).
+ * - `--gate TICKET` waits at a pause point, after the launcher has sent the call itself.
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
   if (options[0] === '--lines') {
@@ -87,27 +87,25 @@ async function findPauseMs(agent: string): Promise<number> {
 
 /** Returns what the hook prints after the pause point, if anything. */
 async function passPausePoint(ticket: string): Promise<object | undefined> {
-  // After Esc, the agent may end only the parent shell of this process.
+  // After Esc, the agent may only kill our parent shell.
   const parentCheck = exitWithParent();
   const { output } = await waitAtPausePoint(ticket, findPauseMs);
   clearInterval(parentCheck);
   return output;
 }
 
-/** Result of passing a call on. */
 interface CallResult {
   /** Set if the agent is at an armed pause point. */
   ticket?: string | undefined;
   expectsJson?: boolean;
 }
 
-/** A call that a plugin has written on one line. */
 interface PluginCall {
   readonly line: Buffer;
   readonly onPending: () => void;
 }
 
-/** Passes on one call: that of a plugin, or else all of standard input. Never rejects. */
+/** Forwards one call, from a plugin or else from standard input. Never rejects. */
 async function takeCall(
   agent: string,
   options: readonly string[],
@@ -116,8 +114,7 @@ async function takeCall(
   let watchdog: NodeJS.Timeout | undefined;
   const result: CallResult = {};
   try {
-    // Read the input before anything can fail. If an agent cannot write its call, it reports a
-    // broken hook.
+    // Read the input before anything can fail, or the agent would report a broken hook.
     const body = pluginCall?.line ?? (await readInput(process.stdin));
     const payload = parseOnDemand(body);
     const wait = options.length === 0 ? NO_WAIT : await findApprovalWait(agent, payload, options);
@@ -158,7 +155,6 @@ function allowForGuard(target: HookTarget, body: Buffer): HookTarget {
   return mayBeChecked ? { ...target, timeoutMs: GIT_CHECK_MS } : target;
 }
 
-/** Returns a function that parses the body at its first call. */
 function parseOnDemand(body: Buffer): HookCall['payload'] {
   let parsed: Promise<unknown> | undefined;
   return () => {
@@ -168,8 +164,8 @@ function parseOnDemand(body: Buffer): HookCall['payload'] {
 }
 
 /**
- * Kills this process if a call takes too long. A disk that hangs must not hang the agent.
- * `process.exit` would wait for the blocked threads, so only a signal helps.
+ * Kills this process if a call takes too long, so that a hung disk can't hang the agent. It takes a
+ * signal, because `process.exit` would wait for the blocked threads.
  */
 function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
   // `pass` may send twice: the whole call, and a reduced one if that was too large.
@@ -190,10 +186,7 @@ function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
 
 const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-subagents (\d{1,4}))?$/;
 
-/**
- * Returns how long a call may wait for a decision. A call with a problem does not
- * wait, but is still passed on.
- */
+/** Returns how long a call may wait for a decision. After an error, it's sent without waiting. */
 async function findApprovalWait(
   agent: string,
   payload: HookCall['payload'],
@@ -211,14 +204,13 @@ async function findApprovalWait(
 
     const { loadAgent } = await loadSlowPart();
     const { adapter, hookSettings } = await loadAgent(agent);
-    // Without a person at its terminal, the agent continues without a decision, and must not wait
-    // for one.
+    // An unattended agent continues without a decision, so don't keep it waiting.
     if (hookSettings.isAttended?.(process.env) === false) return NO_WAIT;
 
     const terminal = adapter.terminalPrompt(await payload());
     if (terminal === undefined) return NO_WAIT;
-    // `either`: the agent may ask in its terminal only after this wait, so a separate limit
-    // applies. This is so for subagents of Claude Code.
+    // With `either`, as for Claude Code's subagents, the terminal may not prompt until this wait is
+    // over, so a separate limit applies.
     const approvalWaitMs = 1000 * (terminal === 'either' ? subagentWaitS : waitS);
     return { approvalWaitMs, patienceMs: PATIENCE_MS[terminal] };
   } catch (error) {
@@ -233,17 +225,14 @@ async function pass(
   { wasSent }: { readonly wasSent: boolean },
 ): Promise<void> {
   const { target } = call;
-  // Without TLS, a call goes only to a collector whose identity can be checked: see
-  // `HookTarget.collector`.
+  // Without TLS, only send to a collector that can be verified (see `HookTarget.collector`).
   let maySend = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
   if (!maySend && !wasSent) report(describeNotRunning(target.url));
-  // Only the user's own collector gets a payload as it came. It reduces the payload to its capture
-  // level.
+  // Only the user's own collector gets the raw payload, which it then reduces itself.
   if (maySend && target.isOwn && !target.mustReduce && !target.hasBacklog) {
     const sent = await sendCall(call, { type: 'application/json', body });
     if (sent === 'taken' || sent === 'rejected') return;
-    // A record is the call reduced to its capture level. It is small, even if the payload was too
-    // large.
+    // The reduced record is small, even if the raw payload was too large.
     maySend = sent === 'too-large';
   }
   const { passRecord } = await loadSlowPart();

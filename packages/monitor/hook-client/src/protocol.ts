@@ -1,5 +1,4 @@
-// Entry `@aepkit/hook-client/protocol`: everything on which a hook command and a collector have to
-// agree.
+// `@aepkit/hook-client/protocol`: the contract between the hook command and the collector.
 export { STOPPING } from './protocol/approval.js';
 export { captureOptions, type CaptureSettings, parseCeilings } from './protocol/capture-options.js';
 export {

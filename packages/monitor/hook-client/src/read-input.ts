@@ -1,20 +1,16 @@
 import { tryParseJson } from '@aepkit/utils';
 
-/** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
 const MAX_HOOK_BYTES = 67_108_864;
-/** How long an agent may take to write its call, in milliseconds. */
+/** How long an agent may take to write its whole call. */
 const MAX_INPUT_MS = 10_000;
-/** How long the agent may be silent before its call is complete, in milliseconds. */
+/** The idle timeout while the call is incomplete. */
 const MAX_SILENCE_MS = 1000;
-/**
- * How long the agent may be silent after a complete call, in milliseconds. Some agents never close
- * the pipe.
- */
+/** The idle timeout after a complete call, since some agents never close the pipe. */
 const MAX_FINAL_SILENCE_MS = 50;
 
 /**
- * Reads standard input, and discards what is too large. If we stopped reading there, the agent
- * could report the broken pipe as a broken hook.
+ * Reads a hook call. Input beyond the size limit is drained and discarded, because the agent might
+ * report a broken pipe as a broken hook.
  */
 export async function readInput(input: NodeJS.ReadStream): Promise<Buffer> {
   const chunks: Buffer[] = [];

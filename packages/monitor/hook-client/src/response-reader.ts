@@ -1,14 +1,13 @@
-/** Maximum size of the head of an HTTP response in bytes. */
 const MAX_HEAD_BYTES = 65_536;
 const END_OF_HEAD = '\r\n\r\n';
 
-/** Status and headers of an HTTP response. Names of headers are in lower case. */
+/** An HTTP response's status and headers. Header names are lowercase. */
 export interface ResponseHead {
   readonly status: number;
   readonly headers: ReadonlyMap<string, string>;
 }
 
-/** Reads the HTTP responses of a connection, one after the other. */
+/** Reads consecutive HTTP responses from a connection. */
 export class ResponseReader {
   readonly #chunks: AsyncIterator<Buffer>;
   #received: Buffer = Buffer.alloc(0);
@@ -18,7 +17,7 @@ export class ResponseReader {
     this.#chunks = connection[Symbol.asyncIterator]();
   }
 
-  /** Reads the next head. Rejects if the other side does not speak HTTP. */
+  /** Reads the next head. Rejects if the peer doesn't speak HTTP. */
   async head(): Promise<ResponseHead> {
     while (!this.#received.includes(END_OF_HEAD)) {
       if (this.#received.length > MAX_HEAD_BYTES || !(await this.#readMore())) throw notHttp();
@@ -30,7 +29,7 @@ export class ResponseReader {
     return head;
   }
 
-  /** Reads the body, or the beginning of a longer one. */
+  /** Reads the body, truncating it to `maxBytes`. */
   async body(maxBytes: number): Promise<string> {
     const wanted = Math.min(this.#contentLength, maxBytes);
     while (this.#received.length < wanted) {
@@ -39,7 +38,7 @@ export class ResponseReader {
     return this.#received.toString('utf8', 0, wanted);
   }
 
-  /** Returns false at the end of the connection. */
+  /** Returns false once the connection has closed. */
   async #readMore(): Promise<boolean> {
     const next = await this.#chunks.next();
     if (next.done === true) return false;

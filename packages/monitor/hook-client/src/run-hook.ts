@@ -1,5 +1,4 @@
-// Entry of `aep hook`. The build bundles it into one file, and installed hooks run a copy of that
-// file.
+// The entry point of `aep hook`. It's bundled into a single file, which installed hooks run.
 import { runHook } from './hook.js';
 
 // The arguments after `node FILE hook`.

@@ -3,21 +3,13 @@ import type { HookCall } from './hook-target.js';
 import { waitForDecision } from './hook-wait.js';
 import { report } from './report.js';
 
-/**
- * Result of sending a call. `rejected` is final. After `failed`, the collector may accept the call
- * later, or with another token.
- */
+/** `rejected` is final, while a call that `failed` may succeed later or with another token. */
 export type SendResult = 'taken' | 'too-large' | 'rejected' | 'failed';
 
-/**
- * Client errors that can pass later: a wrong token (401, 403), a timeout (408), too early (425),
- * too many requests (429).
- */
+/** Client errors worth retrying: a wrong token, a timeout, Too Early and Too Many Requests. */
 const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
 
-/**
- * Sends a new call, and waits for the decision if it is a request that may wait. Never rejects.
- */
+/** Sends a new call and, if it's a request that may be held, awaits the decision. Never rejects. */
 export async function sendCall(call: HookCall, request: HookRequest): Promise<SendResult> {
   const { target, idempotencyKey, approvalWaitMs } = call;
   try {

@@ -11,39 +11,36 @@ import type { Environment } from './environment.js';
 import type { HookTarget } from './hook-target.js';
 import { STARTED_BY_AEPKIT } from './protocol/command-settings.js';
 
-/**
- * Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process
- * if the collector fails.
- */
+/** Throttles starts, or a failing collector would be respawned by every hook call. */
 const MIN_INTERVAL_MS = 60_000;
-/** If the log is larger than this many bytes, the next start empties it. */
+/** A larger log is truncated at the next start. */
 const MAX_LOG_BYTES = 1_048_576;
 /**
- * Variables that the collector takes from the agent, because they change with each login. `LC_ALL`
- * is left out: the launcher has set it to `C` for Perl, and programs that the collector runs would
- * then know only ASCII.
+ * The variables that the collector inherits from the agent, because they change with each login.
+ * `LC_ALL` is excluded: the launcher sets it to `C` for Perl, which would limit the collector's
+ * child processes to ASCII.
  */
 const SESSION_VARIABLE = /^(?:LANG|LC_(?!ALL)\w+|TZ|DISPLAY)$/;
-/** A socket of the desktop. Other addresses of D-Bus can name a program to run. */
+/** Only a Unix socket is safe, since other D-Bus addresses can name a program to run. */
 const BUS_ADDRESS = /^unix:[^;]*$/;
 
 /**
- * Returns the variables that move the folder of an agent, such as `CODEX_HOME`. A collector needs
- * them to find transcripts and hooks.
+ * Returns the variables that relocate agents' folders, such as `CODEX_HOME`. A collector needs them
+ * to find transcripts and hooks.
  */
 export async function agentFolderVariables(): Promise<readonly string[]> {
   const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
   return agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? []);
 }
 
-/** Returns the log of a collector that hooks have started. */
+/** Returns the path of a background collector's log. */
 export function collectorLog(): string {
   return join(stateFolder(), 'collector.log');
 }
 
 /**
- * Starts the collector in the background if the user has chosen that and none runs. Returns whether
- * it did. Never in CI, where it would outlive the job.
+ * Starts the collector in the background if the user has opted in and it isn't running, and returns
+ * whether it did. It never starts in CI, where it would outlive the job.
  */
 export async function startCollector(
   {
@@ -66,26 +63,19 @@ export async function startCollector(
       : SESSION_VARIABLE.test(name) || agentFolders.includes(name),
   );
   const userEnv = { ...Object.fromEntries(ofAgent), ...startEnv };
-  // `folder` is the hook folder. Unless it is the default one, it is directly inside the data
-  // folder.
+  // Any hook folder but the default one sits directly inside its data folder.
   if (!isSamePath(folder, hookFolder())) userEnv.AEP_DATA = dirname(folder);
   await launchCollector(start, userEnv);
   return true;
 }
 
-/**
- * A socket can be left over from a collector that was killed. A collector with a URL is assumed to
- * run.
- */
+/** Probes a socket, which a killed collector may have left behind. A URL is taken on trust. */
 async function isRunning(collector: HookTarget['collector']): Promise<boolean> {
   if (collector === undefined) return false;
   return 'socket' in collector ? await isListening(collector.socket) : true;
 }
 
-/**
- * Starts the collector as a process that outlives this one. Its messages go to
- * {@link collectorLog}.
- */
+/** Starts the collector as a detached process that logs to {@link collectorLog}. */
 export async function launchCollector(
   [program, ...args]: readonly [string, ...string[]],
   env: Environment,
@@ -95,7 +85,7 @@ export async function launchCollector(
   const isTooLarge = (oldLog?.size ?? 0) > MAX_LOG_BYTES;
   const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
   try {
-    // Detached, because agents end the process group of their hooks.
+    // Agents kill a hook's whole process group, so the collector needs its own.
     startProgram(program, args, {
       argv0: STARTED_BY_AEPKIT,
       detached: true,
@@ -110,16 +100,15 @@ export async function launchCollector(
 }
 
 /**
- * Records a start as the time of the file `marker`. Returns false if another hook command has
- * started the collector within {@link MIN_INTERVAL_MS}.
+ * Records a start in the mtime of `marker`. Returns false if another hook has started the collector
+ * within {@link MIN_INTERVAL_MS}.
  */
 async function claimStart(marker: string): Promise<boolean> {
   const lastStart = await stat(marker).catch(() => undefined);
   if (lastStart !== undefined) {
     if (Math.abs(Date.now() - lastStart.mtimeMs) < MIN_INTERVAL_MS) return false;
-    // If several hook commands get here together, usually only one renames the old marker and
-    // creates the new one. A slow one can still rename the new marker. Its collector then ends,
-    // because the data folder is in use.
+    // When hooks race, usually only one manages to rename the old marker. A slow one could still
+    // rename the new marker, but its collector then exits because the data folder is in use.
     const old = `${marker}.${process.pid}`;
     if (!(await succeeds(rename(marker, old)))) return false;
     await rm(old, { force: true });
@@ -127,7 +116,7 @@ async function claimStart(marker: string): Promise<boolean> {
   return await succeeds(writeFile(marker, '', { flag: 'wx', mode: 0o600 }));
 }
 
-/** Returns whether a program listens on a socket. */
+/** Returns whether anything accepts connections on a Unix socket. */
 export async function isListening(path: string): Promise<boolean> {
   const socket = connect(path);
   const isConnected = await succeeds(once(socket, 'connect'));

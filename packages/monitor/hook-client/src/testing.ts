@@ -1,4 +1,3 @@
-// Entry `@aepkit/hook-client/testing`.
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -7,21 +6,20 @@ import { readOwnerToken } from '@aepkit/access/owner-token';
 
 import { createHookProof, createProofNonce, hookKeyFile, PROOF_HEADER } from './protocol/proof.js';
 
-/** Options of {@link fetchAsHook}. */
 export interface HookRequestInit {
-  /** Default: `POST`. */
+  /** @defaultValue 'POST' */
   readonly method?: string | undefined;
-  /** Default `content-type`: `application/json`. */
+  /** `content-type` defaults to `application/json`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | Uint8Array | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Home folder with which the collector was started. Default: that of this process. */
+  /** The collector's home folder, if it differs from this process's. */
   readonly home?: string | undefined;
 }
 
 /**
- * Like `fetch` for `/hooks/{agent}` of a collector that this user runs, but proves the hook key
- * first. The call then counts as coming from your own agent, which no token can achieve.
+ * Like `fetch` for `/hooks/{agent}` on the user's collector, but proves the hook key first. The
+ * call then counts as coming from the user's own agent, which no token can achieve.
  */
 export async function fetchAsHook(url: string, init: HookRequestInit): Promise<Response> {
   const address = new URL(url);
@@ -31,7 +29,7 @@ export async function fetchAsHook(url: string, init: HookRequestInit): Promise<R
   if (hookKey === undefined) throw new Error(`no collector of this user runs at ${address.host}`);
   const proof = { secret: hookKey.token, host: address.host, nonce: createProofNonce() };
 
-  // The proof counts for its connection only.
+  // The proof is only valid for its connection.
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const send = async ({ method = 'POST', headers, body, signal }: HookRequestInit) => {
     const sent = request(address, { agent, method, headers, signal }).end(body);

@@ -1,4 +1,4 @@
-// The command `aep`: a script in a folder on the PATH, which runs the installed copy.
+// Manages the `aep` command, a script on the PATH that runs the installed copy.
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -18,24 +18,24 @@ import {
   removeProfileLines,
 } from './shell-profile.js';
 
-/** State of the command `aep`. */
 export interface CommandStatus {
   /**
-   * `ready`: it is on the PATH of this process. `added`: aepkit has written it, but only a new
-   * terminal finds it. `missing`: there is none. `taken`: another program has this name.
+   * - `ready`: it's on this process's PATH.
+   * - `added`: it's installed, but only a new terminal will find it.
+   * - `missing`: it isn't installed.
+   * - `taken`: another program has the same name.
    */
   readonly state: 'ready' | 'added' | 'missing' | 'taken';
-  /** File of the command. If it is `missing`, the file that aepkit would write. */
+  /** Where the command is or, if it's `missing`, where it would be installed. */
   readonly file: string;
-  /** If it is `missing` and its folder is not on the PATH: the line that aepkit would add. */
+  /** The line that installing it would add, if its folder isn't on the PATH. */
   readonly profile?: ProfileLine | undefined;
 }
 
 const MARK = 'Runs aepkit. To remove it, run: aep uninstall';
-/** A larger file is not a script that starts aepkit. */
+/** A larger file can't be one of our scripts. */
 const MAX_SCRIPT_BYTES = 65_536;
 
-/** Returns the state of the command. */
 export async function readCommandStatus(): Promise<CommandStatus> {
   const file = commandFile();
   const folders = trustedFolders();
@@ -54,7 +54,7 @@ export async function readCommandStatus(): Promise<CommandStatus> {
   return { state: exists ? 'added' : 'missing', file };
 }
 
-/** Writes a command that is `missing`. Rejects with the errors of the file system. */
+/** Installs a command that is `missing`. */
 export async function writeCommand({ file, profile }: CommandStatus): Promise<void> {
   makeFolder(dirname(file), 0o755);
   // npm may have put its own `aep` there.
@@ -62,7 +62,7 @@ export async function writeCommand({ file, profile }: CommandStatus): Promise<vo
   if (profile !== undefined) await addProfileLine(profile);
 }
 
-/** Removes the command if aepkit has written it, and its line in profiles. */
+/** Removes the command, if aepkit wrote it, along with its line in shell profiles. */
 export async function removeCommand(): Promise<void> {
   if (readScript(commandFile()).includes(MARK)) await rm(commandFile());
   await removeProfileLines();
@@ -74,7 +74,7 @@ export async function writeScript(file: string): Promise<void> {
   await replaceFile(file, text, { mode: 0o755 });
 }
 
-/** Returns the file for the command. Windows has its folder on the PATH of every user. */
+/** Returns where to install the command. On Windows, that folder is on every user's PATH. */
 export function commandFile(): string {
   if (process.platform !== 'win32') return join(homedir(), '.local', 'bin', 'aep');
   const { LOCALAPPDATA = join(homedir(), 'AppData', 'Local') } = process.env;
@@ -83,7 +83,7 @@ export function commandFile(): string {
 
 function shellScript(): string {
   const { node, main } = installPaths();
-  // `node` can be a link to a Node of the system that was removed.
+  // `node` may be a dangling link to a system Node that has been removed.
   return `#!/bin/sh
 # ${MARK}
 node=${quoteWord(node)}
@@ -92,7 +92,7 @@ exec "$node" ${quoteWord(main)} "$@"
 `;
 }
 
-/** cmd reads a script in the code page of the console, so it must not contain a user's name. */
+/** cmd reads scripts in the console's code page, which could garble the user's name. */
 function batchScript(): string {
   const { node, main } = installPaths();
   const quote = (path: string): string => `"${path.replace(homedir(), '%USERPROFILE%')}"`;

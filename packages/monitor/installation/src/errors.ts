@@ -1,23 +1,21 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Why aepkit could not install itself.
+ * Why aepkit couldn't install itself.
  *
- * - `copy-failed`: the installed copy cannot be written or removed. Check your rights and the free
+ * - `copy-failed`: the installed copy can't be written or removed. Check permissions and free
  *   space.
- * - `command-taken`: another program is called `aep`. aepkit neither replaces nor hides it.
- * - `command-unwritable`: the file of `aep` or the profile of your shell cannot be changed.
+ * - `command-taken`: another program is called `aep`, and aepkit won't replace or shadow it.
+ * - `command-unwritable`: the `aep` script or the shell profile can't be changed.
  */
 export type InstallationErrorCode = 'copy-failed' | 'command-taken' | 'command-unwritable';
 
-/** Thrown if the installed copy or the command `aep` cannot be changed. */
+/** Thrown if the installed copy or the `aep` command can't be changed. */
 export class InstallationError extends CodedError<InstallationErrorCode> {
   override readonly name = 'InstallationError';
 }
 
-/**
- * Runs `work`. Throws its errors as {@link InstallationError}, with `failure` before the reason.
- */
+/** Rethrows errors from `work` as {@link InstallationError}, prefixed with `failure`. */
 export async function wrapErrors<T>(
   code: InstallationErrorCode,
   failure: string,
@@ -31,19 +29,18 @@ export async function wrapErrors<T>(
 }
 
 /**
- * Another program has not succeeded. The message names it, but not its arguments, which may be
- * private.
+ * Thrown if another program fails. The message omits its arguments, which may be private.
  *
  * - `not-found`: it isn't installed in a trusted place.
- * - `failed`: it couldn't start, or its exit code wasn't 0.
- * - `timeout`: it ran too long, and was killed.
- * - `killed`: a signal ended it.
+ * - `failed`: it couldn't start, or exited with a nonzero code.
+ * - `timeout`: it ran too long and was killed.
+ * - `killed`: it was cancelled, or terminated by a signal.
  */
 export class ProgramError extends CodedError<'not-found' | 'failed' | 'timeout' | 'killed'> {
   override readonly name = 'ProgramError';
   #stderr = '';
 
-  /** What it wrote to standard error. A getter, so that loggers leave it out. */
+  /** The program's standard error. This is a getter so that loggers don't serialize it. */
   get stderr(): string {
     return this.#stderr;
   }

@@ -18,27 +18,27 @@ import { findOrigin, installPaths, type Origin } from './paths.js';
 import { installProgram, readCurrent } from './program.js';
 
 /**
- * The aepkit that runs. It may be in a place that vanishes: the cache of npx, a clone, or the
- * folder of a version manager. So hooks, the service and the command `aep` use an installed copy,
- * at {@link installPaths}.
+ * The running aepkit. It may live somewhere temporary, such as npx's cache, a clone or a version
+ * manager's folder, so hooks, the service and the `aep` command use an installed copy at
+ * {@link installPaths}.
  */
 export class Installation {
   readonly origin: Origin;
   readonly #main: string;
 
-  /** @param main `bin/aep.js` of `@aepkit/cli` */
+  /** @param main the path of `bin/aep.js` in `@aepkit/cli` */
   constructor(main: string) {
     this.#main = main;
     this.origin = findOrigin(main);
   }
 
-  /** Whether there is an installed copy, of this or another version. */
+  /** Whether a copy of any version is installed. */
   get hasCopy(): boolean {
     return readCurrent() !== undefined && existsSync(installPaths().node);
   }
 
   /**
-   * Writes the installed copy of this program and this Node. It never replaces a later version.
+   * Installs a copy of this program and this Node, without ever downgrading the program.
    *
    * @throws {@link InstallationError} `copy-failed`
    */
@@ -51,8 +51,9 @@ export class Installation {
   }
 
   /**
-   * Keeps what hooks need. They have their own copy of the hook command, so that is only Node. A
-   * program in a cache is kept, too: its user must still be able to check and remove the hooks.
+   * Installs Node, which is all that hooks need besides their own copy of the hook command. A
+   * program that runs from a cache is installed too, so that the user can still check and remove
+   * the hooks later.
    *
    * @throws {@link InstallationError} `copy-failed`
    */
@@ -61,8 +62,7 @@ export class Installation {
   }
 
   /**
-   * Brings the parts of the installed copy that exist up to date. Without a copy, it writes
-   * nothing.
+   * Updates whichever parts are already installed, if any.
    *
    * @throws {@link InstallationError} `copy-failed`
    */
@@ -88,7 +88,7 @@ export class Installation {
   }
 
   /**
-   * Puts `aep` on the PATH, unless it is there. Returns its new state.
+   * Puts `aep` on the PATH if it's missing, and returns its new status.
    *
    * @throws {@link InstallationError} `command-taken`, `copy-failed`, `command-unwritable`
    */
@@ -110,8 +110,8 @@ export class Installation {
   }
 
   /**
-   * Removes the installed copy, and what {@link Installation.addCommand} has added. Returns whether
-   * there was a copy. A program that runs from the copy cannot load more of its files afterwards.
+   * Removes the installed copy and undoes {@link Installation.addCommand}. Returns whether there
+   * was a copy. If this program is running from it, it can't import anything afterwards.
    *
    * @throws {@link InstallationError} `command-unwritable`, `copy-failed`
    */

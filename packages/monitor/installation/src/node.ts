@@ -14,18 +14,18 @@ import { checkPath, trustedFolders } from './programs/trust.js';
 
 type System = Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'>;
 
-/** Longest wait for the first start of a copy of Node, in milliseconds. */
+/** The timeout for test-running a copy of Node. */
 const MAX_START_MS = 30_000;
 /**
- * Paths that the package manager of a system keeps through upgrades: those of Linux, of NixOS, of
- * MacPorts and of Homebrew. Version managers can be anywhere else, such as in `/usr/local/nvm`.
+ * Paths that stay valid across upgrades by a system package manager: Linux distributions, NixOS,
+ * MacPorts and Homebrew. Anything else, such as `/usr/local/nvm`, may be a version manager's.
  */
 const SYSTEM_PATH =
   /^(?:\/usr|\/run\/current-system\/sw|\/opt\/local|(?:\/usr\/local|\/opt\/homebrew|\/home\/linuxbrew\/\.linuxbrew)(?:\/opt\/[^/]+)?)?\/bin\/[^/]+$/;
 
 /**
- * Returns the path by which other programs should start Node: that of the installed copy if there
- * is one. Otherwise it is this Node, by a path in `PATH` if one leads to it.
+ * Returns the Node that other programs should run: the installed copy, or else this one, preferably
+ * through its entry on the `PATH`.
  */
 export function nodePath(system: System = process): string {
   const { node } = installPaths();
@@ -33,15 +33,14 @@ export function nodePath(system: System = process): string {
 }
 
 /**
- * Makes this Node that of the installed copy. The Node of the system gets a link, so that its
- * upgrades apply. Any other is copied. Rejects with the errors of the file system.
+ * Installs the running Node. A system Node is linked so that it gets upgrades, others are copied.
  */
 export async function installNode(system: System = process): Promise<void> {
   const { folder, node } = installPaths();
   const { execPath } = system;
-  // Homebrew has the version in the real path, but not in the one in `PATH`.
+  // Homebrew's real path contains the version, unlike the one on the `PATH`.
   const systemPath = [...findAliases(system), execPath].find((path) => SYSTEM_PATH.test(path));
-  // Windows has no such path. There, only administrators could create a link.
+  // Windows has no system path, and only administrators could create a link there anyway.
   const needsCopy = systemPath === undefined || isUserPath(execPath) || isInNodeModules(execPath);
   if (realPath(node) === execPath && !needsCopy) return;
   if (await isCopyOf(node, execPath)) return;
@@ -60,13 +59,13 @@ export async function installNode(system: System = process): Promise<void> {
 }
 
 /**
- * Lets the installed Node be replaced or deleted. Windows refuses both while a program runs, but
- * allows to move it. So a Node that runs ends up in the folder for temporary files.
+ * Frees the installed Node's path. Windows can't replace or delete a running executable, but can
+ * move it, so one that's in use ends up in the temporary folder.
  */
 export async function releaseNode(): Promise<void> {
   if (process.platform !== 'win32') return;
   const moved = join(tmpdir(), `aepkit-${randomUUID()}.exe`);
-  // If it cannot be moved, the step that follows says why.
+  // If this fails, the caller's next step reports why.
   await renameWithRetries(installPaths().node, moved).catch(() => undefined);
   await rm(moved).catch(() => undefined);
 }
@@ -86,15 +85,15 @@ function findAliases({ platform, env, execPath }: System): string[] {
   return candidates.filter((file) => realPath(file) === realPath(execPath) && !checkPath(file));
 }
 
-/** Comparing 100 MB would slow each start down, and two builds of Node differ in size. */
+/** Compares sizes, which differ between builds. Reading 100 MB would slow down every start. */
 async function isCopyOf(copy: string, original: string): Promise<boolean> {
   const stats = await orMissing(lstat(copy));
   return stats?.isFile() === true && stats.size === (await stat(original)).size;
 }
 
 /**
- * Returns false, and leaves no copy, if Node does not run in its new place. Some builds, such as
- * those of conda, load libraries that lie beside them.
+ * Returns false and removes the copy if it doesn't run. Some builds, such as conda's, load
+ * libraries relative to their own path.
  */
 async function copyNode(from: string, to: string): Promise<boolean> {
   await copyFile(from, to, constants.COPYFILE_FICLONE);

@@ -1,4 +1,4 @@
-// Which places last, and which can vanish.
+// Where aepkit installs itself, and which other locations can be relied on.
 import { existsSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { isInFolder } from '@aepkit/config/folders';
 import { realPath } from '@aepkit/utils/files';
 
-/** Paths of the installed copy. They are the same for all versions, and may not exist. */
+/** The installed copy's paths. They're the same for all versions, and may not exist yet. */
 export interface InstallPaths {
   readonly folder: string;
-  /** A copy of Node, or a link to the Node of the system. */
+  /** A copy of Node, or a link to the system's. */
   readonly node: string;
-  /** File that runs `aep` with `node`. */
+  /** The JavaScript entry point of `aep`. */
   readonly main: string;
-  /** Script that runs `main`. */
+  /** The shell or batch script that runs `main`. */
   readonly script: string;
 }
 
@@ -29,9 +29,8 @@ const IN_NODE_MODULES = /[\\/]node_modules[\\/]/;
 const GLOBAL_PACKAGE = '/lib/node_modules/@aepkit/cli/';
 
 /**
- * Returns the paths of the installed copy. It is outside of the data folder, which may be hidden
- * from agents that run `aep status`. No XDG variable moves it, because a project can set the
- * variables of its agent.
+ * The copy lives outside the data folder, which may be hidden from agents that run `aep status`. It
+ * ignores XDG variables, because a project can set its agent's environment.
  */
 export function installPaths(): InstallPaths {
   const folder = join(homedir(), '.local', 'lib', 'aepkit');
@@ -53,22 +52,21 @@ export function findOrigin(main: string): Origin {
 }
 
 /**
- * Returns whether a path is outside of the folders of the system. Version managers, caches and most
- * clones are in the home folder.
+ * Returns whether a path is in the home or temporary folder, as version managers, caches and most
+ * clones are.
  */
 export function isUserPath(path: string): boolean {
   return isBelow(path, homedir()) || isBelow(path, tmpdir());
 }
 
 /**
- * Returns whether `bin/aep.js` is installed globally, in a folder of the system. A project can be
- * outside of the home folder, too, and its agents can edit its packages.
+ * Returns whether `bin/aep.js` is installed globally in a system folder. Being outside the home
+ * folder isn't enough, since a project can be too, and agents can edit its packages.
  */
 export function isSystemPackage(main: string): boolean {
   return main.includes(GLOBAL_PACKAGE) && !isUserPath(main);
 }
 
-/** Returns whether a path belongs to a package. */
 export function isInNodeModules(path: string): boolean {
   return IN_NODE_MODULES.test(path);
 }

@@ -1,5 +1,5 @@
-// Copies aepkit. Each build gets a folder of its own, and `aep.mjs` names the current one. So an
-// upgrade is one step, and a collector that still runs keeps its files.
+// Copies aepkit. Each build gets its own folder and `aep.mjs` points to the current one, so
+// upgrades are atomic and a running collector keeps its files.
 import { hash } from 'node:crypto';
 import { constants, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, readdir, rm, stat, utimes } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { makeFolder, orMissing, renameWithRetries, replaceFile } from '@aepkit/u
 
 import { findOrigin, installPaths, isSystemPackage } from './paths.js';
 
-/** A younger folder may be the draft of another process, in milliseconds. */
+/** A newer folder may still be another process's draft. */
 const MIN_UNUSED_MS = 600_000;
 /** Everything that the program needs at run time. `wasm` may be missing in a clone. */
 const PROGRAM_PARTS = ['package.json', 'bin', 'dist', 'wasm'];
@@ -27,11 +27,10 @@ interface ProgramFile {
 }
 
 /**
- * Makes the installed `aep.mjs` run this program, unless it runs a later version. A global package
- * in a folder of the system stays where it is, so that its upgrades apply. Rejects with the errors
- * of the file system.
+ * Points the installed `aep.mjs` at this program, unless that would be a downgrade. A global
+ * package in a system folder is used in place, so that it gets upgrades.
  *
- * @param main `bin/aep.js` of the program
+ * @param main the path of the program's `bin/aep.js`
  */
 export async function installProgram(main: string): Promise<void> {
   const origin = findOrigin(main);
@@ -48,8 +47,8 @@ export async function installProgram(main: string): Promise<void> {
 }
 
 /**
- * Returns the text of the installed `aep.mjs`. npm can remove a global package at any time. A
- * service would then restart for ever, unless it ends with 0.
+ * Returns the source of `aep.mjs`. npm can remove a global package at any time, and a service would
+ * then restart forever unless it exits with 0.
  */
 function createEntry(main: string): string {
   return `import { existsSync } from 'node:fs';
@@ -88,7 +87,7 @@ function buildsFolder(): string {
   return join(installPaths().folder, 'builds');
 }
 
-/** Copies a program, unless this build is there already. Returns `main` in the copy. */
+/** Copies a build unless it's already installed, and returns the copy's `main`. */
 async function copyBuild(main: string): Promise<string> {
   const root = packageFolder(main);
   const files = [
@@ -135,7 +134,7 @@ async function writeBuild(build: string, files: readonly ProgramFile[]): Promise
       makeFolder(join(draft, folder));
     }
     const copies = files.map((file) => copyInto(draft, file));
-    // After a failure, no copy may still write into the draft while it is removed.
+    // Wait for all copies even if one fails, so that none is in flight during the cleanup.
     await Promise.allSettled(copies);
     await Promise.all(copies);
     await renameWithRetries(draft, build);
@@ -147,7 +146,7 @@ async function writeBuild(build: string, files: readonly ProgramFile[]): Promise
   }
 }
 
-/** The time stays, because a collector that is older than its files counts as outdated. */
+/** Preserves the mtime, because a collector that is older than its files counts as outdated. */
 async function copyInto(folder: string, { source, path, mtime }: ProgramFile): Promise<void> {
   await copyFile(source, join(folder, path), constants.COPYFILE_FICLONE);
   await utimes(join(folder, path), mtime, mtime);

@@ -1,4 +1,4 @@
-// The line in the profile of a shell that puts `~/.local/bin` on the PATH.
+// Manages the shell profile line that puts `~/.local/bin` on the PATH.
 import { existsSync } from 'node:fs';
 import { appendFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -6,17 +6,16 @@ import { basename, dirname, join } from 'node:path';
 
 import { makeFolder, orMissing } from '@aepkit/utils/files';
 
-/** A line for the profile of a shell. */
 export interface ProfileLine {
   readonly file: string;
   readonly line: string;
 }
 
-// The folder comes last, so that no other command changes its meaning.
+// Appends the folder, so that it can't shadow other commands.
 const POSIX_LINE = 'export PATH="$PATH:$HOME/.local/bin" # added by aepkit';
 const FISH_LINE = 'set -gx PATH $PATH $HOME/.local/bin # added by aepkit';
 
-/** Returns the line for each shell that aepkit knows, by the name of the shell. */
+/** Returns the line for each supported shell, by name. */
 function listProfiles(): ReadonlyMap<string, ProfileLine> {
   const { ZDOTDIR = homedir(), XDG_CONFIG_HOME = join(homedir(), '.config') } = process.env;
   const posix = (file: string): ProfileLine => ({ file, line: POSIX_LINE });
@@ -28,26 +27,25 @@ function listProfiles(): ReadonlyMap<string, ProfileLine> {
   ]);
 }
 
-/** The terminals of macOS start login shells, which read only the first of three files. */
+/** Terminals on macOS start login shells, which only read the first of these three files. */
 function findBashProfile(): string {
   if (process.platform !== 'darwin') return join(homedir(), '.bashrc');
   const files = ['.bash_profile', '.bash_login'].map((name) => join(homedir(), name));
   return files.find((file) => existsSync(file)) ?? join(homedir(), '.profile');
 }
 
-/** Returns the line for the shell of this user. Undefined for an unknown shell, and on Windows. */
+/** Returns the line for the user's shell, or undefined for an unknown shell and on Windows. */
 export function findProfileLine(): ProfileLine | undefined {
   if (process.platform === 'win32') return undefined;
   return listProfiles().get(basename(process.env.SHELL ?? 'sh'));
 }
 
-/** Returns whether the profile has the line. */
 export async function hasProfileLine({ file, line }: ProfileLine): Promise<boolean> {
   const text = await readFile(file, 'latin1').catch(() => '');
   return text.includes(line);
 }
 
-/** Adds the line. The file is changed in place, because it is often a link into a repository. */
+/** Appends in place, because a profile is often a symlink into a dotfiles repository. */
 export async function addProfileLine({ file, line }: ProfileLine): Promise<void> {
   const text = (await orMissing(readFile(file, 'latin1'))) ?? '';
   const separator = text === '' || text.endsWith('\n') ? '' : '\n';
@@ -55,11 +53,11 @@ export async function addProfileLine({ file, line }: ProfileLine): Promise<void>
   await appendFile(file, `${separator}${line}\n`);
 }
 
-/** Removes the line from the profiles of all shells, and a profile that had no other line. */
+/** Removes the line from every shell's profile, deleting any profile that ends up empty. */
 export async function removeProfileLines(): Promise<void> {
   for (const profile of listProfiles().values()) {
     if (!(await hasProfileLine(profile))) continue;
-    // latin1 keeps every byte, whatever the encoding of the file is.
+    // latin1 preserves every byte, whatever the file's real encoding.
     const lines = (await readFile(profile.file, 'latin1')).split('\n');
     const rest = lines.filter((line) => line !== profile.line).join('\n');
     await (rest === '' ? rm(profile.file) : writeFile(profile.file, rest, 'latin1'));

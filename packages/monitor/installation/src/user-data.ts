@@ -18,7 +18,7 @@ import { Service } from './service/service.js';
 export interface DataLayout {
   /** Returns whether aepkit writes an entry of this name and kind. */
   owns(name: string, isFolder: boolean): boolean;
-  /** For subfolders that the user may have too: the names of aepkit's files in them. */
+  /** For subfolders that may also hold the user's files, a pattern that matches only ours. */
   readonly sharedFolders: ReadonlyMap<string, RegExp>;
 }
 
@@ -28,21 +28,21 @@ export class UserData {
   readonly #main: string;
   readonly #layout: DataLayout;
 
-  /** @param main file that runs `aep`. A folder that contains it is never deleted as a whole */
+  /** @param main `aep`'s entry point. A folder that contains it is never deleted as a whole */
   constructor(data: string, main: string, layout: DataLayout) {
     this.#data = resolve(data);
     this.#main = main;
     this.#layout = layout;
   }
 
-  /** Returns the absolute paths of its folders and files that exist. */
+  /** Returns the absolute paths of the folders and files that exist. */
   places(): string[] {
     return [...new Set([this.#data, ...defaultFolders(), new Service().log])].filter(
       (path) => isAbsolute(path) && existsSync(path),
     );
   }
 
-  /** Deletes it for good. Stop the collector first. */
+  /** Deletes everything permanently. Stop the collector first. */
   async delete(): Promise<void> {
     for (const place of this.places()) {
       // One place can be inside another.
@@ -52,8 +52,8 @@ export class UserData {
   }
 
   /**
-   * The user can choose any folder, even the home folder, with a setting or a link. Removing only
-   * the link would leave the history.
+   * Returns whether a folder may hold other files. A setting or a link can point anywhere, even to
+   * the home folder, and removing just the link would leave the history behind.
    */
   async #isShared(place: string): Promise<boolean> {
     const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();

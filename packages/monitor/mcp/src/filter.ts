@@ -21,7 +21,7 @@ const time = (description: string) =>
     .optional()
     .describe(`${description}: an ISO 8601 date or time, or how long ago, such as 2h or 7d`);
 
-/** Properties for the input of a tool. */
+/** Spread this into a tool's input schema. */
 export const FILTER_INPUT = {
   project: name('Name or path of a project, if the scope has several'),
   branch: name('Git branch'),
@@ -31,7 +31,7 @@ export const FILTER_INPUT = {
   until: time('Only before this time'),
 };
 
-/** Returns the parameters of the API for a filter, within the scope of the agent. */
+/** Converts a filter to API parameters, limited to the agent's scope. */
 export function toFilter(
   { project, branch, agent, outcome, since, until }: z.output<z.ZodObject<typeof FILTER_INPUT>>,
   selection: Selection,
@@ -51,7 +51,7 @@ function toList<Value>(value: Value | undefined): Value[] | undefined {
   return value === undefined ? undefined : [value];
 }
 
-/** Returns milliseconds since 1970, or NaN. */
+/** Returns Unix milliseconds, or NaN. */
 function parseTime(text: string): number {
   const [, count, unit = ''] = /^(\d{1,6})([mhdw])$/.exec(text) ?? [];
   const ago = Date.now() - Number(count) * (UNITS_MS[unit] ?? NaN);

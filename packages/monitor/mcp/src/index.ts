@@ -20,15 +20,14 @@ import {
   type ToolContext,
 } from './tools.js';
 
-/** Options of {@link createHistoryServer}. */
 export interface HistoryServerOptions {
-  /** Client of a collector. It needs the right to read content. */
+  /** A collector client with permission to read content. */
   readonly client: Pick<Client, 'call'>;
-  /** Folder in which the agent works. Its Git repository is the project. */
+  /** The agent's working folder, whose Git repository is the project. */
   readonly folder: string;
-  /** Called for each call of a tool. Default: `project`. */
+  /** Called on every tool call. If omitted, the scope is `project`. */
   readonly readScope?: (() => Promise<Scope>) | undefined;
-  /** Version that the server reports. */
+  /** The version that the server reports. */
   readonly version: string;
 }
 
@@ -44,7 +43,7 @@ const annotations = { readOnlyHint: true, openWorldHint: false };
 export function createHistoryServer(options: HistoryServerOptions): McpServer {
   const { client, folder, readScope, version } = options;
   const server = new McpServer({ name: 'aepkit', version }, { instructions: INSTRUCTIONS });
-  // Chosen once: the agent must not move its project by what it does in the session.
+  // Resolved once, so that nothing the agent does later can change its project.
   const project = selectProject(folder);
 
   function handle<Input>(tool: (context: ToolContext, input: Input) => Promise<object>) {
@@ -114,7 +113,7 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
   return server;
 }
 
-/** A client may wrap a rejected argument in advice for people, with addresses and flags. */
+/** Unwraps a bad-argument error, since a client may add advice that's meant for CLI users. */
 function explainToModel(error: unknown): never {
   const cause = own(error, 'cause');
   throw own(cause, 'status') === 400 ? cause : error;

@@ -9,14 +9,14 @@ import { folderNames, isInFolder, toStoredPath, withTilde } from '@aepkit/config
 import { findProject, listWorktrees } from '@aepkit/installation/repository';
 import { realPath } from '@aepkit/utils/files';
 
-/** The most that one request can name. Sessions with a recorded project don't need them. */
+/** The most that one request can list. Sessions with a recorded project match without them. */
 const MAX_WORKTREES = 40;
 
 /** The sessions that a tool may return. */
 export interface Selection {
-  /** Parameters of the API that select them, also for totals. */
+  /** The API parameters that select them, which also apply to totals. */
   readonly filter: Pick<SessionFilter, 'trusted' | 'scope' | 'scopeWorktree' | 'scopeAlone'>;
-  /** For the model. */
+  /** Tells the model what was searched. */
   readonly description: string;
   readonly includes: (session: Session) => boolean;
 }
@@ -29,8 +29,8 @@ export const ALL_PROJECTS: Selection = {
 };
 
 /**
- * Returns the project around a folder: its Git repository with all worktrees, or else the folder
- * itself. Never rejects.
+ * Selects the project that contains a folder: its Git repository with all worktrees, or else the
+ * folder itself. Never rejects.
  */
 export async function selectProject(folder: string): Promise<Selection> {
   const { project } = await findProject(resolve(folder));

@@ -1,7 +1,7 @@
-// Entry `@aepkit/mcp/scope`: what agents may search. It loads no SDK.
+// `@aepkit/mcp/scope`: what agents may search. This entry doesn't load the MCP SDK.
 //
-// The choice is a file in the data folder. A flag, a variable or a setting would not do: a project
-// can bring its own MCP settings, and an agent can write those.
+// The scope is kept in the data folder rather than in a flag, variable or setting, because a
+// project can bring its own MCP settings and an agent can edit those.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -10,18 +10,18 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 export { ALL_PROJECTS, type Selection, selectProject } from './project.js';
 
-/** `project`: only the sessions in the project of the agent. `all`: those of all projects. */
+/** Whether an agent can search only its own project's sessions, or all of them. */
 export type Scope = 'project' | 'all';
 
 const FILE = 'mcp.json';
 
-/** Returns the scope of a data folder. It is `project` unless the file clearly says `all`. */
+/** Returns a data folder's scope, which is `project` unless the file clearly says `all`. */
 export async function readScope(data: string): Promise<Scope> {
   const text = await readFile(join(data, FILE), 'utf8').catch(() => '');
   return ignoreErrors(() => ownString(JSON.parse(text), 'scope')) === 'all' ? 'all' : 'project';
 }
 
-/** Sets the scope, also for servers that run. Rejects with the error of the file system. */
+/** Saves the scope. It also applies to servers that are already running. */
 export async function saveScope(data: string, scope: Scope): Promise<void> {
   makeFolder(data);
   await replaceFile(join(data, FILE), JSON.stringify({ scope }));

@@ -1,4 +1,4 @@
-// Entry `@aepkit/preview/lines`. It is separate, because it loads a library for diffs.
+// `@aepkit/preview/lines`. This is a separate entry because it loads a diff library.
 import { diffArrays, diffWordsWithSpace } from 'diff';
 
 import type { Block } from './preview.js';
@@ -8,26 +8,23 @@ export interface Line {
   /** `hunk` says where the next lines of a patch apply. */
   readonly type: 'same' | 'added' | 'removed' | 'hunk';
   readonly text: string;
-  /** Number of the line in the new file, from 1. Undefined if it is unknown, or removed. */
+  /** The line's number in the new file, from 1. Undefined if it's unknown or was removed. */
   readonly number?: number | undefined;
-  /** Number of the line in the old file, from 1. Only {@link hunksToLines} sets it. */
+  /** The line's number in the old file, from 1. Only {@link hunksToLines} sets it. */
   readonly oldNumber?: number | undefined;
   /** Offsets in `text` around the words that differ from the line's counterpart. */
   readonly change?: { readonly start: number; readonly end: number } | undefined;
-  /**
-   * Whether redaction has replaced a part of `text`, so that the real line differs. Only
-   * {@link hunksToLines} sets it.
-   */
+  /** Whether part of `text` was redacted. Only {@link hunksToLines} sets it. */
   readonly isRedacted?: true;
 }
 
-/** With more changed lines, the search takes too long. All lines then count as replaced. */
+/** Diffing more changes takes too long, so every line then counts as replaced. */
 const MAX_CHANGED_LINES = 1000;
-/** Words are compared only in shorter lines. */
+/** Longer lines don't get a word diff. */
 const MAX_COMPARED_CHARS = 500;
 const PATCH_SIGNS: Readonly<Record<string, Line['type']>> = { '+': 'added', '-': 'removed' };
 
-/** Returns the lines of a block. For a file, they are a diff that leaves out no line. */
+/** Returns a block's lines. For a file, they form a diff with nothing omitted. */
 export function toLines({ type, text, before = '', line }: Block): Line[] {
   switch (type) {
     case 'edit':
@@ -47,16 +44,16 @@ export function toLines({ type, text, before = '', line }: Block): Line[] {
 
 /** A part of a unified diff. */
 export interface Hunk {
-  /** Numbers of its first line in the old and the new file, from 1. Null if they are unknown. */
+  /** Its first line's number in the old and new file, counting from 1, or null if unknown. */
   readonly oldStart: number | null;
   readonly newStart: number | null;
-  /** Each begins with `+`, `-` or a space, or is the remark `\ No newline at end of file`. */
+  /** Each begins with `+`, `-` or a space, or is the `\ No newline at end of file` marker. */
   readonly lines: readonly string[];
 }
 
 /**
- * Returns the lines of a stored unified diff, with their numbers. Between two hunks, a line of the
- * type `hunk` says what was left out: `18 unchanged lines`.
+ * Returns the numbered lines of a stored unified diff. Between hunks, a `hunk` line says what was
+ * skipped, such as `18 unchanged lines`.
  */
 export function hunksToLines(hunks: readonly Hunk[]): Line[] {
   const result: Line[] = [];
@@ -100,7 +97,7 @@ function ofType(type: Line['type'], texts: readonly string[]): Line[] {
 }
 
 function compare(before: string, after: string): Line[] {
-  // If only one side ends with a line feed, the edit joins or splits lines. That has to show.
+  // If only one side ends with a newline, the edit joins or splits lines, which must be visible.
   const end = before.endsWith('\n') && after.endsWith('\n') ? -1 : undefined;
   return compareLines(splitLines(before).slice(0, end), splitLines(after).slice(0, end));
 }
@@ -125,7 +122,7 @@ function withNumbers(lines: Line[], first: number | undefined): Line[] {
   return lines.map((line) => (line.type === 'removed' ? line : { ...line, number: next++ }));
 }
 
-/** Compares each removed line with the added line at the same place of the same change. */
+/** Pairs up the removed and added lines of each change, and marks the words that differ. */
 function withChanges(lines: readonly Line[]): Line[] {
   const result = [...lines];
   let removed: { readonly index: number; readonly line: Line }[] = [];
@@ -151,7 +148,7 @@ function withChanges(lines: readonly Line[]): Line[] {
   return result;
 }
 
-/** Lengths of the words at the start and at the end that two lines share. */
+/** The lengths of two lines' common prefix and suffix, ending at word boundaries. */
 interface SharedEnds {
   readonly head: number;
   readonly tail: number;

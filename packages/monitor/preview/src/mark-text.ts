@@ -1,7 +1,7 @@
-// Finds characters with which one string can look like another. With a no-break space before `#`,
-// the rest of a command looks like a comment, and still runs.
+// Finds characters that can disguise one string as another. With a no-break space before `#`, for
+// example, the rest of a command looks like a comment but still runs.
 
-/** Part of a string. `code` is a character as its code, such as `\u00a0`. */
+/** Part of a string. A `code` segment is one escaped character, such as `\u00a0`. */
 export interface Segment {
   readonly type: 'text' | 'code';
   readonly text: string;
@@ -13,9 +13,9 @@ const UNUSUAL = new RegExp(
     String.raw`(?![\n\t ])[\p{Cc}\p{Cf}\p{Co}\p{Z}]`,
     // The empty Braille pattern and the like, which no category covers.
     String.raw`[\u2800\u{1d159}]`,
-    // Fillers and variation selectors. After an emoji, a selector is part of its picture.
+    // Fillers and variation selectors, except for the selector that belongs to an emoji.
     String.raw`(?!(?<=\p{Extended_Pictographic})\ufe0f)\p{Default_Ignorable_Code_Point}`,
-    // A pile of accents would cover the lines above.
+    // A stack of combining marks would cover the lines above.
     String.raw`\p{M}(?<=\p{M}{5})`,
   ].join('|'),
   'gu',
@@ -29,14 +29,14 @@ const WORD = /\\[nrt]|[\p{L}\p{M}\p{N}._-]+/gu;
 const NOT_ASCII = /[^\0-\x7f]/;
 const LATIN = /\p{Script=Latin}/u;
 const CYRILLIC = /\p{Script=Cyrillic}/u;
-/** Letters except Latin, and except the scripts that put no space before a Latin word. */
+/** Non-Latin letters, except in scripts that don't put a space before a Latin word. */
 const FOREIGN =
   /[^\P{L}\p{sc=Latin}\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{sc=Hangul}\p{sc=Thai}]/gu;
 const GREEK = /\p{Script=Greek}/gu;
 
 /**
- * Splits a string for the person who decides. Invisible characters, unusual spaces and the
- * foreign letters in a word that mixes scripts become codes. Line feeds and tabs stay.
+ * Splits a string into segments for review, escaping invisible characters, unusual spaces, and
+ * foreign letters in mixed-script words. Newlines and tabs are kept.
  */
 export function markText(text: string): Segment[] {
   const found = [...text.matchAll(UNUSUAL)].map(({ index }) => index);
@@ -54,7 +54,7 @@ export function markText(text: string): Segment[] {
   return segments;
 }
 
-/** Returns a string with the codes of {@link markText}, for places that have no styles. */
+/** Like {@link markText}, but returns a plain string for places without styling. */
 export function toMarkedString(text: string): string {
   return markText(text)
     .map((segment) => segment.text)

@@ -1,15 +1,15 @@
-// Entry `@aepkit/preview/markdown`: parses an agent's Markdown within limits. Some inputs cost the
-// parser quadratic time, or make millions of cells from a few lines.
+// `@aepkit/preview/markdown`: parses an agent's Markdown within limits, since some inputs take
+// quadratic time or expand a few lines into millions of cells.
 import { Lexer, type MarkedToken, type Token, type TokensList } from 'marked';
 
 export type { MarkedToken, Token, Tokens } from 'marked';
 
 const MAX_CHARS = 100_000;
-/** A longer paragraph is shown with its marks. */
+/** A longer paragraph is shown as raw Markdown. */
 const MAX_PARAGRAPH_CHARS = 5000;
-/** Maximum depth of quotes and lists. */
+/** How deeply quotes and lists may nest. */
 const MAX_DEPTH = 16;
-/** The line below the head of a table with 30 columns or more. */
+/** The delimiter row of a table with 30 or more columns. */
 const WIDE_TABLE = /(?:\|[ \t]*:?-+:?[ \t]*){30}/;
 
 class BoundedLexer extends Lexer {
@@ -30,12 +30,12 @@ class BoundedLexer extends Lexer {
   }
 }
 
-/** Returns the tokens of a text. Undefined if it exceeds a limit, or if they would lose a word. */
+/** Tokenizes Markdown. Returns undefined if it exceeds a limit, or if any word would be lost. */
 export function parseMarkdown(text: string): readonly Token[] | undefined {
   if (text.length > MAX_CHARS || WIDE_TABLE.test(text)) return undefined;
   try {
     const tokens = new BoundedLexer().lex(text);
-    // The parser drops some parts, such as a second definition of a link, or extra cells of a row.
+    // The parser drops some input, such as duplicate link definitions and a row's extra cells.
     return hasAllWords(tokens, text) ? tokens : undefined;
   } catch {
     return undefined;

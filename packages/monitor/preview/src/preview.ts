@@ -31,14 +31,14 @@ export const BLOCK_TYPES = [
  */
 export type BlockType = (typeof BLOCK_TYPES)[number];
 
-/** A part of the input of a tool call. */
+/** Part of a tool call's input. */
 export interface Block {
   readonly type: BlockType;
   readonly name: string;
   readonly text: string;
-  /** For `edit`, and for `replace` if it's known: the text that is replaced. */
+  /** The text being replaced. Set for `edit`, and for `replace` if it's known. */
   readonly before?: string | undefined;
-  /** For `edit`: the line of the file at which `before` starts, from 1. Default: unknown. */
+  /** For `edit`, the line where `before` starts, counting from 1, if it's known. */
   readonly line?: number | undefined;
 }
 
@@ -61,17 +61,17 @@ export interface Detour {
   readonly path: string;
 }
 
-/** A request that waits for a decision, unredacted. It exists only in memory. */
+/** The unredacted content of an open request. It's only ever kept in memory. */
 export interface Preview {
-  /** The whole input of its call. */
+  /** The call's complete input. */
   readonly blocks: readonly Block[];
   /** Its `prompt`, `options` and `fields` before redaction. Apply them with `withRealText`. */
   readonly request?: Readonly<Record<string, unknown>> | undefined;
-  /** The working folder that the agent reports for the call. Default: that of its session. */
+  /** The call's working folder, if the agent reports one. Otherwise, it's the session's. */
   readonly folder?: string | undefined;
-  /** A client must show all of these before it offers Allow. Default: none. */
+  /** A client must show all of these before it offers Allow. */
   readonly detours?: readonly Detour[] | undefined;
-  /** Undefined if the blocks show everything that can act. */
+  /** Undefined if the blocks show everything that the call can do. */
   readonly obstacle?: Obstacle | undefined;
 }
 
@@ -81,7 +81,7 @@ const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
   'not-located': "aepkit couldn't check where this tool call's paths lead.",
 };
 
-/** Returns an obstacle as a sentence for people. */
+/** Explains an obstacle in one sentence. */
 export function describeObstacle(obstacle: Obstacle): string {
   return OBSTACLE_TEXTS[obstacle];
 }
@@ -97,7 +97,7 @@ const TITLES: Partial<Record<BlockType, string>> = {
   plan: 'Approve this plan?',
 };
 
-/** Returns the question for an input, such as `Allow this edit?`. Undefined for mere arguments. */
+/** Returns a prompt such as `Allow this edit?`, or undefined if there are only arguments. */
 export function describeBlocks(blocks: readonly Block[]): string | undefined {
   const titles = blocks.flatMap(({ type }) => TITLES[type] ?? []);
   return titles.length > 1 ? `Allow these ${titles.length} changes?` : titles[0];

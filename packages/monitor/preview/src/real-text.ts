@@ -3,8 +3,8 @@ import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 import type { Preview } from './preview.js';
 
 /**
- * Returns the payload of a stored request with the unredacted prompt and labels of its preview.
- * Only text changes, so an answer to the result is also valid for the stored request.
+ * Overlays a stored request's payload with the unredacted prompt and labels from its preview. Only
+ * text changes, so an answer to the result is also valid for the stored request.
  */
 export function withRealText<Payload extends object>(
   payload: Payload,

@@ -1,8 +1,8 @@
-// "Always allow" is an option of a permission prompt. Its label has the whole rule, so every
-// consumer that can show the option also shows what it allows.
+// The label of the "Always allow" option contains the whole rule, so any consumer that shows the
+// option also shows what it allows.
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
-/** Id of the option that allows a call, and lets the agent keep a rule for such calls. */
+/** The id of the option that allows a call and has the agent save a rule for similar ones. */
 export const ALWAYS_ALLOW = 'always-allow';
 
 /** The calls that an agent would no longer ask about. */
@@ -13,7 +13,7 @@ export interface Rule {
   readonly scope: string;
 }
 
-/** The rule of a plan. Show it as "Approve and accept edits". */
+/** The rule offered with a plan. Show it as "Approve and accept edits". */
 export const ACCEPT_EDITS: Rule = {
   patterns: ['Edit files without asking'],
   scope: 'until this session ends',
@@ -26,12 +26,12 @@ export function isAllowing(option: unknown): boolean {
   return option === 'allow' || option === ALWAYS_ALLOW;
 }
 
-/** Returns the label of the option {@link ALWAYS_ALLOW}. */
+/** Returns the label for the {@link ALWAYS_ALLOW} option. */
 export function formatRule({ patterns, scope }: Rule): string {
   return [`Always allow, ${scope}:`, ...patterns].join('\n');
 }
 
-/** Returns the rule that a request offers. Undefined if it has none, or if its text is missing. */
+/** Returns the rule that a request offers, or undefined if it has none or its text is missing. */
 export function findRule(payload: unknown): Rule | undefined {
   const option = elementsOf(own(payload, 'options')).find(
     (each) => own(each, 'id') === ALWAYS_ALLOW,

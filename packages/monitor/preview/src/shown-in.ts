@@ -1,18 +1,18 @@
-// The members that aepkit adds to the payload of a permission prompt. They contain no content, so
-// they stay at the capture level `metadata`.
+// The flags that aepkit adds to a permission prompt's `attention.requested`. They carry no content,
+// so they're kept at `metadata`.
 import type { ShownIn } from '@aepkit/taxonomy';
 import { own } from '@aepkit/utils';
 
-/** Member of `attention.requested` that is true if the call can run outside the agent's sandbox. */
+/** True if the call can run outside the agent's sandbox. */
 export const LEAVES_SANDBOX = 'aepkit.leaves_sandbox';
 
-/** The same if the call names a file or folder outside the session's project. */
+/** True if the call names a file or folder outside the session's project. */
 export const LEAVES_PROJECT = 'aepkit.leaves_project';
 
-/** The same if the call's preview has `detours`. */
+/** True if the call's preview has `detours`. */
 export const HAS_DETOURS = 'aepkit.has_detours';
 
-/** The same if the agent's own dialog probably has a warning that it doesn't pass on. */
+/** True if the agent's own dialog probably shows a warning that it doesn't pass on. */
 export const MAY_HAVE_WARNING = 'aepkit.may_have_warning';
 
 const WARNINGS = [
@@ -27,10 +27,10 @@ export function listWarnings(payload: unknown): string[] {
 }
 
 /**
- * Returns why a person may not allow a request from a client, and where to allow it. Undefined if
- * they may.
+ * Explains why a request can't be allowed from a client and where to allow it instead, or returns
+ * undefined if it can be.
  *
- * @param hasPreview whether the client can show the preview of the request
+ * @param hasPreview whether the client can show the request's preview
  */
 export function findAllowProblem(
   place: ShownIn | undefined,

@@ -12,7 +12,6 @@ import {
   revokeTokenCommand,
 } from './tokens.js';
 
-/** `aep access`. */
 export function accessCommand(context: MonitorContext) {
   return new Command('access')
     .description('Control which browsers, programs and machines can use the collector.')

@@ -14,7 +14,6 @@ import { Command } from '@commander-js/extra-typings';
 import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** `aep access list browsers`. */
 export function listBrowsersCommand(context: MonitorContext) {
   return new Command('browsers')
     .description('List the browsers that can read conversations and answer agents.')
@@ -23,7 +22,6 @@ export function listBrowsersCommand(context: MonitorContext) {
     .action((flags) => printBrowsers(context, flags));
 }
 
-/** `aep access revoke browser`. */
 export function revokeBrowserCommand(context: MonitorContext) {
   return new Command('browser')
     .description(
@@ -50,7 +48,6 @@ export function revokeBrowserCommand(context: MonitorContext) {
     });
 }
 
-/** Prints the browsers that have a key. */
 export async function printBrowsers(
   context: MonitorContext,
   { json, ...flags }: EndpointFlags & { readonly json?: true },

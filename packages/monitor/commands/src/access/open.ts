@@ -7,7 +7,6 @@ import { findToRead } from '../sessions/named-session.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 import { createPageAddress } from './pair.js';
 
-/** `aep open`. */
 export function openCommand(context: MonitorContext) {
   return new Command('open')
     .description('Open aepkit in your browser, and print its address.')
@@ -18,7 +17,7 @@ export function openCommand(context: MonitorContext) {
       const history = new HistoryClient(context, flags);
       const session = words.length === 0 ? undefined : await findToRead(history, words);
       const home = await createPageAddress(context, flags);
-      // The page's address has a code in its query and fragment, and its path goes before them.
+      // Insert the session's path before the query and fragment, which carry the sign-in code.
       const address =
         session === undefined ? home : home.replace(/\/?(?=[?#]|$)/, `/s/${session.sessionId}`);
       await printAddress(context, address);

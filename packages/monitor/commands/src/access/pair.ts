@@ -7,7 +7,6 @@ import { Command } from '@commander-js/extra-typings';
 import { connect, RequestError } from '../client/api.js';
 import { type MonitorContext, printAddress } from '../context.js';
 
-/** `aep access pair`. */
 export function pairCommand(context: MonitorContext) {
   return new Command('pair')
     .description('Print a one-time link that signs a browser in. It expires after an hour.')
@@ -24,10 +23,7 @@ export function pairCommand(context: MonitorContext) {
     });
 }
 
-/**
- * Returns the address of the page. It contains a code that lets one browser read text and
- * answer agents.
- */
+/** Returns the page's address, with a one-time code that signs a browser in. */
 export async function createPageAddress(
   context: MonitorContext,
   { phone, ...flags }: EndpointFlags & { readonly phone?: boolean },
@@ -56,9 +52,9 @@ async function createPhoneAddress(
   api: ReturnType<typeof connect>,
 ): Promise<string> {
   const createAddress = async () => (await api.call('POST /api/browser-keys/phone-codes')).address;
-  // The caller may have a token, and not be the owner.
+  // This route is only for the owner, and the caller may hold another token.
   const tailscale = await api.call('GET /api/tailscale').catch(() => undefined);
-  // An earlier tunnel is opened again, in case it has ended.
+  // If there has been a tunnel before, skip this and reopen it below, in case it has closed.
   if (typeof tailscale?.url !== 'string') {
     try {
       return await createAddress();
@@ -80,8 +76,7 @@ async function createPhoneAddress(
 
 async function printQrCode(context: MonitorContext, address: string): Promise<void> {
   const { renderUnicodeCompact } = await import('uqr');
-  // The blocks are the light part of the code. So they have to be white on black, also in a light
-  // terminal.
+  // The blocks draw the light part of the code, so force white on black even in a light terminal.
   for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) {
     const painted = styleText(['whiteBright', 'bgBlack'], line, { stream: context.stderr });
     context.stderr.write(`${painted}\n`);

@@ -7,7 +7,6 @@ import { connect } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 
-/** `aep access list senders`. */
 export function listSendersCommand(context: MonitorContext) {
   return clientCommand('senders')
     .description('List who has sent sessions: you, tokens, and programs without a key.')
@@ -28,7 +27,6 @@ export function listSendersCommand(context: MonitorContext) {
     });
 }
 
-/** `aep access move`. */
 export function moveCommand(context: MonitorContext) {
   return clientCommand('move')
     .description(

@@ -34,9 +34,8 @@ import { Command, Option } from '@commander-js/extra-typings';
 import { request } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** Longest wait for the collector, in milliseconds. */
 const WAIT_MS = 10_000;
-/** Time in which a collector notices a changed token file, in milliseconds. */
+/** How long a collector can take to notice a changed token file by itself. */
 const NOTICE_MS = 1500;
 
 function fileCommand(name: string) {
@@ -89,12 +88,10 @@ const createCommand = () =>
       '\nExamples: aep access create-token build-server --scope emit --expires 90d\n          aep access create-token kim-phone --scope observe control --person kim --own-sessions',
     );
 
-/** `aep access create-token`. */
 export function createTokenCommand(context: MonitorContext) {
   return createCommand().action((name, flags) => create(context, name, flags));
 }
 
-/** `aep access list tokens`. */
 export function listTokensCommand(context: MonitorContext) {
   return fileCommand('tokens')
     .description('List tokens and their permissions.')
@@ -102,7 +99,6 @@ export function listTokensCommand(context: MonitorContext) {
     .action((flags) => printTokens(context, flags));
 }
 
-/** `aep access revoke token`. */
 export function revokeTokenCommand(context: MonitorContext) {
   return fileCommand('token')
     .description('Revoke a token and close its open streams.')
@@ -164,7 +160,7 @@ async function create(
   }
 }
 
-/** Returns what stands for the key or the user in the token file, if the flags name one. */
+/** Returns the token file's entry for `--key` or `--user`, if either is given. */
 function findPeerToken({
   key,
   user,
@@ -199,7 +195,6 @@ async function revoke(context: MonitorContext, name: string, flags: FileFlags): 
   }
 }
 
-/** Prints the tokens with their rights. */
 export async function printTokens(
   context: MonitorContext,
   { json, ...flags }: FileFlags & { readonly json?: true },
@@ -213,7 +208,7 @@ export async function printTokens(
   }
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {
-    // The hash of a token is secret. A key or a user is not.
+    // A token's hash is secret, unlike a key fingerprint or a user id.
     const token = isPeerToken(entry.token) ? entry.token : undefined;
     await context.print(
       json === true ? JSON.stringify({ ...entry, token }) : tokenRow(entry, width),
@@ -259,9 +254,7 @@ function findFiles(
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
 }
 
-/**
- * Changes the token file, and tells the collector. Returns its path and the new number of tokens.
- */
+/** Updates the token file and notifies the collector. Returns the path and the new token count. */
 async function changeTokens(
   context: MonitorContext,
   flags: FileFlags,
@@ -272,9 +265,9 @@ async function changeTokens(
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
 
-  // The new file is private to this user. A collector of another user could not read it, and would
-  // keep its old tokens. The token file may belong to root, so also check the file `owner-token`.
-  // It belongs to the user of the running collector.
+  // The new file is private to this user, so another user's collector couldn't read it and would
+  // keep its old tokens. Since root may own the token file, also check `owner-token`, which always
+  // belongs to the collector's user.
   const paths = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)];
   if (paths.some(belongsToOtherUser)) {
     throw new CliError(
@@ -284,13 +277,12 @@ async function changeTokens(
   }
   const count = await change(file);
 
-  // A script may use the token in its next line, so the collector has to know it before this
-  // command ends.
+  // A script may use the token right away, so the collector must know it before we exit.
   await reloadTokens(context, ownerTokenFile(found.data));
   return { file, count };
 }
 
-/** Resolves when the collector, if one runs, has read its tokens. */
+/** Resolves once a running collector has reloaded its tokens. */
 async function reloadTokens(context: MonitorContext, ownerFile: string): Promise<void> {
   const owner = (await proveOwner(ownerFile)) ?? (await readOwnerToken(ownerFile));
   if (owner === undefined) return;

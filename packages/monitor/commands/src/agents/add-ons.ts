@@ -1,4 +1,4 @@
-// The status line and the MCP entry, for `aep setup` and `aep agents`.
+// Add-ons such as the status line and the MCP entry, shared by `aep setup` and `aep agents`.
 import {
   type AddOnName,
   type AddOnStatus,
@@ -14,7 +14,6 @@ import type { MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 import { paintedDiff } from './agent-hooks.js';
 
-/** Adds an add-on to the settings of an agent. */
 export function addAddOn(
   context: MonitorContext,
   agent: string,
@@ -30,13 +29,13 @@ export function addAddOn(
   });
 }
 
-/** Asks for each add-on that a connected agent does not have. */
+/** Offers each add-on that a connected agent is missing. */
 export async function offerAddOns(context: MonitorContext, agent: string): Promise<void> {
   if ((await hookStatus(agent)).hooks.length === 0) return;
   for (const addOn of await findAddOns(agent)) {
-    // Notes are of no use before replies are on, which set-up does not ask about.
+    // Notes are useless until replies are enabled, and setup doesn't ask about replies.
     if (addOn.installed || addOn.name === 'notes') continue;
-    // Set-up has further questions, so a file that cannot be changed must not end it.
+    // One unwritable file shouldn't abort the rest of the setup.
     await offer(context, agent, addOn).catch(async (error: unknown) => {
       if (!(error instanceof HookError)) throw error;
       await context.print(escapeText(`Couldn't add the ${addOn.title}: ${error.message}`));

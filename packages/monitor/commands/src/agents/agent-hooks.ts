@@ -1,12 +1,12 @@
-// Finds and describes the hooks of agents, for `aep agents` and `aep setup`.
+// Shared by `aep agents` and `aep setup`.
 import { AGENTS } from '@aepkit/agents';
 import { type HookChange, type HookStatus, hookStatus, textDiff } from '@aepkit/agents/hooks';
 import { escapeText, paint } from '@aepkit/commands';
 
-/** The hooks of an agent in one settings file. */
+/** An agent's hooks in one settings file. */
 export type AgentStatus = HookStatus & { readonly agent: string };
 
-/** Returns the agents on this machine, with the hooks in the settings of the user. */
+/** Returns the agents installed on this machine, with the hooks in their user-level settings. */
 export async function findAgents(): Promise<AgentStatus[]> {
   const statuses = [...AGENTS.keys()].map(async (agent) => ({
     agent,
@@ -16,10 +16,7 @@ export async function findAgents(): Promise<AgentStatus[]> {
   return all.filter(({ found }) => found);
 }
 
-/**
- * Returns the lines of a unified diff for people. Characters that a terminal would obey are
- * escaped, except tabs.
- */
+/** Returns a change as a colored unified diff, escaping control characters other than tabs. */
 export function paintedDiff(change: HookChange): string[] {
   const colours: Record<string, typeof paint.bold> = {
     '+': paint.green,

@@ -50,7 +50,6 @@ const connectCommand = () =>
     .option('--events <name...>', 'Install only these hooks')
     .addHelpText('after', `\nExample: aep agents connect ${EXAMPLE_AGENT.name} --dry-run`);
 
-/** `aep agents`. */
 export function agentsCommand(context: MonitorContext) {
   const command = new Command('agents').description(
     'List your agents, and connect or disconnect them.',
@@ -99,13 +98,10 @@ export function agentsCommand(context: MonitorContext) {
   return command;
 }
 
-/** Flags of `aep agents connect`. Those of `disconnect` are a part of them. */
+/** `disconnect` takes a subset of these flags. */
 type HookFlags = FlagsOf<typeof connectCommand>;
 
-/**
- * Runs a command for the named agent, or with `--all` for every agent that is found on this
- * machine.
- */
+/** Runs an action for the named agent or, with `--all`, for every installed one. */
 async function forAgents(
   context: MonitorContext,
   name: string | undefined,
@@ -131,7 +127,6 @@ async function forAgents(
   }
 }
 
-/** `aep agents connect`. */
 async function install(
   context: MonitorContext,
   agent: string,
@@ -205,7 +200,6 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
   }
 }
 
-/** `aep agents disconnect`. */
 async function uninstall(
   context: MonitorContext,
   agent: string,
@@ -221,7 +215,6 @@ async function uninstall(
   } else context.say(`removed aepkit's hooks from ${change.file}`);
 }
 
-/** `aep agents connect --add-on`. */
 function installOnly(context: MonitorContext, addOn: AddOnName) {
   return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
     const change = await addAddOn(context, agent, addOn, dryRun === true);
@@ -232,7 +225,6 @@ function installOnly(context: MonitorContext, addOn: AddOnName) {
   };
 }
 
-/** `aep agents disconnect --add-on`. */
 function uninstallOnly(context: MonitorContext, addOn: AddOnName) {
   return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
     const change = await uninstallAddOn(agent, addOn, { dryRun });

@@ -1,4 +1,4 @@
-// What a command may reach if an agent runs it: the files and sessions of the agent's project.
+// When an agent runs a command, it may only reach its own project's files and sessions.
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { isAbsolute, join, relative, resolve } from 'node:path';
@@ -27,12 +27,12 @@ import type { MonitorContext } from '../context.js';
 
 const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|(?:private\/)?etc)(?:\/|$)/;
 
-/** Returns the folder in which the agent works. Its commands can `cd` anywhere. */
+/** Returns the agent's own working folder, since its commands can `cd` anywhere. */
 export function agentFolder(context: MonitorContext): string {
   return findAgentFolder() ?? context.findCwd() ?? '/';
 }
 
-/** Returns the folder with the data of the collectors that agents start for themselves. */
+/** Returns where the collectors that agents start for themselves keep their data. */
 export function scratchRoot(): string {
   return realPath(join(stateFolder({ home: homedir(), env: {} }), 'scratch'));
 }
@@ -65,12 +65,12 @@ function isProject(root: string): boolean {
 }
 
 /**
- * Returns whether only the user can have written a data folder or settings file. A variable can
- * lead to any place that a sandbox leaves writable, not just to the current project.
+ * Returns whether only the user could have written a data folder or settings file. An environment
+ * variable can point anywhere that a sandbox leaves writable, not just into the current project.
  */
 export function isUsersPlace(context: MonitorContext, path: string): boolean {
   const user = { ...context.user, env: {} };
-  // These are often links into a repository of dotfiles.
+  // The defaults are often symlinks into a dotfiles repository.
   const isDefault = [dataFolder(user), settingsFile(user)].some((each) => isSamePath(each, path));
   return !isInWorkspace(context, path) && (isDefault || checkPath(resolve(path)) === undefined);
 }
@@ -82,14 +82,14 @@ export function isHiddenInHome(path: string): boolean {
   );
 }
 
-/** Returns what the user lets agents read. In a folder of its own, the agent could forge that. */
+/** Returns what the user lets agents read, ignoring a data folder that the agent could forge. */
 export async function readAgentScope(context: MonitorContext): Promise<Scope> {
   const { data } = context.settings();
   const isAgents = findRunningAgent() !== undefined && !isUsersPlace(context, data);
   return isAgents ? 'project' : await readScope(data);
 }
 
-/** Returns the sessions that this command may read. Undefined if a person runs it. */
+/** Returns the sessions that an agent may read, or undefined if a person is running the command. */
 export async function findSelection(context: MonitorContext): Promise<Selection | undefined> {
   if (findRunningAgent() === undefined) return undefined;
   const isAll = (await readAgentScope(context)) === 'all';

@@ -1,4 +1,4 @@
-// Sends requests to a collector, and words their errors for the terminal.
+// Sends requests to a collector, and turns failures into messages for the terminal.
 import type { Routes } from '@aepkit/api';
 import { ApiError, type Client, createClient, toApiError } from '@aepkit/api/client';
 import { type BufferedResponse, nodeFetch } from '@aepkit/api/node';
@@ -14,15 +14,14 @@ import { bearer } from '@aepkit/utils/http';
 
 import type { MonitorContext } from '../context.js';
 
-/** Options for the requests to an endpoint. */
 export interface ConnectOptions {
-  /** Words for the error if the endpoint lacks the route, such as `has no search`. */
+  /** What the error says about an endpoint that lacks the route, such as `has no search`. */
   readonly missing?: string;
-  /** Time for each whole response in milliseconds. Default: 30 s. */
+  /** The timeout for each complete response, 30 seconds by default. */
   readonly timeoutMs?: number;
 }
 
-/** A request has failed. Its message is for people, and `cause` has the code. */
+/** A failed request. The message is for display, and `cause` has the error code. */
 export class RequestError extends CliError {
   override readonly cause: ApiError;
 
@@ -32,7 +31,7 @@ export class RequestError extends CliError {
   }
 }
 
-/** Returns a client for the API of a collector. It rejects with {@link RequestError}. */
+/** Returns a client for a collector's API. Its calls reject with {@link RequestError}. */
 export function connect(
   context: MonitorContext,
   { url, token }: Endpoint,
@@ -54,8 +53,9 @@ interface RequestOptions extends ConnectOptions {
 }
 
 /**
- * Sends a request to a route outside of the API, such as `healthz`. Returns the JSON value in the
- * response, if it has one. Rejects with {@link RequestError}.
+ * Calls a route outside the API, such as `healthz`, and returns its JSON body, if any.
+ *
+ * @throws {@link RequestError} if the endpoint is unreachable or responds with an error
  */
 export async function request(
   context: MonitorContext,

@@ -11,7 +11,7 @@ import { HistoryClient } from './history-client.js';
 type Place = 'inside' | 'outside' | 'unplaced';
 
 const MAX_SESSIONS = 10_000;
-/** How long a session counts as unplaced before we ask again, in milliseconds. */
+/** How long to cache `unplaced` before looking the session up again. */
 const RECHECK_MS = 1000;
 
 /**

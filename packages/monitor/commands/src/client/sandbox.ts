@@ -1,5 +1,5 @@
-// A sandbox can hide the processes, the port and the data folder of the collector. Then `aep` finds
-// none, although one runs.
+// A sandbox can hide the collector's process, port and data folder, so `aep` may not find a
+// collector that is in fact running.
 import { accessSync, constants } from 'node:fs';
 
 import { findRunningAgent } from '@aepkit/agents/running-agent';
@@ -7,11 +7,10 @@ import { errorCode } from '@aepkit/utils/files';
 
 import type { MonitorContext } from '../context.js';
 
-/** Takes the place of the claim that the collector isn't running. */
+/** Shown instead of claiming that the collector isn't running. */
 export const SANDBOX_ADVICE =
   "A sandbox may be hiding the collector from this command. If you aren't in one, start it with: aep collector";
 
-/** Returns whether this process may be in a sandbox. */
 export function mayBeSandboxed(context: MonitorContext): boolean {
   if (findRunningAgent() !== undefined) return true;
   try {

@@ -4,14 +4,14 @@ import type { Selection } from '@aepkit/mcp/scope';
 
 type Caller = Pick<Client, 'call'>;
 
-/** The routes that take the filter of sessions. */
+/** The routes that accept a session filter. */
 const FILTERED = /^GET \/api\/(?:sessions|search|facets|usage|waits|tools|insights)$/;
 /** These cover all sessions, and can't be limited. */
 const UNFILTERED = /^GET \/api\/(?:find|projects)\b/;
 
 /**
- * Returns a client that lists, finds and counts only the selected sessions. All other routes with
- * content need a `sessionId`, which commands get from these.
+ * Returns a client that lists, searches and counts only the selected sessions. Every other route
+ * with content needs a `sessionId`, which commands can only get from these.
  */
 export function limitClient(client: Caller, { filter }: Selection): Caller {
   const call = client.call as (name: string, query: object) => Promise<unknown>;

@@ -8,7 +8,6 @@ import { Command } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { installService, uninstallService } from './collector-service.js';
 
-/** `aep collector autostart`. */
 export function autostartCommand(context: MonitorContext) {
   const command = new Command('autostart')
     .description('Show whether the collector starts when you log in, or turn that on or off.')

@@ -1,4 +1,4 @@
-// Runs this user's collector as a service, in place of any other on the data folder.
+// Runs the user's collector as a service, replacing any other collector on its data folder.
 import { writeHookFolder } from '@aepkit/agents/hooks';
 import { CliError } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
@@ -8,18 +8,15 @@ import { findCollector, stopCollector, waitForCollector } from '@aepkit/storage/
 
 import type { MonitorContext } from '../context.js';
 
-/**
- * Installs the service or renews it, and waits for its collector. It replaces a collector that runs
- * on the data folder. Throws CliError, ServiceError and InstallationError.
- */
+/** Installs or updates the service, and waits for its collector to start. */
 export async function installService(context: MonitorContext, data: string): Promise<void> {
   await new Service().install(context.installation, await agentFolderVariables());
   await restart(context, data);
 }
 
 /**
- * Restarts the service if its collector is outdated. Otherwise `aep collector` in a terminal would
- * replace that collector, and end with the terminal.
+ * Restarts the service if its collector is outdated. Otherwise, running `aep collector` in a
+ * terminal would replace it with a collector that dies with that terminal.
  */
 export async function upgradeService(context: MonitorContext, data: string): Promise<void> {
   if (isServiceProcess()) return;
@@ -29,10 +26,10 @@ export async function upgradeService(context: MonitorContext, data: string): Pro
   if (collector?.isOutdated === true) await restart(context, data);
 }
 
-/** Stops the service and removes it. Returns whether there was one. Throws ServiceError. */
+/** Stops and removes the service. Returns whether it was installed. */
 export async function uninstallService(data: string): Promise<boolean> {
   const service = new Service();
-  // Windows would kill the collector with its service.
+  // Windows would kill the collector along with its service, so shut it down gracefully first.
   if ((await service.status()).running) await stopCollector(data);
   return await service.remove();
 }

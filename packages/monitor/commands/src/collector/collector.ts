@@ -11,7 +11,7 @@ import { flushCommand, statusCommand } from './spool.js';
 import { startCommand } from './start.js';
 import { stopCommand } from './stop.js';
 
-/** `aep collector`. Hooks and services start it without a subcommand, which means `run`. */
+/** Hooks and services run `aep collector` without a subcommand, which defaults to `run`. */
 export function collectorCommand(context: MonitorContext, servers: Servers) {
   const command = runCommand(context, servers).description(
     'Run, start or stop the collector, which stores what your agents do and serves the page.',
@@ -50,7 +50,7 @@ async function upgrade(context: MonitorContext, sources: SettingSources): Promis
   await context.installation
     .renew()
     .catch((error: unknown) => context.say(`warning: ${(error as Error).message}`));
-  // If a service runs an outdated collector, restart the service first. `runCollector` then finds
-  // the new collector, and reports that it is already running.
+  // If the service is running an outdated collector, restart it first. `runCollector` then finds
+  // the new one and reports that it's already running.
   await upgradeService(context, loadSomeSettings(dataSettings, sources).values.data);
 }

@@ -19,7 +19,6 @@ import { Command } from '@commander-js/extra-typings';
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
 
-/** `aep collector status`. */
 export function statusCommand(context: MonitorContext) {
   return new Command('status')
     .description(
@@ -32,7 +31,6 @@ export function statusCommand(context: MonitorContext) {
     });
 }
 
-/** `aep collector flush`. */
 export function flushCommand(context: MonitorContext) {
   return new Command('flush')
     .description(
@@ -43,11 +41,11 @@ export function flushCommand(context: MonitorContext) {
     .action((options) => flushSpool(context, options));
 }
 
-/** Timeout of one request, in milliseconds. */
+/** Applies to each request. */
 const FLUSH_TIMEOUT_MS = 30_000;
 /**
- * `findHookTarget` needs an agent for its route. Any will do: the calls of all agents wait in one
- * spool, and every hook route accepts them.
+ * `findHookTarget` needs an agent to build its route. Any will do, because all agents share one
+ * spool and every hook route accepts its records.
  */
 const ANY_AGENT = EXAMPLE_AGENT.name;
 
@@ -59,7 +57,7 @@ async function describeCollector(context: MonitorContext): Promise<string> {
     : "The collector isn't running. To start it, run: aep collector start";
 }
 
-/** Shows the number of calls that wait for each collector. */
+/** Prints how many calls are queued for each collector. */
 async function spoolStatus(
   context: MonitorContext,
   { json }: { readonly json?: boolean },
@@ -81,14 +79,13 @@ async function spoolStatus(
   if (spoolFolder() === undefined) context.say('the spool is turned off: AEP_SPOOL=off');
 }
 
-/** Delivers the calls that wait for one collector. */
 async function flushSpool(
   context: MonitorContext,
   options: { readonly url?: string },
 ): Promise<void> {
   const named = options.url ?? context.variable('AEP_URL');
   const url = named === undefined ? 'your collector' : resolveEndpoint(context, named).url;
-  // Set AEP_URL only for --url: without it, hooks use the socket and the spool of the data folder.
+  // Only set AEP_URL for --url. Without it, hooks use the data folder's socket and spool.
   const target = await findHookTarget(
     ANY_AGENT,
     options.url === undefined ? context.env : { ...context.env, AEP_URL: url },

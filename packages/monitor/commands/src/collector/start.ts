@@ -7,7 +7,6 @@ import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
 
-/** `aep collector start`. */
 export function startCommand(context: MonitorContext) {
   return new Command('start')
     .description('Start the collector in the background.')
@@ -22,9 +21,10 @@ export function startCommand(context: MonitorContext) {
     });
 }
 
-/** Starts the installed copy of the collector, and waits until it's up. Throws CliError. */
+/** Starts the installed copy of the collector, and waits until it's up. */
 export async function startInBackground(context: MonitorContext, data: string): Promise<void> {
-  // Editors set these variables for people, too. Without a terminal, they would mark an agent.
+  // Editors set these variables in people's terminals too. In a background process, they would make
+  // the collector look as if an agent had started it.
   const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
   await context.installation.installCopy();
   const { node, main } = installPaths();

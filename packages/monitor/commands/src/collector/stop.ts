@@ -4,7 +4,6 @@ import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
 
-/** `aep collector stop`. */
 export function stopCommand(context: MonitorContext) {
   return new Command('stop')
     .description("Stop the collector. Hook calls are queued on disk until it's back.")

@@ -20,7 +20,6 @@ ${settingsFile}
 
 To see the effective settings, run: aep config check`;
 
-/** `aep config`. */
 export function configCommand(context: MonitorContext) {
   const command = new Command('config').description(
     'List or check the settings, and test your notifications.',

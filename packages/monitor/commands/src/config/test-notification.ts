@@ -14,15 +14,13 @@ Discord or Telegram. Or add any of these lines to your settings file:
 
 For webhooks, quiet hours and buttons that answer, see: aep config list`;
 
-/** `aep config test-notification`. */
 export function testNotificationCommand(context: MonitorContext) {
   return new Command('test-notification')
     .description('Send a test notification through every enabled channel, even in quiet hours.')
     .addHelpText('after', AFTER_HELP)
     .option(...URL_FLAG)
     .action(async (flags) => {
-      // The collector sends the notifications, since it may have another environment than this
-      // terminal.
+      // Let the collector send them, since its environment may differ from this terminal's.
       const api = connect(context, await findEndpoint(context, flags), {
         missing: 'cannot notify',
       });

@@ -6,11 +6,11 @@ import type { Wakeup } from '@aepkit/utils';
 import type { MonitorContext } from '../context.js';
 
 /**
- * Opens standard input for answers. In a terminal, only a line that is typed after a question
- * answers it. In a script, the lines answer the questions in their order. There is no menu with a
- * preselected option, because one stray Enter would then allow a command.
+ * Opens standard input for answers. In a terminal, anything typed before a question is discarded,
+ * while a script's lines answer the questions in order. We avoid a menu with a preselected option,
+ * because one stray Enter could then allow a command.
  *
- * @param changed is woken by each line, and by the end of the input
+ * @param changed woken by each line, and when the input ends
  */
 export function openInput(context: MonitorContext, isTerminal: boolean, changed: Wakeup) {
   const reader = createInterface({
@@ -35,7 +35,7 @@ export function openInput(context: MonitorContext, isTerminal: boolean, changed:
   });
   const hasEnded = (): boolean => isClosed && (isTerminal || lines.length === 0);
 
-  /** Returns the next line. Undefined if the input ends first, or `isOver` becomes true. */
+  /** Returns the next line, or undefined if the input ends or `isOver` becomes true first. */
   async function ask(question: string, isOver = () => false): Promise<string | undefined> {
     if (hasEnded()) return undefined;
     reader.setPrompt(question);

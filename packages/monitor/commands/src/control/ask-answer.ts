@@ -14,26 +14,24 @@ import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import { choiceText } from './request-text.js';
 
-/** A conversation with a person. */
 export interface Dialogue {
-  /** Asks for a line. Undefined if the input has ended. */
+  /** Prompts for a line. Resolves with undefined if the input has ended. */
   ask(question: string): Promise<string | undefined>;
   tell(line: string): void;
 }
 
-/** An answer, or the wish to skip the request or quit. */
 export type AskResult = JsonObject | 'skip' | 'quit';
 
-/** What a person has been shown of a request. */
+/** A request as it was displayed to the user. */
 export interface Shown {
-  /** With its real text, if this caller may have that. */
+  /** Unredacted, if the caller may see that. */
   readonly event: AepEvent;
   readonly preview?: Preview | undefined;
-  /** Why it can't be allowed here, if there is a reason. */
+  /** Set if the request can't be allowed from here, to explain why. */
   readonly allowProblem?: string | undefined;
 }
 
-/** How to ask. `read` turns the typed line into a result, or returns undefined to ask again. */
+/** `read` turns the typed line into a result, or returns undefined to ask again. */
 interface Prompt {
   readonly question: string;
   /** Such as `[y] allow`. */
@@ -41,7 +39,7 @@ interface Prompt {
   readonly read: (line: string) => Promise<AskResult | undefined> | AskResult | undefined;
 }
 
-/** An option with a letter of its own. Our words describe it, since a label can mislead. */
+/** An option with its own key. We supply the label, since the agent's could be misleading. */
 type Shortcut = readonly [key: string, label: string];
 
 const PERMISSION_KEYS = new Map<string, Shortcut>([
@@ -57,7 +55,7 @@ const PLAN_KEYS = new Map<string, Shortcut>([
 const GUARDRAIL_KEYS = Object.entries({ 'go-on': 'c', deny: 'n', stop: 'x' });
 const NOTE_KEY = 'm';
 
-/** Asks a person for the answer to a request, until it is valid. There is no default. */
+/** Prompts until the user gives a valid answer to a request. There's no default answer. */
 export async function askAnswer(shown: Shown, dialogue: Dialogue): Promise<AskResult> {
   const { event, allowProblem } = shown;
   const { question, keys, read } = createPrompt(shown, dialogue);
@@ -154,7 +152,7 @@ async function askNote(dialogue: Dialogue): Promise<AskResult | undefined> {
 
 function listChoices(choices: readonly Choice[], dialogue: Dialogue, toKey = toNumber) {
   for (const [index, choice] of choices.entries()) {
-    // An id that only counts the choices would look like a second key.
+    // Hide an id that merely numbers the choices, since it would look like a second key.
     const isCounted = choice.id === toNumber(index) && choice.label !== '';
     dialogue.tell(`  [${toKey(index)}] ${isCounted ? oneLine(choice.label) : choiceText(choice)}`);
   }
@@ -171,9 +169,7 @@ function toLetters(index: number): string {
   return index < 26 ? last : toLetters(Math.floor(index / 26) - 1) + last;
 }
 
-/**
- * A number always means the place in the list, even if another choice has that number as its id.
- */
+/** A number always means a position in the list, even if it's also another choice's id. */
 function findChoice(choices: readonly Choice[], word: string): string | undefined {
   if (/^\d{1,4}$/.test(word)) return choices[Number(word) - 1]?.id;
   return choices.find(({ id }) => id === word)?.id;
@@ -200,7 +196,7 @@ function readOption(
 async function askForm(fields: unknown, dialogue: Dialogue): Promise<AskResult> {
   const values = new Map<string, JsonValue>();
   for (const [id, field] of parseForm(fields)) {
-    // `parseForm` has the rules of a field, but not its labels.
+    // `parseForm` returns a field's rules, but not its labels.
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
     dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
@@ -217,15 +213,14 @@ async function askForm(fields: unknown, dialogue: Dialogue): Promise<AskResult> 
   return { values: Object.fromEntries(values) };
 }
 
-/** How a person enters the value of a field. */
+/** How the user enters a field's value. */
 interface Input {
-  /** Says what to enter. */
   readonly hint: string;
   /** Returns undefined for an invalid line. */
   readonly parse: (line: string) => JsonValue | undefined;
 }
 
-/** Asks for the value of a field, until it is valid. */
+/** Prompts until the user enters a valid value. */
 async function askField(
   { required }: FormField,
   { hint, parse }: Input,
@@ -281,15 +276,15 @@ function createChoiceInput({ multi, other }: FormField, choices: readonly Choice
 }
 
 /**
- * Where text is allowed, a number can be the answer itself: "How many workers?" So the choices have
- * letters there, and a number is always text.
+ * Where free text is allowed, a number may be the answer itself ("How many workers?"), so the
+ * choices are lettered and a number is always text.
  */
 function readChoiceOrText(choices: readonly Choice[], word: string): string | undefined {
   if (word === '') return undefined;
   const chosen = choices.find((_, index) => toLetters(index) === word);
   if (chosen !== undefined) return chosen.id;
-  // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps a number
-  // apart from it.
+  // An answer equal to a choice's id selects that choice (AEP-0006). The trailing space prevents
+  // that.
   const looksLikeId = /^\d+$/.test(word) && choices.some(({ id }) => id === word);
   return looksLikeId ? `${word} ` : word;
 }

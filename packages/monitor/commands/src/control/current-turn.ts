@@ -8,16 +8,16 @@ import type { MonitorContext } from '../context.js';
 
 /** What a command is addressed to. */
 interface Target {
-  /** The whole id of the session. */
+  /** The session's full id. */
   readonly session: string;
-  /** Id of the turn. Missing for a program that isn't a coding agent. */
+  /** The turn's id. Absent for a program that isn't a coding agent. */
   readonly run?: string;
 }
 
 /**
  * Finds a session and, for a coding agent, its latest turn. A command that names this turn is
  * rejected if it arrives after the turn has ended, instead of hitting the next one. For other
- * programs, the protocol applies a command to the whole session. Rejects with CliError.
+ * programs, the protocol applies a command to the whole session.
  */
 export async function findCurrentTurn(
   context: MonitorContext,
@@ -50,7 +50,7 @@ async function fromHistory(
   return chosen && { agent: chosen.agent, run: chosen.turn?.run ?? undefined };
 }
 
-/** For a relay, and for a token that can't read the history. */
+/** The fallback for a relay, or for a token that can't read the history. */
 async function fromEvents(
   context: MonitorContext,
   session: string,

@@ -6,7 +6,6 @@ import type { MonitorContext } from '../context.js';
 import { askForSession } from '../sessions/named-session.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 
-/** `aep end`. */
 export function endCommand(context: MonitorContext) {
   return new Command('end')
     .description('End a session: stop its turn and quit its agent. You can resume it later.')

@@ -1,4 +1,4 @@
-// `aep resume --in`: shows the handoff, and starts the other agent only after a yes.
+// `aep resume --in`: shows the handoff, and starts the other agent once the user confirms.
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -18,19 +18,18 @@ import { findAgent, startAndAttach } from './start-agent.js';
 
 interface Handoff {
   readonly session: Session;
-  /** The name or the program of the agent that takes over. */
+  /** The agent that takes over, by name or executable. */
   readonly to: string;
   readonly isPrintOnly: boolean;
 }
 
-/** Throws CliError. */
 export async function handOff(
   context: MonitorContext,
   history: HistoryClient,
   { session: { sessionId, state }, to, isPrintOnly }: Handoff,
 ): Promise<void> {
   const { name: agent, title } = await findAgent(context, to);
-  // The collector knows the secrets that it has seen, so only it can write the text.
+  // Only the collector knows which secrets it has seen, so it has to write the text.
   if (history.isOffline) {
     throw new CliError('a handoff needs the collector. Start it with: aep collector start');
   }
@@ -73,7 +72,7 @@ async function findFolder(history: HistoryClient, sessionId: number, worktree: s
   );
 }
 
-/** Returns the text that the person has approved. After an edit, they see it again. */
+/** Returns the text that the user approved, showing it again after each edit. */
 async function review(
   context: MonitorContext,
   text: string,
@@ -89,7 +88,7 @@ async function review(
 }
 
 async function edit(context: MonitorContext, text: string): Promise<string> {
-  // It's a command line, as in `code --wait`.
+  // This is a command line, such as `code --wait`, so it needs a shell.
   const editor = context.variable('VISUAL') ?? context.variable('EDITOR') ?? 'vi';
   const folder = await mkdtemp(join(tmpdir(), 'aep-'));
   const file = join(folder, 'handoff.md');

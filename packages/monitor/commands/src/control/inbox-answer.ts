@@ -27,7 +27,6 @@ const requestCommand = (name: string) =>
     .argument('<request...>', "The request's id, optionally preceded by its session's id")
     .addHelpText('after', '\nWith --wait, it succeeds only if the agent confirms your answer.');
 
-/** `aep inbox allow`. */
 export function allowCommand(context: MonitorContext) {
   return requestCommand('allow')
     .description('Allow a request.')
@@ -36,7 +35,6 @@ export function allowCommand(context: MonitorContext) {
     .action((targets, flags) => respond(context, targets, { ...flags, option: 'allow' }));
 }
 
-/** `aep inbox deny`. */
 export function denyCommand(context: MonitorContext) {
   return requestCommand('deny')
     .description('Deny a request.')
@@ -45,7 +43,6 @@ export function denyCommand(context: MonitorContext) {
     .action((targets, flags) => respond(context, targets, { ...flags, option: 'deny' }));
 }
 
-/** `aep inbox answer`. */
 export function answerCommand(context: MonitorContext) {
   const command = requestCommand('answer')
     .description('Answer a request with an option, text, or the values of a form.')
@@ -93,7 +90,7 @@ async function respond(
 
   const create: CreateCommand = (sender, window) => {
     if (request !== undefined) return sender.respond(request, answer, window);
-    // The endpoint may not have stored the request. Then only the agent can check the answer.
+    // The endpoint may not have stored the request, so leave validation to the agent.
     return sender.command('control.attention.respond', {
       session,
       subject: requestId,
@@ -103,7 +100,8 @@ async function respond(
     });
   };
   const isAwaited: IsAwaited = (event) => event.subject === requestId && closesRequest(event);
-  // The decision route would call a repeat settled, while the agent sends its first ack again.
+  // Retry over the WebSocket, where the agent repeats its ack. The decision route would just report
+  // that the request is settled.
   const deliver =
     request === undefined || flags.id !== undefined
       ? undefined
@@ -131,7 +129,7 @@ async function rejectDetours(context: MonitorContext, endpoint: Endpoint, reques
   );
 }
 
-/** Returns whether an answer allows the request. Throws CliError if it can't be given. */
+/** Validates an answer, and returns whether it allows the request. */
 function checkAllows(request: AepEvent, answer: JsonObject): boolean {
   const verdict = checkAnswer(request, answer);
   if (verdict.type === 'valid') {
@@ -159,8 +157,8 @@ async function findRequest(
     session,
   })) {
     const { event } = wire;
-    // If two different requests have this id, the user may have read one of them while the answer
-    // goes to the other.
+    // If two different requests share this id, the user may have read one while the answer goes to
+    // the other.
     if (
       found !== undefined &&
       (found.event.source !== event.source || !isSameRequest(found, wire))

@@ -32,7 +32,6 @@ import { describeAnswerCommand, requestLines } from './request-text.js';
 import { openRequests, type Requests } from './requests.js';
 import { SentAnswers } from './sent-answers.js';
 
-/** `aep inbox`. */
 export function inboxCommand(context: MonitorContext) {
   const command = clientCommand('inbox')
     .description("Review and answer your agents' requests. In a script, it only lists them.")
@@ -81,7 +80,7 @@ async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> 
 
 type ShownCard = Shown & { readonly title: string };
 
-/** Prints the card of a request. */
+/** Prints a request's card. */
 async function show(
   context: MonitorContext,
   endpoint: Endpoint,
@@ -136,9 +135,9 @@ async function answerAll(
   using input = openInput(context, hasTerminal(context), changed);
   await requests.load();
 
-  /** Returns false if the person quits. */
+  /** Returns false if the user quits. */
   async function answerOne(event: AepEvent, shown: ShownCard): Promise<boolean> {
-    // Another person may answer first, or the request may expire.
+    // Someone else may answer first, or the request may expire.
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
     const dialogue: Dialogue = {
       ask: (question) => input.ask(fitPrompt(question, terminalWidth(context)), isOver),
@@ -177,7 +176,7 @@ async function answerAll(
   const unseen = (): AepEvent | undefined =>
     requests.list().find(({ event }) => isUnseen(event))?.event;
 
-  /** Prints the results of sent answers, until all have one or a request waits. */
+  /** Prints the results of sent answers until none is pending or a new request arrives. */
   async function reportResults(): Promise<void> {
     for (;;) {
       const [result, ...more] = sent.takeResults();
@@ -208,7 +207,7 @@ async function answerAll(
       event,
       place: `${seen.size} of ${total}`,
     });
-    // If a request does not say whether it takes commands, try it.
+    // A request that doesn't say whether it's answerable is worth a try.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
     const wantsMore = await answerOne(event, shown);
     if (!wantsMore) return;

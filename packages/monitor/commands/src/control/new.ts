@@ -3,7 +3,6 @@ import { Command } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { startAndAttach } from './start-agent.js';
 
-/** `aep new`. */
 export function newCommand(context: MonitorContext) {
   const command = new Command('new')
     .description(

@@ -3,7 +3,7 @@ import { escapeText, exactJson } from '@aepkit/commands';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
-/** Why the collector or relay does not pass a command on, by its code (AEP-0004 §4.2). */
+/** Why an endpoint didn't forward a command, by error code (AEP-0004 §4.2). */
 const NOT_SENT = new Map([
   ['unsupported', "this agent doesn't accept the command. To see what it accepts, run: aep roster"],
   ['ambiguous', 'several programs are using this session id. Stop all but one of them'],
@@ -13,7 +13,7 @@ const NOT_SENT = new Map([
   ],
 ]);
 
-/** Why an agent rejects a command, by its reason, if it gives no detail. */
+/** Fallback explanations for an agent that rejects a command without details, by reason. */
 const REJECTED = new Map([
   ['unsupported', "it can't do that in this session"],
   ['unauthorized', "it doesn't take commands from you"],
@@ -22,7 +22,7 @@ const REJECTED = new Map([
   ['invalid', 'it has moved on to something else'],
 ]);
 
-/** Returns the outcome of a command for people. Only {@link outcomeJson} has its code. */
+/** Describes a command's outcome. For the machine-readable code, use {@link outcomeJson}. */
 export function outcomeText(outcome: CommandOutcome): string {
   if (outcome.type === 'accepted') return 'accepted';
   if (outcome.type === 'timeout') {
@@ -41,7 +41,7 @@ export function outcomeText(outcome: CommandOutcome): string {
   return escapeText(`not sent: ${NOT_SENT.get(outcome.code) ?? detail ?? outcome.code}`);
 }
 
-/** By the phase that an Event reports, or else by its type. */
+/** Keyed by the phase that an Event reports, or else by its type. */
 const RESULTS = new Map([
   ['paused', 'Paused.'],
   ['working', 'Resumed.'],
@@ -49,13 +49,12 @@ const RESULTS = new Map([
   ['session.ended', 'The session has ended.'],
 ]);
 
-/** Words the Event that `--wait` waited for. `isResult`: the command caused it. */
+/** Describes the Event that ended a `--wait`. `isResult` is whether our command caused it. */
 export function resultText({ type, data }: AepEvent, isResult: boolean): string {
   const fallback = isResult ? 'Confirmed.' : 'No longer waiting.';
   return RESULTS.get(ownString(data, 'phase') ?? type) ?? fallback;
 }
 
-/** Returns the outcome of a command as JSON. */
 export function outcomeJson(
   id: string,
   session: string,

@@ -6,7 +6,6 @@ import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js
 /** `pausing` only says that the agent has been asked. */
 const isAwaited: IsAwaited = ({ data }, isResult) => isResult && data?.phase !== 'pausing';
 
-/** `aep pause`. */
 export function pauseCommand(context: MonitorContext) {
   return sessionCommand('pause')
     .description('Pause an agent before its next tool call.')

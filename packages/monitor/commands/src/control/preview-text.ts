@@ -1,4 +1,4 @@
-// Shows the whole input of a call in a terminal. Nothing is cut.
+// Renders a call's complete input for a terminal, without ever truncating it.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { readGuardrailReason } from '@aepkit/activity';
@@ -18,11 +18,11 @@ import { shownIn } from '@aepkit/taxonomy';
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** A program sends its preview just after its request. This is how long that may take. */
+/** How long to wait for a preview, which a program sends just after its request. */
 const ARRIVAL_MS = 2000;
 const POLL_INTERVAL_MS = 100;
 
-/** Returns the preview of a request. Undefined if the endpoint has none for this caller. */
+/** Returns a request's preview, or undefined if the endpoint has none for this caller. */
 export async function loadPreview(
   context: MonitorContext,
   endpoint: Endpoint,
@@ -40,7 +40,7 @@ export async function loadPreview(
       await sleep(POLL_INTERVAL_MS);
     }
   } catch (error) {
-    // A relay has no previews, and a token without the scope `control` gets none.
+    // A relay has no previews, and a token needs the `control` scope to read them.
     if (error instanceof RequestError) return undefined;
     throw error;
   }
@@ -67,10 +67,10 @@ function describeFile({ type, name }: Block): string | undefined {
   return verb === undefined ? undefined : `${verb} ${markLine(name)}`;
 }
 
-/** Returns the lines of a preview, or why it has none. `label` precedes an argument's name. */
+/** Renders a preview, or the reason why it can't be shown. `label` precedes argument names. */
 export function previewLines(preview: Preview, label = 'Argument'): string[] {
   const { blocks, obstacle } = preview;
-  // The card's heading names a single file.
+  // A single file is already named in the card's heading.
   const isNamed = describeOnlyFile(preview) !== undefined;
   const lines = blocks.flatMap((block, index) => {
     const file = describeFile(block);
@@ -86,7 +86,7 @@ export function previewLines(preview: Preview, label = 'Argument'): string[] {
   return obstacle === undefined ? lines : [...lines, paint.red(describeObstacle(obstacle))];
 }
 
-/** Returns the warnings of a request, and where its paths really lead. */
+/** Returns a request's warnings, and where its paths really lead. */
 export function warningLines(payload: unknown, preview: Preview | undefined): string[] {
   const detours = (preview?.detours ?? []).flatMap(({ text, path }) =>
     text === ''
@@ -96,7 +96,6 @@ export function warningLines(payload: unknown, preview: Preview | undefined): st
   return [...listWarnings(payload).map((warning) => paint.red(warning)), ...detours];
 }
 
-/** Makes a message begin like a sentence. */
 export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
@@ -114,12 +113,12 @@ function diffLine({ type, text, number }: Line, width: number): string {
   return start + (type === 'removed' ? paint.red(`- ${marked}`) : `  ${marked}`);
 }
 
-/** Indents a line of an agent, so that it can't pass for one of ours. */
+/** Indents an agent's line, so that it can't pass for one of ours. */
 export function quote(line: string): string {
   return `  ${line}`;
 }
 
-/** Returns one line of an agent, with misleading characters marked. */
+/** Escapes a line from an agent, and highlights misleading characters. */
 export function markLine(text: string): string {
   const parts = markText(text).map(({ type, text: part }) => {
     if (type === 'text') return part.split('\t').map(escapeText).join('\t');
@@ -128,7 +127,7 @@ export function markLine(text: string): string {
   return parts.join('');
 }
 
-/** Returns the description of a field of a form, or of a choice in it. Undefined if it has none. */
+/** Returns the description of a form field or one of its choices, if there is one. */
 export function findDescription(
   preview: Preview | undefined,
   ...ids: readonly string[]

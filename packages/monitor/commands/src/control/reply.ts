@@ -14,7 +14,6 @@ import { SESSION_HELP } from '../sessions/pick-session.js';
 const REPLIES = 'GET /api/sessions/{sessionId}/replies';
 const POLL_INTERVAL_MS = 300;
 
-/** `aep reply`. */
 export function replyCommand(context: MonitorContext) {
   const command = new Command('reply')
     .description(
@@ -60,7 +59,7 @@ async function reply(
     return;
   }
 
-  // Before asking, so that nobody writes a reply that can't be sent.
+  // Check this before prompting, so that nobody writes a reply that can't be sent.
   const { kind, when } = checkChannel(state, flags.note === true);
   const text = given ?? (await (await import('../prompts.js')).askText(context, 'Your reply'));
   const after = state.latest?.id ?? null;
@@ -76,7 +75,7 @@ async function reply(
   context.say(kind === 'note' ? 'Delivered as a note.' : 'Delivered.');
 }
 
-/** Returns undefined if the person has to be asked for it. */
+/** Returns undefined if the user should be prompted for the text. */
 async function readReply(context: MonitorContext, words: readonly string[], isTakingBack: boolean) {
   if (words.length === 0 && !isTakingBack && hasTerminal(context)) return undefined;
   if (isTakingBack === words.length > 0) {

@@ -12,7 +12,7 @@ import { findAgentTitle } from '../sessions/session-text.js';
 const RECENT_ITEMS = 20;
 const MAX_COMMAND_COLUMNS = 200;
 
-/** The session around a request. Only the `last…` texts are already safe to print. */
+/** The session that a request comes from. Only the `last…` fields are already escaped. */
 export interface RequestContext {
   readonly title: string;
   /** Project, branch and sender, as far as they are known and worth saying. */
@@ -32,7 +32,7 @@ export async function findSession(api: Api, { session, source }: AepEvent) {
   return sessions.find((each) => each.session === session && each.source === source);
 }
 
-/** Returns the context of a request. Without a history, as at a relay, it has only ids. */
+/** Falls back to bare ids if there's no history, as with a relay. */
 export async function loadContext(api: Api, request: AepEvent): Promise<RequestContext> {
   const agent = await findAgentTitle(request.agent);
   const session = await findSession(api, request).catch(ignoreRefusal);

@@ -24,7 +24,7 @@ import {
 } from './preview-text.js';
 import type { RequestContext } from './request-context.js';
 
-/** Maximum number of lines of a prompt. A permission prompt is never cut. */
+/** These limits don't apply to permission prompts, which are never truncated. */
 const MAX_PROMPT_LINES = 40;
 const MAX_LINE_COLUMNS = 400;
 const MAX_CONTEXT_COLUMNS = 600;
@@ -36,14 +36,14 @@ const MAX_CARD_COLUMNS = 96;
 /** What a card shows besides the request itself. */
 export interface Card extends RequestContext {
   readonly now: number;
-  /** Width of the terminal. */
+  /** The terminal's width in columns. */
   readonly width: number;
   /** Its place in the queue, such as `1 of 3`. */
   readonly place: string;
   readonly preview?: Preview | undefined;
 }
 
-/** Returns the card of a request: who asks, the whole input, and any warnings. */
+/** Renders a request's card: who is asking, the complete input, and any warnings. */
 export function requestLines(event: AepEvent, card: Card): string[] {
   const data = event.data ?? {};
   const level = captureOf(event);
@@ -116,7 +116,7 @@ function inputLines(event: AepEvent, card: Card): string[] {
     : [...lines, ...previewLines(card.preview, 'Changed in')];
 }
 
-/** Returns all of a permission prompt. A preview replaces the part after the first line. */
+/** Renders a permission prompt in full. A preview replaces everything after its first line. */
 function permissionLines(prompt: string, tool: string | undefined, card: Card): string[] {
   const { preview } = card;
   const hasBlocks = preview !== undefined && preview.blocks.length > 0;
@@ -172,12 +172,9 @@ function fieldLines(field: JsonValue, preview: Preview | undefined): string[] {
   return [describe(ownString(field, 'label') ?? id, id), ...choices].map(quote);
 }
 
-/**
- * Returns a choice for people. It always has the id, because the agent gets that, and a label can
- * be misleading.
- */
+/** Always shows the id, because that's what the agent receives and a label can be misleading. */
 export function choiceText({ id, label }: Choice): string {
-  // A rule must not be cut, so it has lines of its own.
+  // A rule must never be truncated, so the card shows it separately.
   if (findRule({ options: [{ id, label }] }) !== undefined) return `${id} (with the rule shown)`;
   return label === id || label === ''
     ? escapeText(id)

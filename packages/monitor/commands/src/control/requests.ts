@@ -1,5 +1,5 @@
-// Where `aep inbox` gets open requests, and where its decisions go. A collector has the routes that
-// the page uses. A relay has only Events, and a restricted token can read only those.
+// Where `aep inbox` gets open requests and sends its decisions. With a collector, it uses the same
+// routes as the page. With a relay or a restricted token, it has to work from Events.
 import type { SessionRequest } from '@aepkit/api';
 import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import type { Endpoint } from '@aepkit/commands';
@@ -11,10 +11,10 @@ import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 import { findSession } from './request-context.js';
 
-/** The Event of a request, with its JSON text as it was stored. */
+/** A request's Event, with its JSON exactly as stored. */
 type StoredRequest = Pick<WireEvent, 'event' | 'json'>;
 
-/** The open requests of an endpoint. Methods reject with CliError. */
+/** An endpoint's open requests. Methods reject with {@link CliError}. */
 export interface Requests {
   /** Reads the requests that are open now. */
   load(): Promise<void>;
@@ -34,7 +34,7 @@ export interface Requests {
 const PAGE_SIZE = 200;
 const EXPIRED = 'the request has expired';
 
-/** Returns the open requests of some sessions, or of all. Call `load` before you read them. */
+/** Tracks open requests, optionally only for some sessions. Call `load` before reading them. */
 export async function openRequests(
   context: MonitorContext,
   endpoint: Endpoint,
@@ -82,7 +82,7 @@ function fromEvents(
 class CollectorRequests implements Requests {
   readonly #api: ReturnType<typeof connect>;
   readonly #sessions: readonly string[] | undefined;
-  /** Oldest first, by the number of the session and the id of the Event. */
+  /** Oldest first, keyed by session number and Event id. */
   #open = new Map<string, StoredRequest>();
 
   constructor(context: MonitorContext, endpoint: Endpoint, sessions?: readonly string[]) {
@@ -176,7 +176,7 @@ function toRefusal(error: unknown): Awaited<ReturnType<Deliver>> {
   const { code, status = 500, body } = error.cause;
   if (status >= 500) throw error;
   if (code === 'not-accepted') {
-    // The dispatcher sees a rejection or a timeout for itself.
+    // The dispatcher notices rejections and timeouts by itself.
     const outcome = own(body, 'outcome');
     if (!isObject(outcome) || outcome.type !== 'refused') return undefined;
     return { code: ownString(outcome, 'code') ?? code, detail: ownString(outcome, 'detail') };

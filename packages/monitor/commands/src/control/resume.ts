@@ -25,7 +25,6 @@ import { attach, startAndAttach } from './start-agent.js';
 /** With one of these flags, `aep resume` always unpauses, so a script never ends up in tmux. */
 const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'] as const;
 
-/** `aep resume`. */
 export function resumeCommand(context: MonitorContext) {
   const command = sessionCommand('resume')
     .description(
@@ -57,8 +56,8 @@ export function resumeCommand(context: MonitorContext) {
 type ResumeFlags = FlagsOf<typeof resumeCommand>;
 
 /**
- * Some agents report a session only with its first prompt, so their terminal has no other name
- * until then. Returns whether the person has picked one.
+ * Offers the terminals that have no session yet, since some agents only report one with their first
+ * prompt. Returns whether the user picked one.
  */
 async function offerUnnamed(context: MonitorContext, flags: ResumeFlags): Promise<boolean> {
   const isUnpausing = UNPAUSE_FLAGS.some((name) => flags[name] !== undefined);
@@ -80,7 +79,7 @@ async function offerUnnamed(context: MonitorContext, flags: ResumeFlags): Promis
   return socket !== 'other';
 }
 
-/** The terminals and folders of a collector elsewhere are not those of this machine. */
+/** A remote collector's terminals and folders aren't on this machine. */
 function isLocal(context: MonitorContext, flags: ResumeFlags): boolean {
   return flags.print !== true && (flags.url ?? context.variable('AEP_URL')) === undefined;
 }

@@ -1,4 +1,4 @@
-// Parts that `aep inbox answer`, `aep stop`, `aep pause` and `aep resume` share.
+// Shared by `aep inbox answer`, `aep stop`, `aep pause` and `aep resume`.
 import type { CommandRequest } from '@aepkit/client/control';
 import {
   clientCommand,
@@ -18,7 +18,7 @@ import type { MonitorContext } from '../context.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 import { outcomeJson, outcomeText, resultText } from './outcome-text.js';
 
-/** Creates a command with the flags of all commands that control an agent. */
+/** Creates a command with the flags common to all commands that control an agent. */
 export function controlCommand(name: string) {
   return clientCommand(name)
     .option(...TOKEN_FLAG)
@@ -50,10 +50,7 @@ export const sessionCommand = (name: string) =>
 
 type CommandFlags = FlagsOf<typeof controlCommand>;
 
-/**
- * Returns whether `--wait` waits for this Event. `isResult`: the Event names the command as its
- * cause.
- */
+/** Picks the Event that ends a `--wait`. `isResult` is whether our command is its cause. */
 export type IsAwaited = (event: AepEvent, isResult: boolean) => boolean;
 
 interface SendOptions {
@@ -62,11 +59,11 @@ interface SendOptions {
   readonly isAwaited?: IsAwaited | undefined;
   /** Default: over the WebSocket. */
   readonly deliver?: Deliver | undefined;
-  /** Flags that a repeat of this command needs besides `--id`. */
+  /** The flags that a retry needs in addition to `--id`. */
   readonly repeatFlags?: string | undefined;
 }
 
-/** Sends a command of a type to a session, or to one of its turns. See {@link sendCommand}. */
+/** Like {@link sendCommand}, for a plain command to a session or one of its turns. */
 export async function sendToSession(
   context: MonitorContext,
   type: string,
@@ -78,8 +75,8 @@ export async function sendToSession(
 }
 
 /**
- * Sends a command, and prints the answer of the agent. With `--wait` it also prints the awaited
- * Event, and returns whether that is a result of the command.
+ * Sends a command and prints the agent's response. With `--wait`, it also prints the awaited Event
+ * and returns whether the command caused it.
  */
 export async function sendCommand(
   context: MonitorContext,

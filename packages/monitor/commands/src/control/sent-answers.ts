@@ -1,26 +1,25 @@
-// An agent first accepts an answer. Whether the answer has counted shows only later.
+// An agent's ack only means that an answer has arrived. Whether it took effect shows up later.
 import { CONFIRM_WITHIN_MS, nameDecision } from '@aepkit/activity';
 import { oneLine, paint } from '@aepkit/commands';
 import { type AepEvent, dedupeKey, type JsonObject } from '@aepkit/envelope';
 import { after, backgroundTimers, ownString } from '@aepkit/utils';
 
 const ELSEWHERE = 'the request was answered in the terminal, or is no longer open';
-/** Says that a request has ended in another way than by our answer. */
+/** For a request that was closed by something other than our answer. */
 export const ENDED_ELSEWHERE = `not confirmed: ${ELSEWHERE}`;
 const NO_RESPONSE = `no response after ${CONFIRM_WITHIN_MS / 1000}s. Check the agent's terminal`;
 
-/** An answer, and the title of its session. */
+/** An answer and its session's title. */
 interface Sent {
   readonly title: string;
   readonly answer: JsonObject;
 }
 
-/** Returns whether an Event closes a request. */
 export function closesRequest({ type }: AepEvent): boolean {
   return type === 'attention.resolved' || type === 'attention.timeout';
 }
 
-/** Follows the answers that this command has sent, until their agents confirm them. */
+/** Tracks sent answers until their agents confirm them. */
 export class SentAnswers {
   /** Requests whose answer has no result yet, by their dedupe key. */
   readonly #waiting = new Map<string, Sent & { readonly tool: string | null }>();
@@ -36,19 +35,19 @@ export class SentAnswers {
     return this.#waiting.size > 0;
   }
 
-  /** Call it before you send an answer, because its result can overtake the ack. */
+  /** Call this before sending an answer, because its result can arrive ahead of the ack. */
   add(request: AepEvent, sent: Sent): void {
     const key = dedupeKey(request);
     this.#waiting.set(key, { ...sent, tool: request.subject ?? null });
     after(backgroundTimers, CONFIRM_WITHIN_MS, () => this.#settle(key, NO_RESPONSE));
   }
 
-  /** Call it if the agent has not accepted the answer. */
+  /** Call this if the agent didn't accept the answer. */
   delete(request: AepEvent): void {
     this.#waiting.delete(dedupeKey(request));
   }
 
-  /** Takes the next Event. `isResult`: it follows from a command that we have sent. */
+  /** Handles a live Event. `isResult` is whether one of our commands caused it. */
   push(event: AepEvent, isResult: boolean): void {
     if (!closesRequest(event)) return;
     const key = dedupeKey({ source: event.source, id: event.subject ?? '' });

@@ -1,4 +1,4 @@
-// Starts an agent in a private terminal, and attaches this one to it. It needs no collector.
+// Starts an agent in a private tmux server and attaches to it. This works without a collector.
 import { once } from 'node:events';
 
 import { accountVariables, findSessionAccount } from '@aepkit/agents/transcripts';
@@ -21,20 +21,20 @@ import { hasTerminal, type MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 
 interface Start {
-  /** Its name or its program. Default: the only one that's installed, or else the person's pick. */
+  /** Its name or executable. If omitted, the user picks, unless only one agent is installed. */
   readonly agent: string | undefined;
   /** Absolute path. */
   readonly folder: string;
   readonly prompt?: string | undefined;
   /** The agent's own flags. */
   readonly args?: readonly string[];
-  /** The agent's id of the session to reopen. Default: a new session. */
+  /** The session to reopen, by the agent's own id. If omitted, a new session starts. */
   readonly session?: string;
-  /** Number of the session that hands off to the new one. */
+  /** The number of the session that is handing off to the new one. */
   readonly continues?: number;
 }
 
-/** Resolves when the agent has exited, or this terminal was detached. Throws CliError. */
+/** Resolves when the agent exits or the user detaches. */
 export async function startAndAttach(context: MonitorContext, start: Start): Promise<void> {
   const { session, continues, args } = start;
   const agent = await findAgent(context, start.agent);
@@ -58,10 +58,10 @@ export async function startAndAttach(context: MonitorContext, start: Start): Pro
   }
 }
 
-/** Shows a tmux pane here. If its agent fails, this prints why and takes its exit code. */
+/** Attaches to a tmux pane. If its agent fails, this prints why and adopts its exit code. */
 export async function attach(context: MonitorContext, socket: string, pane = '%0'): Promise<void> {
   if (await isStaleLink(socket)) throw new CliError('the agent has already exited');
-  // tmux recognizes only a few terminals with true color by itself.
+  // tmux only detects true color in a few terminals.
   const hasTrueColor = ['truecolor', '24bit'].includes(context.variable('COLORTERM') ?? '');
   const args = [...(hasTrueColor ? ['-T', 'RGB'] : []), '-u', '-S', socket, 'attach', '-t', pane];
   const env = { ...context.env, TMUX: undefined };
@@ -78,7 +78,7 @@ export async function attach(context: MonitorContext, socket: string, pane = '%0
   context.exitCode = terminal.exitCode;
 }
 
-/** Returns an installed agent, by its name or its program. Throws CliError. */
+/** Finds an installed agent by its name or executable. */
 export async function findAgent(context: MonitorContext, name?: string): Promise<StartableAgent> {
   const agents = await loadStartableAgents();
   const chosen = name ?? (await pickAgent(context, agents));

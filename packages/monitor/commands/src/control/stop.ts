@@ -6,7 +6,6 @@ import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js';
 
-/** `aep stop`. */
 export function stopCommand(context: MonitorContext) {
   return sessionCommand('stop')
     .description("Stop the current turn. A program that isn't a coding agent may end its session.")

@@ -12,11 +12,7 @@ const SYSTEM_PROGRAMS: Partial<Record<NodeJS.Platform, readonly string[]>> = {
   win32: ['powershell', 'schtasks'],
 };
 
-/**
- * Lists the programs that aepkit would start, and warns of those that a project could replace.
- *
- * @param notifyCommand the value of the setting `notify-command`
- */
+/** Lists the programs that aepkit would start, and warns about any that a project could replace. */
 export async function* checkPrograms(
   { env }: MonitorContext,
   notifyCommand: unknown,

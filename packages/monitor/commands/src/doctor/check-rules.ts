@@ -4,11 +4,11 @@ import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
 import type { MonitorContext } from '../context.js';
 
-/** `aep` or its package, also with a path or after `npx`. The group has the rest of the rule. */
+/** Matches `aep` or its package, even with a path or after `npx`, and captures the rest. */
 const AEP_RULE =
   /^(?:(?:npx|pnpm|bunx)(?: \S+)*? )?(?:(?:\S*\/)?aep(?:\.m?js)?|@aepkit\/cli(?:@[^\s:*]+)?)(?=$|[ :*])(.*)$/s;
 
-/** Finds rules that let an agent run more of `aep` than it needs, also in the current project. */
+/** Finds user and project rules that let an agent run more of `aep` than it needs. */
 export async function* checkRules(context: MonitorContext): AsyncGenerator<Finding> {
   let isSafe = true;
   for (const agent of AGENTS.keys()) {

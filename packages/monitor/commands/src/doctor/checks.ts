@@ -1,5 +1,5 @@
-// The checks of `aep doctor` that are about the command itself and its way to the collector. The
-// store and the plugins check their own subjects.
+// `aep doctor`'s checks of the CLI and its connection to the collector. The store and the plugins
+// bring their own checks.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
@@ -16,10 +16,9 @@ import type { MonitorContext, UserSettings } from '../context.js';
 import { checkPrograms } from './check-programs.js';
 import { checkRules } from './check-rules.js';
 
-/** A finding, and what it is about. */
 type TopicFinding = [topic: string, finding: Finding];
 
-/** Runs all checks, including those of the store and the plugins. A plugin's name is its topic. */
+/** Runs every check, including the store's and the plugins'. A plugin's name is its topic. */
 export async function* checkAll(context: MonitorContext): AsyncGenerator<TopicFinding> {
   const system = `Node.js ${process.versions.node}, ${process.platform} ${process.arch}`;
   yield ['versions', ok(`aepkit ${context.app.version}, ${system}`)];
@@ -47,7 +46,7 @@ export async function* checkAll(context: MonitorContext): AsyncGenerator<TopicFi
   }
 }
 
-/** A check that throws must not hide the findings of the others. */
+/** Keeps a check that throws from hiding the other findings. */
 async function* runCheck(
   topic: string,
   check: () => AsyncIterable<Finding> | Iterable<Finding>,
@@ -78,7 +77,7 @@ async function* checkSettings(
 async function createDoctorContext(context: MonitorContext): Promise<DoctorContext> {
   const shared = { cwd: context.findCwd(), mayBeSandboxed: mayBeSandboxed(context) };
   if (usesOtherCollector(context)) {
-    // The check of the collector has already reported an invalid URL.
+    // `checkCollector` has already reported an invalid URL.
     const remote = await findEndpoint(context, {}).catch(() => undefined);
     return { ...shared, collector: undefined, remote };
   }
@@ -87,13 +86,12 @@ async function createDoctorContext(context: MonitorContext): Promise<DoctorConte
   return { ...shared, collector };
 }
 
-/** Longest wait for the collector, in milliseconds. */
 const TIMEOUT_MS = 10_000;
 
 const usesOtherCollector = (context: MonitorContext): boolean =>
   context.variable('AEP_URL') !== undefined;
 
-/** Checks that the collector runs, and that commands and hooks find it. */
+/** Checks that the collector is running, and that commands and hooks can reach it. */
 async function* checkCollector(
   context: MonitorContext,
   values: UserSettings,
@@ -125,7 +123,7 @@ async function* checkCollector(
       `To keep this one, add port = ${port} to ${context.settingsFile}.`,
     );
   }
-  // A new collector replaces an outdated one, so you need not stop it first.
+  // A new collector replaces an outdated one, so there's no need to stop it first.
   if (own.isOutdated) {
     yield warning(
       "it's still running the version from before your last upgrade",
@@ -160,7 +158,7 @@ async function checkAnswer(
   }
 }
 
-/** Finds out whether a collector could start. */
+/** Checks whether a collector could listen on its address. */
 async function checkAddress(
   context: MonitorContext,
   { host, port, autostart }: UserSettings,
@@ -185,7 +183,7 @@ async function checkAddress(
   }
 }
 
-/** Checks the proxy of the environment. Its address can contain a password, so it is not shown. */
+/** Never prints the proxy's address, which can contain a password. */
 function* checkProxy(context: MonitorContext): Generator<Finding> {
   const variable = context.proxyVariable();
   const isUsed =

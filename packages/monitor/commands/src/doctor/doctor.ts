@@ -8,7 +8,6 @@ import { checkAll } from './checks.js';
 
 const COLOURS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
 
-/** `aep doctor`. */
 export function doctorCommand(context: MonitorContext) {
   return new Command('doctor')
     .description(

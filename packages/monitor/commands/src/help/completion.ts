@@ -12,8 +12,8 @@ import type { MonitorContext } from '../context.js';
 import { helpWords } from './help.js';
 
 /**
- * Each script asks `aep` at every Tab, so the suggestions are current after an upgrade. Without a
- * suggestion, the shell offers files.
+ * The scripts call `aep` on every Tab, so suggestions stay current after an upgrade. If there are
+ * none, the shell falls back to file names.
  */
 const SCRIPTS = {
   bash: `_aep() {
@@ -48,7 +48,6 @@ Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
 }`,
 };
 
-/** `aep completion`. */
 export function completionCommand(context: MonitorContext) {
   return (
     new Command('completion')
@@ -78,9 +77,8 @@ Add one line to your shell profile.
         if (word === undefined) return context.print(SCRIPTS[shell]);
         for (const [value, about] of await suggest(context, self.parent ?? self, before, word)) {
           const firstSentence = about.replace(/\.(?: .*)?$/s, '');
-          // Other programs choose the ids of sessions, and bash puts a suggestion into the command
-          // line without quotes. So a value with special characters could run a command, and is
-          // left out.
+          // bash inserts suggestions unquoted, so skip any value with special characters, which
+          // could run a command.
           if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {
             await context.print(`${value}\t${escapeText(firstSentence)}`);
           }
@@ -89,7 +87,6 @@ Add one line to your shell profile.
   );
 }
 
-/** Longest wait for the sessions, in milliseconds. */
 const TIMEOUT_MS = 3000;
 
 type Suggestion = readonly [value: string, about: string];
@@ -124,10 +121,7 @@ async function suggest(
   return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
 }
 
-/**
- * Returns the command that the words name, the flag that waits for a value, and the number of
- * arguments so far.
- */
+/** Returns the current command, the flag awaiting a value, and the argument count so far. */
 function parseWords(
   program: CommandUnknownOpts,
   words: readonly string[],
@@ -135,7 +129,7 @@ function parseWords(
   let command = program;
   let option: Option | undefined;
   let position = 0;
-  // bash makes three words of `--flag=value`.
+  // bash splits `--flag=value` into three words.
   for (const word of words.filter((each) => each !== '=')) {
     const inner = command.commands.find((each) => each.name() === word);
     // In Commander, `required` means that the flag needs a value.
@@ -162,7 +156,7 @@ async function suggestSessions(
   context: MonitorContext,
   url: string | undefined,
 ): Promise<readonly Suggestion[]> {
-  // They would include other projects.
+  // Suggestions would reveal other projects' sessions to an agent.
   if (findRunningAgent() !== undefined) return [];
   const endpoint = await findEndpoint(context, { url });
   const api = connect(context, endpoint, { timeoutMs: TIMEOUT_MS });

@@ -1,6 +1,6 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 
-/** Words that aepkit uses, for `aep help`. */
+/** The terms that `aep help` explains. */
 export const WORDS: Readonly<Record<string, string>> = {
   agent: `A program that writes code with a model, such as ${EXAMPLE_AGENT.title}. To connect yours, run: aep setup`,
   session:

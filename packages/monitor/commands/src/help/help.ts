@@ -6,7 +6,6 @@ import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { type MonitorContext } from '../context.js';
 import { WORDS } from './glossary.js';
 
-/** `aep help`. */
 export function helpCommand(context: MonitorContext) {
   const command = new Command('help')
     .description(
@@ -21,7 +20,7 @@ export function helpCommand(context: MonitorContext) {
   return command;
 }
 
-/** Maximum number of similar words that an error names. */
+/** How many suggestions to offer for an unknown word. */
 const MAX_SIMILAR = 8;
 
 const AFTER_ALL_COMMANDS = `Exit codes: 0 done; 1 failed, or the answer is no; 2 usage or settings error;
@@ -34,7 +33,7 @@ interface Entry {
   readonly text: string;
 }
 
-/** Returns all that `aep help` explains, except commands. */
+/** Returns every help topic other than commands. */
 export async function helpWords(context: MonitorContext): Promise<readonly string[]> {
   const words = (await entries(context)).map(({ word }) => word);
   return [...new Set(['all', 'words', ...words])];
@@ -69,7 +68,7 @@ async function explain(
     await context.print([word, ...meanings.map(({ text }) => `  ${context.advise(text)}`), '']);
   }
 
-  // A word can also be a command, as `spool` is. Without words, this is the help of `aep`.
+  // A term can also be a command, like `collector`. With no words, this finds `aep` itself.
   const command = findCommand(program, words);
   command?.outputHelp();
   if (command !== undefined || found.length > 0) return;
@@ -79,7 +78,7 @@ async function explain(
   );
 }
 
-/** Returns the ordinary help of Commander, which `aep --help` has replaced with an overview. */
+/** Returns Commander's standard help, which `aep --help` replaces with an overview. */
 function formatAllCommands(program: CommandUnknownOpts): string {
   return program.configureHelp({ subcommandTerm: (command) => command.name() }).helpInformation();
 }

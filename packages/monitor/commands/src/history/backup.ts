@@ -1,7 +1,6 @@
 import type { MonitorContext } from '../context.js';
 import { dataCommand, loadHistory, ownData } from './history-file.js';
 
-/** `aep history backup`. */
 export function backupCommand(context: MonitorContext) {
   return dataCommand('backup')
     .description('Copy the history to a file. Safe to use while the collector is running.')

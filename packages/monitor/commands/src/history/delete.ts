@@ -20,7 +20,6 @@ import { SESSION_HELP } from '../sessions/pick-session.js';
 import { sessionLines } from '../sessions/session-text.js';
 import { DELETING, printDeleted } from './deletion.js';
 
-/** `aep history delete`. */
 export function deleteCommand(context: MonitorContext) {
   const command = clientCommand('delete')
     .description(
@@ -49,12 +48,11 @@ export function deleteCommand(context: MonitorContext) {
 type DeleteFlags = FlagsOf<typeof deleteCommand>;
 
 const SESSIONS_PER_REQUEST = 10_000;
-/** Maximum number of sessions that are listed before the question. */
+/** How many sessions to list before asking for confirmation. */
 const MAX_SHOWN = 10;
 const TRANSCRIPTS_STAY =
   "The agent's own transcript isn't deleted. To remove that too, delete the session in the agent or from its folder.";
 
-/** Deletes sessions with all that is stored about them. Asks first. */
 async function deleteSessions(
   context: MonitorContext,
   ids: readonly string[],
@@ -75,8 +73,8 @@ async function deleteSessions(
   }
 
   const endpoint = await findEndpoint(context, flags);
-  // With a URL, the client needs a running collector, and never reads the data folder instead. That
-  // folder lacks the hook calls that still wait in the spool.
+  // Passing a URL disables the fallback to the data folder, which lacks any hook calls that are
+  // still in the spool.
   const history = new HistoryClient(context, { url: endpoint.url });
   const sessions = await selectSessions(history, ids, flags);
   if (flags.yes !== true && sessions.length > 0) {
@@ -95,11 +93,11 @@ async function selectSessions(
 ): Promise<Session[]> {
   const { project, folder, agent, since, before } = flags;
   const found: Session[] = [];
-  // One after the other, since a person may have to pick.
+  // Sequential, since the user may have to pick among matches.
   for (const id of ids) found.push(...(await history.find(id)));
   if (ids.length === 0) {
     const filter = await toSessionFilter(history, defined({ project, folder }));
-    // The list has every session that was active in a period, also those that reach beyond it.
+    // The list includes sessions that merely overlap the period, so filter those out.
     const active = await history.sessions({ ...filter, since, until: before, withEmpty: true });
     found.push(
       ...active.filter(
@@ -113,7 +111,7 @@ async function selectSessions(
   return [...unique.values()].filter((session) => agent === undefined || session.agent === agent);
 }
 
-/** Lists the sessions, and throws CliError unless the person agrees. */
+/** Lists the sessions, and throws unless the user confirms. */
 async function confirmDeletion(
   context: MonitorContext,
   sessions: readonly Session[],

@@ -1,17 +1,16 @@
-// Parts that `aep history delete` and `aep history prune` share.
+// Shared by `aep history delete` and `aep history prune`.
 import type { Deleted } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
 import type { ConnectOptions } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-/** Options for requests that delete. The time has a wide margin: a GB takes about a second. */
+/** The timeout is generous: deleting takes about a second per gigabyte. */
 export const DELETING: ConnectOptions = {
   timeoutMs: 30 * 60_000,
   missing: 'cannot delete sessions',
 };
 
-/** Prints the numbers of deleted sessions and Events. */
 export async function printDeleted(
   context: MonitorContext,
   deleted: Deleted,

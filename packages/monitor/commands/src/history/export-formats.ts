@@ -1,4 +1,4 @@
-// The formats of `aep history export` besides its own. Each has one JSON value on each line.
+// The foreign formats of `aep history export`. All of them have one JSON value per line.
 import { toCloudEvent } from '@aepkit/cloudevents';
 import { type AepEvent, type Capture, sessionKey, type WireEvent } from '@aepkit/envelope';
 import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/otlp';
@@ -6,10 +6,10 @@ import { SessionSpans } from '@aepkit/otlp/genai';
 
 import type { MonitorContext } from '../context.js';
 
-/** Returns the lines for the next Events. */
+/** Turns a batch of Events into lines. */
 export type Formatter = (events: readonly WireEvent[]) => string[];
 
-/** Creates a formatter for Events that are lowered to `ceiling` already. */
+/** Creates a formatter for Events that have already been lowered to `ceiling`. */
 export function createFormatter(
   context: MonitorContext,
   format: 'cloudevents' | 'otlp-traces' | 'otlp-logs',
@@ -43,7 +43,7 @@ function createTraceFormatter(): Formatter {
     const key = sessionKey({ source, session });
     const state = sessions.get(key) ?? new SessionSpans(source, session);
     sessions.set(key, state);
-    // An Event that was stored out of order still has its tokens, or the end of its call.
+    // An Event that was stored out of order can still carry tokens or end a call.
     return (state.isNext(event) ? state : new SessionSpans(source, session)).add(event);
   }
 

@@ -23,7 +23,6 @@ import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 import type { Formatter } from './export-formats.js';
 
-/** `aep history export`. */
 export function exportCommand(context: MonitorContext) {
   const command = filterCommand('export')
     .description(
@@ -61,18 +60,11 @@ export function exportCommand(context: MonitorContext) {
 
 type ExportFlags = FlagsOf<typeof exportCommand>;
 
-/**
- * Size of a batch in characters. Batches are large, because writing one may open the file of every
- * session.
- */
+/** Batches are large because writing one may open every session's file. */
 const BATCH_CHARS = 4_194_304;
-/** A batch becomes one OTLP request, which has to fit the limit of a receiver: often 4 MiB. */
+/** A batch becomes one OTLP request, and receivers often limit those to 4 MiB. */
 const FORMAT_BATCH_CHARS = 524_288;
 
-/**
- * Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard
- * output.
- */
 async function exportEvents(
   context: MonitorContext,
   target: string,
@@ -162,21 +154,21 @@ function reportLeftover(context: MonitorContext, { type, path }: Leftover): void
   context.say(`aep: ${subject} is in ${path}. Move or delete it, unless an export is running`);
 }
 
-/** Selects the Events to export. */
 interface Selection {
-  /** JSON text of an attr-match filter. */
+  /** An attr-match filter as JSON. */
   readonly filter: string | undefined;
-  /** Earliest `time`, in milliseconds since 1970. */
+  /** Inclusive, in Unix milliseconds. */
   readonly since: number | undefined;
-  /** End of the range, exclusive, in milliseconds since 1970. */
+  /** Exclusive, in Unix milliseconds. */
   readonly until: number | undefined;
 }
 
 const PAGE_TIMEOUT_MS = 120_000;
 
 /**
- * Yields all Events that the collector has when the first page is requested. Throws CliError if a
- * page is invalid or incomplete.
+ * Yields the Events that the collector had when the first page was requested.
+ *
+ * @throws {@link CliError} if a page is invalid or incomplete
  */
 async function* collectorEvents(
   context: MonitorContext,
@@ -189,8 +181,7 @@ async function* collectorEvents(
       `couldn't export ${endpoint.url}: ${reason}. Check --url and any proxy in between`,
     );
   const api = connect(context, endpoint, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS });
-  // Both are offsets in the history. The first page says where the export ends, so that new Events
-  // cannot make it endless.
+  // Both are offsets. The first page fixes the end, so new Events can't prolong the export.
   let after = 0;
   let through: number | undefined;
   for (;;) {
@@ -218,7 +209,7 @@ async function* collectorEvents(
 
     if (headers['aep-next'] === undefined) return;
     const next = parseInteger(headers['aep-next']);
-    // Otherwise a faulty server could send pages for ever.
+    // Otherwise, a faulty server could send pages forever.
     if (!(next > after && next <= through)) throw invalid('aep-next does not advance');
     after = next;
   }
@@ -229,7 +220,7 @@ function parseInteger(header: unknown): number {
   return /^\d{1,15}$/.test(String(header)) ? Number(header) : NaN;
 }
 
-/** Yields all Events of a data folder. A collector can use it at the same time. */
+/** Yields a data folder's Events. This is safe while a collector is running. */
 async function* folderEvents(
   folder: string,
   { filter, ...range }: Selection,

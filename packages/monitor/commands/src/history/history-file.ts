@@ -1,20 +1,16 @@
-// Parts that `aep history backup`, `aep history restore` and `aep history repair` share.
+// Shared by `aep history backup`, `restore` and `repair`.
 import { CliError, DATA_FLAG, EXIT } from '@aepkit/commands';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
 
-/** Creates a command with the flags `--data` and `--json`. */
 export const dataCommand = (name: string) =>
   new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
 
-/** Loads the history, which is slow. `aep help all` and completion do not need it. */
+/** Imported lazily, because it's slow and neither `aep help all` nor completion needs it. */
 export const loadHistory = () => import('@aepkit/storage/maintenance');
 
-/**
- * Warns that the old file may not last: `aep history delete` removes it, because it would still
- * contain the deleted text.
- */
+/** Warns that `aep history delete` removes the old file, which would retain deleted text. */
 export function reportOldFile(
   context: MonitorContext,
   kind: 'replaced' | 'damaged',
@@ -27,10 +23,7 @@ export function reportOldFile(
   );
 }
 
-/**
- * Returns the data folder of your collector. Throws if the collector uses PostgreSQL, because a
- * history in that folder would be outdated.
- */
+/** Returns the user's data folder. Throws with PostgreSQL, since its history would be stale. */
 export function ownData(context: MonitorContext): string {
   const { data, store } = context.settings();
   if (store !== undefined) {

@@ -9,7 +9,6 @@ import { pruneCommand } from './prune.js';
 import { repairCommand } from './repair.js';
 import { restoreCommand } from './restore.js';
 
-/** `aep history`. */
 export function historyCommand(context: MonitorContext) {
   return new Command('history')
     .description('Import, export, delete, back up or repair stored sessions.')

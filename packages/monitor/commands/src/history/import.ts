@@ -11,7 +11,6 @@ import { importHistory } from './import-history.js';
 import { readCloudEvents } from './read-cloud-events.js';
 import { FROM_OWN_FOLDERS, sendLogs } from './send-logs.js';
 
-/** `aep history import`. */
 export function importCommand(context: MonitorContext) {
   const command = clientCommand('import')
     .description(
@@ -56,7 +55,7 @@ export function importCommand(context: MonitorContext) {
 
 type ImportFlags = FlagsOf<typeof importCommand>;
 
-/** Maximum number of skipped files that are named. */
+/** How many skipped files or dropped attributes to list by name. */
 const MAX_NAMED = 20;
 
 async function importEvents(

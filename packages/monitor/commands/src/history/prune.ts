@@ -4,7 +4,6 @@ import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 import { DELETING, printDeleted } from './deletion.js';
 
-/** `aep history prune`. */
 export function pruneCommand(context: MonitorContext) {
   return clientCommand('prune')
     .description(

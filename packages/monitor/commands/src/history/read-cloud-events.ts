@@ -12,7 +12,6 @@ import type { MonitorContext } from '../context.js';
 
 const LF = 0x0a;
 
-/** Options of {@link readCloudEvents}. */
 interface CloudEventOptions {
   readonly maxLineBytes: number;
   readonly signal: AbortSignal;
@@ -24,8 +23,9 @@ interface CloudEventOptions {
 type Place = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 'end'>;
 
 /**
- * Yields the Events in a file of CloudEvents. Each line is a CloudEvent or a batch. A file whose
- * first line is only an opening bracket is one indented value. `-` is standard input.
+ * Yields the Events in a file of CloudEvents, or in standard input for `-`. Each line is a
+ * CloudEvent or a batch, unless the first line is a lone opening bracket: then the whole file is
+ * one pretty-printed value.
  */
 export async function* readCloudEvents(
   context: MonitorContext,

@@ -3,7 +3,6 @@ import { formatCount } from '@aepkit/utils';
 import type { MonitorContext } from '../context.js';
 import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file.js';
 
-/** `aep history repair`. */
 export function repairCommand(context: MonitorContext) {
   return dataCommand('repair')
     .description("Recover what's readable from a damaged history. Run aep collector stop first.")

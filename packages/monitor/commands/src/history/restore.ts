@@ -1,7 +1,6 @@
 import type { MonitorContext } from '../context.js';
 import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file.js';
 
-/** `aep history restore`. */
 export function restoreCommand(context: MonitorContext) {
   return dataCommand('restore')
     .description('Replace the history with a backup. Run aep collector stop first.')

@@ -9,7 +9,6 @@ import type { FetchLike } from '@aepkit/utils/http';
 
 import type { MonitorContext } from '../context.js';
 
-/** The flags of `aep history import` that concern logs. */
 interface LogFlags {
   readonly url?: string;
   readonly keepGoing?: boolean;
@@ -17,18 +16,17 @@ interface LogFlags {
 
 type EventLine = Extract<Line, { type: 'event' }>;
 
-/** Size of a request in characters. */
 const BATCH_CHARS = 4_194_304;
 /** A shorter line counts as this many characters, so that a request has at most 1,000 Events. */
 const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 1000);
 
-/** Advice for a person who names the transcripts of an agent as logs. */
+/** Advice for someone who passes an agent's transcripts as if they were logs. */
 export const FROM_OWN_FOLDERS =
   "aepkit reads past sessions from each agent's own folder. Copy files from other machines there.";
 
 /**
- * Sends the Events of logs to a collector unchanged, and counts them. The collector ignores
- * duplicates, so an import can be repeated.
+ * Sends logged Events to a collector unchanged, and counts them. The collector ignores duplicates,
+ * so it's safe to repeat an import.
  */
 export async function sendLogs(
   context: MonitorContext,
@@ -39,8 +37,7 @@ export async function sendLogs(
   const endpoint = await findEndpoint(context, { url });
   const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
   const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
-  // The number of duplicates is in a header that only our collector sends, and the emitter does not
-  // return it.
+  // Our collector reports duplicates in a header that the client doesn't expose.
   const countingFetch: FetchLike = async (input, init) => {
     const response = await fetch(input, init);
     const duplicates = response.headers.get('aep-duplicates') ?? '';
@@ -102,8 +99,7 @@ export async function sendLogs(
           `${sendErrorText(context, endpoint, error)}. ${soFar()} before the error. Run the command again to continue`,
         );
       }
-      // The collector rejects a request as a whole, so the valid Events before the rejected one are
-      // sent again.
+      // The collector rejects a request as a whole, so resend the Events before the bad one.
       await sendEvents(events.slice(accepted, index));
       reportInvalid(rejected, error.message);
       await sendEvents(events.slice(index + 1));
@@ -142,7 +138,7 @@ function measureLine(line: Line): number {
   return Math.max(MIN_LINE_CHARS, line.type === 'event' ? line.json.length : 0);
 }
 
-/** Returns whether a line is JSON without the member `aep`, as the lines of transcripts are. */
+/** Returns whether a line is JSON without an `aep` attribute, as a transcript's lines are. */
 function lacksVersion(line: Line): boolean {
   return line.type === 'bad' && line.code === 'missing-attribute' && line.path === '$.aep';
 }

@@ -74,7 +74,11 @@ export function hasFilter(flags: FilterFlags): boolean {
   );
 }
 
-/** Returns the parameters of the API. Rejects with CliError for a name that no session has. */
+/**
+ * Converts flags to API parameters.
+ *
+ * @throws {@link CliError} if no session has the given project, agent or person
+ */
 export async function toSessionFilter(
   history: HistoryClient,
   flags: FilterFlags,
@@ -100,7 +104,7 @@ export async function toSessionFilter(
   };
 }
 
-/** Returns the names that sessions can have for the project around an absolute path. */
+/** Returns the paths under which sessions may have stored the project that contains `path`. */
 export async function findProjectAround(path: string): Promise<readonly string[]> {
   return folderNames((await findProject(path)).project);
 }
@@ -166,7 +170,7 @@ function suggest(values: readonly string[]): string {
   return values.slice(0, MAX_SUGGESTIONS).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 }
 
-/** Returns what to try after a filter has left nothing. */
+/** Suggests what to try when a filter matches nothing. */
 export async function adviseOnFilter(
   history: HistoryClient,
   { branch, ...filter }: SessionFilter,

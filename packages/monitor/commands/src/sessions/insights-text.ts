@@ -30,7 +30,7 @@ interface Options {
   readonly filter: string;
 }
 
-/** Returns the insights for a terminal. Sections without data are left out. */
+/** Renders insights for a terminal, omitting empty sections. */
 export function insightLines(insights: Insights, { width, isFiltered, filter }: Options): string[] {
   const sections = [failureLines, commandLines, costLines, cacheLines, waitingLines]
     .map((section) => section(insights, width))
@@ -308,7 +308,7 @@ function bar<Row>(toShare: (row: Row) => number): Column<Row> {
   return { heading: '', text, paint: paint.cyan };
 }
 
-/** A narrow terminal loses the bars, and then the end of the names. */
+/** In a narrow terminal, drop the bars first and then truncate the names. */
 function shrink(heading: string): Squeeze[] {
   return [
     ['', 0],

@@ -13,10 +13,10 @@ import {
 import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/api';
 import { column, oneLine, paint } from '@aepkit/commands';
 
-/** Figures that are older than this get their age, in milliseconds. */
+/** Anything older is shown with its age. */
 const FRESH_MS = 60_000;
 
-/** Returns an empty line and a line for each agent with limits. Empty if none has any. */
+/** Renders a section with one line for each agent that reports limits, if any does. */
 export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): string[] {
   const width = Math.max(0, ...agents.map(({ title }) => title.length));
   const lines = agents.map(({ title, limits, updatedAt }) => {
@@ -50,14 +50,13 @@ export function summarizeLimits({ agents, now }: Limits): string[] {
   });
 }
 
-/** Of two limits that are used up, the one that resets later counts. */
+/** If two limits are used up, the one that resets later wins. */
 export function findFullestLimit({ limits }: AgentLimits, now: number) {
   return limits
     .filter(({ resetsAt }) => resetsAt > now)
     .sort((a, b) => b.usedPercent - a.usedPercent || b.resetsAt - a.resetsAt)[0];
 }
 
-/** Returns the figures of a session. */
 export function findGauges(
   { sessions }: Limits,
   { agent, session }: Session,
@@ -65,7 +64,7 @@ export function findGauges(
   return sessions.find((each) => each.agent === agent && each.session === session);
 }
 
-/** Returns a line for each session whose context is filling up, or whose cache ends soon. */
+/** Returns a line for each session whose context is filling up or whose cache expires soon. */
 export function limitHintLines(limits: Limits, sessions: readonly Session[]): string[] {
   const lines = sessions.flatMap((session) => {
     const gauges = session.state === 'ended' ? undefined : findGauges(limits, session);

@@ -1,5 +1,5 @@
-// An agent's Markdown as lines for a terminal. Web links show their address, and whatever has no
-// rendering stays as it was written.
+// Renders an agent's Markdown for a terminal. Web links show their URL, and unsupported syntax is
+// printed as written.
 import { column, paint, stringWidth } from '@aepkit/commands';
 import {
   isFileLink,
@@ -12,7 +12,7 @@ import {
 /** Deep lists and narrow terminals still get this many columns for their text. */
 const MIN_COLUMNS = 20;
 
-/** Renders text that is already safe to print. Undefined if it's too large or odd to parse. */
+/** Renders already escaped text. Returns undefined if it's too large or unusual to parse. */
 export function markdownLines(text: string, width: number): string[] | undefined {
   const tokens = parseMarkdown(text);
   return tokens && renderBlocks(tokens, width, true);
@@ -62,7 +62,7 @@ function renderList({ ordered, start, items }: Tokens.List, width: number): stri
   });
 }
 
-/** A table that doesn't fit stays as it was written, because cutting it would lose text. */
+/** A table that doesn't fit is printed as written, because truncating it would lose text. */
 function renderTable({ header, rows, raw }: Tokens.Table, width: number): string[] {
   const cells = [header, ...rows].map((row) => row.map(({ tokens }) => renderInline(tokens)));
   const widths = header.map((_, index) =>
@@ -88,7 +88,7 @@ function renderSpan(token: MarkedToken): string {
       return token.text;
     case 'br':
       return '\n';
-    // The mark of a list item stands for it.
+    // Already rendered as the list item's marker.
     case 'checkbox':
       return '';
     case 'strong':
@@ -106,13 +106,13 @@ function renderSpan(token: MarkedToken): string {
   }
 }
 
-/** Without colours, the marks of Markdown stay, so that nothing is lost. */
+/** Without colors, keeps the Markdown syntax so that the emphasis isn't lost. */
 function emphasize(text: string, style: (text: string) => string, open: string, close: string) {
   const styled = style(text);
   return styled === text ? open + text + close : styled;
 }
 
-/** Breaks lines between words. A longer word, such as an address, stays whole. */
+/** Wraps at spaces, never splitting a long word such as a URL. */
 function wrap(text: string, width: number): string[] {
   return text.split('\n').flatMap((paragraph) => {
     const [first = '', ...words] = paragraph.split(' ');

@@ -6,7 +6,6 @@ import { agentFolder, readAgentScope } from '../client/agent-scope.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 
-/** `aep mcp`. */
 export function mcpCommand(context: MonitorContext) {
   const command = new Command('mcp')
     .description(

@@ -1,4 +1,4 @@
-// The session that a command is about, if its argument is missing.
+// Works out which session a command is about when its argument is omitted.
 import type { Session } from '@aepkit/api';
 import type { SessionQuery } from '@aepkit/api/client';
 import { CliError, type EndpointFlags, EXIT } from '@aepkit/commands';
@@ -10,7 +10,7 @@ import { pickSession } from './pick-session.js';
 
 const MAX_OFFERED = 15;
 
-/** Returns the session for a command that only reads. Without words: this project's latest. */
+/** Finds the session for a read-only command, defaulting to this project's latest. */
 export async function findToRead(
   history: HistoryClient,
   words: readonly string[],
@@ -29,8 +29,9 @@ export async function findToRead(
 }
 
 /**
- * Asks which session a command should act on, and returns its id. It never guesses, not even if
- * there is only one. In a script, it throws CliError with the `problem`.
+ * Asks which session to act on and returns its id. It never guesses, even if there's only one.
+ *
+ * @throws {@link CliError} with `problem` if there's no terminal, or no session to offer
  */
 export async function askForSession(
   context: MonitorContext,

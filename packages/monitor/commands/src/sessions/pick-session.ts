@@ -12,7 +12,7 @@ const MAX_CHOICES = 15;
 const MAX_NAMED = 5;
 const TITLE_COLUMNS = 40;
 
-/** Lets a person pick a session. In a script, it throws CliError with the choices. */
+/** Lets the user pick a session. Without a terminal, it throws an error that lists them. */
 export async function pickSession(
   context: MonitorContext,
   sessions: readonly Session[],
@@ -23,9 +23,9 @@ export async function pickSession(
     const more = sessions.length > MAX_NAMED ? ', …' : '';
     throw new CliError(`${problem}. Use a number: ${named.join(', ')}${more}`, EXIT.usage);
   }
-  // Most commands never ask, and the library for menus is slow to load.
+  // Most commands never prompt, and the menu library is slow to load.
   const { choose } = await import('../prompts.js');
-  // Keys that are plain numbers would be sorted by their value.
+  // The `#` preserves the order, since objects sort integer keys numerically.
   const byKey = new Map(sessions.slice(0, MAX_CHOICES).map((each) => [`#${each.sessionId}`, each]));
   const labels = Object.fromEntries(Array.from(byKey, ([key, each]) => [key, toLabel(each)]));
   const [first = ''] = byKey.keys();

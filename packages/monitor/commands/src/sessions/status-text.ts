@@ -1,4 +1,4 @@
-// The groups of `aep status`, which are those of the page's Now.
+// Renders the groups of `aep status`, which match the page's Now view.
 import {
   describeWant,
   findGroup,
@@ -59,10 +59,10 @@ const SILENT_MS = 300_000;
 /** Results pile up if nobody opens them. They mustn't push the rest off the screen. */
 const MAX_RESULTS = 10;
 
-/** Sessions by group, in the order of the screen. Empty groups are left out. */
+/** Sessions by group, in display order. Empty groups are omitted. */
 export type Groups = ReadonlyMap<Group, readonly Session[]>;
 
-/** Requests and work come the oldest first, and results the newest first. */
+/** Sorts results newest first, and everything else oldest first. */
 export function toGroups(sessions: readonly Session[], now: number): Groups {
   const groups = new Map<Group, Session[]>();
   for (const group of Object.keys(HEADINGS) as Group[]) {
@@ -74,7 +74,7 @@ export function toGroups(sessions: readonly Session[], now: number): Groups {
   return groups;
 }
 
-/** Returns each group under its heading, with the columns in line across all of them. */
+/** Renders each group under its heading, with columns aligned across groups. */
 export function groupLines(
   context: MonitorContext,
   groups: Groups,
@@ -117,7 +117,7 @@ function conflictLines({ conflict, folder }: Session): string[] {
   ];
 }
 
-/** Returns since when a session has the status that its line names, such as "Paused". */
+/** Returns when a session entered the status that is shown, such as "Paused". */
 function findStart({ state, since, phase, turn }: Session): number {
   if (state === 'working') return phase?.since ?? since;
   return state === 'asks-you' ? since : (turn?.endedAt ?? since);

@@ -1,11 +1,11 @@
-// Tables that fit the terminal. Cells are plain text until the end, so colours take no width.
+// Tables that fit the terminal. Cells are colored last, so escape codes don't count as width.
 import { clip, paint, stringWidth } from '@aepkit/commands';
 
 import type { MonitorContext } from '../context.js';
 
 const GAP = '  ';
 
-/** A column of a table. It's left out if all its cells are empty. */
+/** A column is omitted if all of its cells are empty. */
 export interface Column<Row> {
   readonly heading: string;
   /** Returns text that is safe to print, on one line. */
@@ -15,15 +15,15 @@ export interface Column<Row> {
   readonly maxWidth?: number;
 }
 
-/** One way to make a table narrower: cut a column to a width. A width of 0 drops it. */
+/** A step in narrowing a table: truncate a column to this width, or drop it if that's 0. */
 export type Squeeze = readonly [heading: string, width: number];
 
-/** Returns the width of the terminal. Output for other programs has no limit. */
+/** Returns the terminal's width, or Infinity for piped output. */
 export function terminalWidth(context: MonitorContext): number {
   return context.stdout.columns || Number(context.variable('COLUMNS')) || Infinity;
 }
 
-/** Lays out a table. It takes the `squeezes` in order, each only as far as it needs to. */
+/** Lays out a table, applying `squeezes` in order and only as far as needed. */
 export function layOut<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],

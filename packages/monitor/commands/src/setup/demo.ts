@@ -10,7 +10,6 @@ import { getRequestListener } from '@hono/node-server';
 
 import { type MonitorContext, printAddress } from '../context.js';
 
-/** `aep demo`. */
 export function demoCommand(context: MonitorContext) {
   return new Command('demo')
     .description('Try aepkit in your browser, on sample sessions.')

@@ -22,7 +22,6 @@ import type { MonitorContext } from '../context.js';
 import { importHistory } from '../history/import-history.js';
 import { choose } from '../prompts.js';
 
-/** `aep setup`. */
 export function setupCommand(context: MonitorContext) {
   return (
     new Command('setup')
@@ -34,10 +33,7 @@ export function setupCommand(context: MonitorContext) {
 
 const YES_OR_NO = { y: 'Yes', n: 'No' };
 
-/**
- * Asks which agents to connect, what to store, whether agents start the collector, whether to put
- * `aep` on the PATH, and which past to import. Each answer applies immediately.
- */
+/** Walks the user through the setup. Each answer takes effect immediately. */
 async function setup(context: MonitorContext): Promise<void> {
   const { values, origins } = loadSomeSettings(
     { ...dataSettings, ...hookSettings },
@@ -72,7 +68,7 @@ async function setup(context: MonitorContext): Promise<void> {
   await context.print(await createPageAddress(context, {}));
 }
 
-/** @param current the setting `capture`. Undefined if the user has not chosen yet */
+/** `current` is undefined if the user hasn't set `capture` yet. */
 async function chooseCapture(context: MonitorContext, current: string | undefined): Promise<void> {
   const preselected = { redacted: '1', full: '3' }[current ?? 'redacted'] ?? '2';
   const answer = await choose(
@@ -145,8 +141,7 @@ async function offerHooks(
     isTested ? 'y' : 'n',
   );
   if (answer === 'n') return;
-  // `holdS` is how long a permission prompt waits for an answer in aepkit. Keep the value of the
-  // installed hooks.
+  // Preserve the `--hold` of any hooks that are already installed.
   const change = await installHooks(agent, {
     program: context.app.hookProgram,
     installation: context.installation,

@@ -11,7 +11,7 @@ export function describeStarted({ agent, folder }: PrivateTerminal): string {
   return oneLine(`${agent} in ${withTilde(folder)}`);
 }
 
-/** Returns what may be left of it, for people. */
+/** Ends an agent, and returns a warning if part of it may still be running. */
 export async function endStarted(
   context: MonitorContext,
   terminal: PrivateTerminal,

@@ -17,7 +17,6 @@ import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
 import { describeStarted, endStarted } from './started-agents.js';
 
-/** `aep uninstall`. */
 export function uninstallCommand(context: MonitorContext) {
   const command = new Command('uninstall')
     .description(
@@ -42,7 +41,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     throw new CliError('nothing was changed');
   }
 
-  // First, because it needs the hooks and the collector.
+  // Do this first, because it needs the hooks and the collector.
   const agents = await offerToEndAgents(context, data, flags);
   const { failures, remains } = await disconnectAgents(context);
   for (const folder of new Set([hookFolder(data), hookFolder()])) await removeHookPrograms(folder);
@@ -54,14 +53,13 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
   const places = userData.places();
   const isDeleting = places.length > 0 && (await wantsDeletion(context, places, flags));
   if (isDeleting) {
-    // The default data folder is deleted too. If `data` is another folder, a second collector may
-    // run on the default one.
+    // The default data folder is deleted too, and a second collector may be using it.
     await stopCollector(dataFolder());
     await userData.delete();
     context.say('Deleted history and settings.');
   }
 
-  // Last, because this program may run from the installed copy.
+  // Do this last, because we may be running from the installed copy.
   failures.push(...(await removeInstalledCopy(context)));
 
   sayList(context, 'Left on this machine:', [
@@ -73,7 +71,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
   if (failures.length > 0) context.exitCode = EXIT.failure;
 }
 
-/** Returns the agents that are left, for people. */
+/** Returns a line for each agent that is left running. */
 async function offerToEndAgents(context: MonitorContext, data: string, flags: UninstallFlags) {
   const terminals = await listPrivateTerminals(data).catch(() => undefined);
   if (terminals === undefined) return ["any agents that aepkit started: tmux isn't responding"];
@@ -115,7 +113,7 @@ function describeRemains(
   ];
 }
 
-/** Returns what went wrong, and what the agents keep, for people. */
+/** Returns messages about failures, and about files that the agents leave behind. */
 async function disconnectAgents(context: MonitorContext) {
   const failures: string[] = [];
   const remains = new Set<string>();
@@ -136,7 +134,7 @@ async function disconnectAgents(context: MonitorContext) {
   return { failures, remains };
 }
 
-/** Returns what went wrong, for people. */
+/** Returns a message if it fails. */
 async function unpairPhone(context: MonitorContext, data: string): Promise<readonly string[]> {
   try {
     const closed = await removeTunnel(data, context.settingsFile);
@@ -158,7 +156,7 @@ async function wantsDeletion(
   return await confirm(context, 'Delete them permanently?');
 }
 
-/** Removes the installed copy and its command. Returns what went wrong, for people. */
+/** Removes the installed copy and its `aep` command. Returns a message if it fails. */
 async function removeInstalledCopy(context: MonitorContext): Promise<readonly string[]> {
   try {
     if (await context.installation.remove()) context.say(`Removed ${installPaths().folder}.`);
@@ -168,7 +166,7 @@ async function removeInstalledCopy(context: MonitorContext): Promise<readonly st
   }
 }
 
-/** Returns how to remove the program that runs. */
+/** Explains how to remove the running program. */
 function describeProgram(context: MonitorContext): readonly string[] {
   switch (context.installation.origin) {
     case 'package':

@@ -1,5 +1,2 @@
-/**
- * Value of `held` in the response to a request if the collector stops. The hook command then sends
- * the request again, to the next collector.
- */
+/** The `held` value when the collector shuts down. The hook resends its request to the next one. */
 export const STOPPING = 'stopping';

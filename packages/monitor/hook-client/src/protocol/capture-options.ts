@@ -9,20 +9,21 @@ import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 
-/** Settings for capture levels and redaction, from the collector or the environment of a hook. */
+/** Capture and redaction settings, from the collector or from a hook's environment. */
 export interface CaptureSettings extends RedactionValues {
-  /** A capture level, or `default`. Any string is possible, because a hook passes it unchecked. */
+  /** A capture level, or `default`. Typed as a string because hooks don't validate it. */
   readonly capture: string;
-  /** Levels of single categories, such as `tool=redacted`. */
+  /** Per-category levels, such as `tool=redacted`. */
   readonly 'capture-category': readonly string[];
 }
 
 /**
- * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several arguments, the lowest level
- * counts, and the redaction settings add up.
+ * Converts settings to adapter options (AEP-0003 §9.1, §9.4). Given several, the lowest level wins
+ * and the redaction settings are combined. If this throws, don't fall back to the defaults, which
+ * could reveal more.
  *
- * Throws RangeError for an invalid setting, and the error of the file system for `redact-file`.
- * Callers must not continue with a default, which could show more.
+ * @throws RangeError if a setting is invalid
+ * @throws Error if `redact-file` can't be read
  */
 export function captureOptions(
   ...all: readonly [CaptureSettings, ...CaptureSettings[]]
@@ -33,13 +34,17 @@ export function captureOptions(
 
 const CATEGORY_LEVEL = /^(?<category>[a-z0-9][a-z0-9_-]{0,63})=(?<level>.+)$/;
 
-/** Returns the capture levels of some settings. Throws RangeError for invalid ones. */
+/**
+ * Parses the capture level for each category.
+ *
+ * @throws RangeError if a setting is invalid
+ */
 export function parseCeilings({
   capture,
   'capture-category': categories,
 }: Omit<CaptureSettings, keyof RedactionValues>): Ceilings {
-  // By default the folder of a session is readable. Otherwise people would see only the id of the
-  // session. So is the reason why an answer was rejected.
+  // By default, keep a session's folder, without which users would only see its id, and the reason
+  // why an answer was rejected.
   const ceilings: Record<string, Capture> =
     capture === 'default' ? { session: 'redacted', control: 'redacted' } : {};
   for (const item of categories) {

@@ -6,32 +6,31 @@ import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 /**
- * Settings that a hook command obeys while no collector runs. The command has no time to read the
- * collector's settings file, so the collector writes these into the hook folder.
+ * The settings that the hook command follows while the collector is down. Parsing the real settings
+ * file would be too slow, so the collector saves these in the hook folder.
  */
 export interface CommandSettings {
   /** Capture settings in the form of environment variables, such as `AEP_CAPTURE`. */
   readonly env: Readonly<Record<string, string>>;
-  /** Program and arguments that start the collector. Missing if hooks do not start it. */
+  /** The command that starts the collector. Absent unless `autostart` is on. */
   readonly start?: readonly [string, ...string[]];
-  /** Environment for `start`, from {@link pickStartVariables}. Older collectors saved none. */
+  /** The environment for `start`, from {@link pickStartVariables}. */
   readonly startEnv?: Readonly<Record<string, string | undefined>>;
 }
 
 /**
- * `argv0` of a collector in the background. The hook that starts it is a child of an agent, but its
- * command line and variables are the user's.
+ * The `argv0` of a background collector. It shows that the command line and environment are the
+ * user's, even though the hook that started it is an agent's child.
  */
 export const STARTED_BY_AEPKIT = 'aepkit';
 
-/** Variables that choose the files and programs of a collector. */
+/** The variables that determine which files and programs a collector uses. */
 const START_VARIABLE =
   /^(?:HOME|USER|LOGNAME|SHELL|TMPDIR|TEMP|TMP|XDG_\w+|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
 
 /**
- * Returns the variables that a collector saves for its next start. Those of an agent must not
- * count, because its project can set them. `XDG_DATA_HOME` could then move the tokens into that
- * project.
+ * Returns the variables that a collector saves for its next start. The agent's can't be trusted,
+ * because a project could set `XDG_DATA_HOME` to move the tokens into itself.
  */
 export function pickStartVariables(
   env: Readonly<Record<string, string | undefined>>,
@@ -42,7 +41,6 @@ export function pickStartVariables(
 
 const FILE = 'settings.json';
 
-/** Writes the settings into a hook folder. Rejects with the error of the file system. */
 export async function writeCommandSettings(
   folder: string,
   settings: CommandSettings,
@@ -51,10 +49,7 @@ export async function writeCommandSettings(
   await replaceFile(join(folder, FILE), JSON.stringify(settings));
 }
 
-/**
- * Returns the settings in a hook folder. If they are missing or damaged, the hook command uses only
- * its own environment, and starts no collector.
- */
+/** If the file is missing or corrupt, the hook uses its own environment and starts no collector. */
 export function readCommandSettings(folder: string): CommandSettings {
   const read = () => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings;
   return ignoreErrors(read) ?? { env: {} };

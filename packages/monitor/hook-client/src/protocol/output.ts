@@ -1,5 +1,5 @@
 /**
- * Header of a response: the agent that has called expects `{}` from a hook that has nothing to say.
- * Its value means nothing. So a response cannot make a hook print anything else.
+ * A response header that tells the hook to print `{}` if it has no other output. Its value is
+ * ignored, so a response can't make the hook print anything else.
  */
 export const EXPECTS_JSON_HEADER = 'aep-expects-json';

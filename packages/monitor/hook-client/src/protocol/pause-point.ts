@@ -5,48 +5,45 @@
 // Installed launchers and agent plugins know a pause point as `gate`, so that word stays in the
 // header, the media type, the marker file, the `--gate` flag and the messages to plugins.
 
-/** Header of a response with the ticket for an armed pause point. */
+/** The response header that carries the ticket for an armed pause point. */
 export const TICKET_HEADER = 'aep-gate';
 
 /**
- * File in the hook folder that exists while any pause point is armed. A busy collector can miss the
- * time for its response. With this file, the hook command then asks at the pause point
- * nevertheless.
+ * Exists in the hook folder while any pause point is armed, so that the hook still checks in if a
+ * busy collector doesn't respond in time.
  */
 export const ARMED_FILE = 'closed-gates';
 
 /**
- * File in the hook folder that exists while a guardrail decides by the content of calls. A spool
- * wouldn't have that content, so a hook command then gives a busy collector more time.
+ * Exists in the hook folder while a guardrail inspects the content of calls. Spooled calls would
+ * lack that content, so the hook gives a busy collector more time.
  */
 export const GUARDED_FILE = 'guarded';
 
-/** Returns the ticket with which a hook command waits at a pause point. It is one word. */
+/** Returns the ticket for a pause point. It never contains whitespace. */
 export function formatTicket(
   place: Readonly<Record<'agent' | 'hook' | 'session', string>>,
 ): string {
   return [place.agent, place.hook, place.session].map(encodeURIComponent).join('/');
 }
 
-/** Media type of a request whose body is a ticket. */
+/** The media type of a request whose body is a ticket. */
 export const TICKET_TYPE = 'application/vnd.aepkit.gate';
 
-/** Media type of a long poll for the next message to a plugin. Its body is the id of a session. */
+/** The media type of a plugin's long poll for messages. The body is a session id. */
 export const LISTEN_TYPE = 'application/vnd.aepkit.listen';
 
-/**
- * Type of the message that ends a poll if its session has ended, or if a newer poll replaces it.
- */
+/** The message type that ends a poll when its session ends or a newer poll replaces it. */
 export const RELEASED = 'released';
 
-/** Longest time that the collector keeps such a poll open, in milliseconds. */
+/** How long the collector keeps a poll open. */
 export const LISTEN_MS = 3_600_000;
 
-/** Body of the response to a ticket. */
+/** The response to a ticket. */
 export interface PauseResponse {
   readonly verdict: 'go' | 'stop';
   /** With `stop`: what a plugin tells the model. */
   readonly reason?: string | undefined;
-  /** Output of the hook, for the agent. */
+  /** What the hook prints for the agent. */
   readonly output?: object | undefined;
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { dataFolder, type UserEnvironment } from '@aepkit/config/folders';
 
 /**
- * Header of the proof. A hook command sends `challenge` with `GET /hooks/{agent}`, and the
- * collector answers 204 with `response`. Only then does the hook command send a call, on the same
- * connection: while the collector is not running, another user may listen on its port.
+ * The hook command sends its `challenge` in this header with `GET /hooks/{agent}`, and the
+ * collector returns a 204 with the `response`. Only then is the call sent, on the same connection,
+ * because another user could be listening on a stopped collector's port.
  */
 export const PROOF_HEADER = 'aep-proof';
 
@@ -16,37 +16,26 @@ export interface HookProof {
   readonly response: string;
 }
 
-/** Options of {@link createHookProof}. */
 export interface HookProofOptions {
-  /** Hook key of the collector, or an access token. */
+  /** The collector's hook key, or an access token. */
   readonly secret: string;
-  /**
-   * `Host` of the request. A listener on another port could otherwise pass the proof on to the
-   * collector.
-   */
+  /** The `Host` header, which keeps a listener on another port from relaying the challenge. */
   readonly host: string;
-  /**
-   * A fresh random value for each proof, since an earlier response proves nothing.
-   */
+  /** A fresh random value, so that a response can't be replayed. */
   readonly nonce: string;
 }
 
-/**
- * Returns 26 random hex digits in upper case. Collectors accept only a nonce of 26 digits and
- * capital letters.
- */
+/** Returns 26 uppercase hex digits, since collectors require 26 digits or capital letters. */
 export function createProofNonce(): string {
   return randomBytes(13).toString('hex').toUpperCase();
 }
 
 /**
- * Returns the proof that both sides know a secret, which neither of them sends. The hook command
- * proves it first: if the collector answered every request, strangers could try to guess its tokens
- * offline.
+ * Computes a mutual proof of a secret that neither side sends. The hook command goes first: if the
+ * collector responded to any challenge, strangers could brute-force its tokens offline.
  */
 export function createHookProof({ secret, host, nonce }: HookProofOptions): HookProof {
-  // A collector has only the hash of a token, and a hook command has the token. So both use the
-  // hash as the HMAC key.
+  // A collector only stores a token's hash, so both sides use that as the HMAC key.
   const hmacKey = secret.startsWith('sha256:')
     ? secret
     : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
@@ -55,25 +44,22 @@ export function createHookProof({ secret, host, nonce }: HookProofOptions): Hook
   return { challenge: `${nonce} ${prove('hook')}`, response: prove('collector') };
 }
 
-/** Returns whether two proofs are equal, in a time that does not depend on where they differ. */
+/** Compares two proofs in constant time. */
 export function isSameProof(a: string, b: string): boolean {
   const one = Buffer.from(a);
   const other = Buffer.from(b);
   return one.length === other.length && timingSafeEqual(one, other);
 }
 
-/**
- * Returns the file in which this user's collector keeps its hook key while it runs: one for each
- * port. Other users cannot read it.
- */
+/** Returns the private file where the collector on this port keeps its hook key while running. */
 export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironment): string {
-  // A URL with the default port has an empty `port`. Its file is named `http` or `https`.
+  // `port` is empty for the default port, in which case the file is named after the scheme.
   return join(dataFolder(environment), 'hook-keys', port === '' ? protocol.slice(0, -1) : port);
 }
 
 /**
- * Returns the file that takes the place of the socket in a hook folder, as on Windows. It has the
- * same content as {@link hookKeyFile}, so a hook command also finds the port.
+ * Returns the file that stands in for a hook folder's socket, as on Windows. It has the same
+ * content as {@link hookKeyFile}, including the collector's port.
  */
 export function folderHookKeyFile(folder: string): string {
   return join(folder, 'key');

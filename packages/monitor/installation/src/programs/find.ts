@@ -26,7 +26,7 @@ export interface IgnoredProgram {
   readonly reason: string;
 }
 
-/** Returns the first match on `PATH` if {@link findProgram} passes it over. */
+/** Returns the first match on the `PATH` if {@link findProgram} skips it. */
 export function findIgnoredProgram(
   program: string,
   env: Environment = process.env,

@@ -18,37 +18,46 @@ import { checkPath, cleanPath, type Environment } from './trust.js';
  */
 const LOADS_CODE =
   /^(?:PATH|(?:LD|DYLD|BASH_FUNC|npm|DIRENV)_.*|NODE|NODE_(?:OPTIONS|PATH|COMPILE_CACHE)|BUN_OPTIONS|(?:BASH_)?ENV|SHELLOPTS|ZDOTDIR|FPATH|PYTHON(?:PATH|HOME|STARTUP|USERBASE|PYCACHEPREFIX)|VIRTUAL_ENV|PERL5?(?:OPT|LIB)|RUBY(?:OPT|LIB)|GEM_(?:HOME|PATH)|BUNDLE_GEMFILE|CLASSPATH|_?JAVA_(?:TOOL_)?OPTIONS|GCONV_PATH|OPENSSL_(?:CONF|MODULES|ENGINES)|GIO_(?:EXTRA_MODULES|MODULE_DIR)|GTK_(?:MODULES|PATH)|QT_PLUGIN_PATH)$/i;
-/** Lists of folders in which `xdg-open` finds the command of a browser. */
+/** The search paths where `xdg-open` looks up the browser's command. */
 const FOLDER_LIST = /^XDG_(?:DATA|CONFIG)_DIRS$/;
 /** An argument that `cmd` passes to a batch file unchanged. */
 const PLAIN_ARGUMENT = /^[\w.:=/-]+$/;
 const MAX_OUTPUT_CHARS = 1_048_576;
 
-/** Options of {@link startProgram}. */
 export interface StartOptions {
-  /** Default: that of this process. */
+  /** @defaultValue process.env */
   readonly env?: Environment;
   /**
-   * Passes `env` on as it is. Only for a program that a person starts from their own shell, in
-   * place of typing its name. Default false.
+   * Passes `env` through unfiltered. Only use this for a program that the user could have typed
+   * into the same shell.
+   *
+   * @defaultValue false
    */
   readonly keepsEnv?: boolean;
-  /** Default: three pipes. */
+  /** @defaultValue 'pipe' */
   readonly stdio?: StdioOptions;
-  /** Puts it in a process group of its own, so that it survives ours. Default false. */
+  /**
+   * Gives the program its own process group, so that it can outlive ours.
+   *
+   * @defaultValue false
+   */
   readonly detached?: boolean;
-  /** The name that it sees for itself. Default: its path. */
+  /** The name that the program sees for itself, instead of its path. */
   readonly argv0?: string;
-  /** Runs `program` as a command line of the system's shell. Default false. */
+  /**
+   * Runs `program` as a command line in the system shell.
+   *
+   * @defaultValue false
+   */
   readonly shell?: boolean;
 }
 
 /**
- * Starts a program so that nothing from a project runs: it's resolved by {@link findProgram}, works
- * in the home folder, and gets {@link cleanPath} and no variable that loads code.
+ * Starts a program without letting any project's code run. It's resolved by {@link findProgram},
+ * runs in the home folder with {@link cleanPath}, and inherits no variables that load code.
  *
- * @param program a name, or an absolute path. A path is used as it is, so it must be aepkit's own,
- *   or come from the user's settings
+ * @param program a name or an absolute path. Paths aren't checked, so they must be aepkit's own or
+ * come from the user's settings
  * @throws {@link ProgramError} `not-found`, `failed`
  */
 export function startProgram(
@@ -75,22 +84,25 @@ export function startProgram(
   }
 }
 
-/** Options of {@link runProgram}. */
 export interface RunOptions extends Pick<StartOptions, 'env' | 'keepsEnv' | 'shell'> {
   /** The program is killed after this many milliseconds. */
   readonly timeoutMs: number;
-  /** Its standard input. Default: empty. */
+  /** Written to its standard input, which is otherwise empty. */
   readonly input?: string | undefined;
   /** Kills the program. */
   readonly signal?: AbortSignal;
-  /** Discards its output, so that nothing it leaves running delays the result. Default false. */
+  /**
+   * Discards its output, so that a process it leaves running can't delay the result.
+   *
+   * @defaultValue false
+   */
   readonly ignoreOutput?: boolean;
 }
 
 /**
  * Runs a program with {@link startProgram}, and returns up to 1 MiB of its standard output.
  *
- * @throws {@link ProgramError}
+ * @throws {@link ProgramError} if it doesn't exit with 0 in time
  */
 export async function runProgram(
   program: string,

@@ -1,5 +1,5 @@
-// Decides where programs may come from. aepkit runs outside the sandboxes of agents, so it must
-// never run a file that an agent could have written.
+// Decides where programs may come from. aepkit runs outside agents' sandboxes, so it must never run
+// a file that an agent could have written.
 import { accessSync, constants, existsSync, readlinkSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from 'node:path';
@@ -8,7 +8,6 @@ import { isInFolder, isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
-/** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 // Where installers put programs. We go by location, because an agent can create or delete any file
@@ -57,8 +56,8 @@ export function checkFolder(entry: string): string | undefined {
 }
 
 /**
- * Returns how an agent could replace the file at an absolute path, or any link on the way to it.
- * Undefined if we know of no way.
+ * Returns why an agent could replace the file at an absolute path, or any link on the way to it, or
+ * undefined if it looks safe.
  */
 export function checkPath(path: string): string | undefined {
   for (const step of new Set([...followLinks(path), realPath(path)])) {
@@ -94,7 +93,7 @@ function isInstallLocation(folder: string): boolean {
   return SYSTEM_LOCATION.test(withSlashes(folder)) || !listParents(folder).some(isWritable);
 }
 
-/** Returns each link that resolving a path passes through, and then where it ends. */
+/** Returns every link on the way to a path, followed by the final target. */
 function followLinks(path: string, depth = 0): string[] {
   for (const link of depth < MAX_LINKS ? listAncestors(path).reverse() : []) {
     const target = ignoreErrors(() => readlinkSync(link));

@@ -17,8 +17,8 @@ const ONE_HASH = 1;
 const SYMBOLIC = 3;
 
 /**
- * Returns the current branch, or the short hash of a detached HEAD. Undefined if it can't be read.
- * Never rejects.
+ * Returns the current branch, the short hash of a detached HEAD, or undefined if neither can be
+ * read. Never rejects.
  *
  * @param gitDir from {@link findProject}
  */
@@ -29,7 +29,7 @@ export async function readBranch(gitDir: string): Promise<string | undefined> {
   return /^ref: refs\/heads\/([^\s\p{Cc}]{1,255})$/u.exec(head)?.[1];
 }
 
-/** Returns HEAD as its file would have it. The newest table that mentions it counts. */
+/** Returns HEAD from the newest table that has it, in the format of a `HEAD` file. */
 async function readReftables(folder: string): Promise<string> {
   const names = (await readText(join(folder, 'tables.list'))).split('\n').slice(-MAX_TABLES);
   for (const name of names.filter((each) => /^[\w-]+\.ref$/.test(each)).reverse()) {
@@ -41,8 +41,10 @@ async function readReftables(folder: string): Promise<string> {
 }
 
 /**
- * Finds HEAD in the first block of a table (git-scm.com/docs/reftable). Refs are sorted, so only a
- * few others, such as `AUTO_MERGE`, come before it. Throws a RangeError if the table is cut.
+ * Finds HEAD in a table's first block (git-scm.com/docs/reftable). Refs are sorted, so only a few
+ * others, such as `AUTO_MERGE`, come before it.
+ *
+ * @throws RangeError if the table is truncated
  */
 function findHead(table: Buffer): string | undefined {
   const start = table.readUInt8(4) === 1 ? 24 : 28;
@@ -62,7 +64,7 @@ function findHead(table: Buffer): string | undefined {
     const lengthAndKind = cursor.readOffset();
     const kind = lengthAndKind % 8;
     name = prefix + cursor.readBytes(Math.floor(lengthAndKind / 8)).toString();
-    // The index of the update doesn't matter.
+    // Skip the update index.
     cursor.readOffset();
     // A deleted ref has no hash, and an annotated tag has two.
     const value = cursor.readBytes(kind === SYMBOLIC ? cursor.readOffset() : kind * hashBytes);

@@ -1,4 +1,4 @@
-/** Reads a reftable. Throws a RangeError at the end of its bytes. */
+/** Reads a reftable sequentially. Reading past the end throws a RangeError. */
 export class Cursor {
   offset: number;
   readonly #bytes: Buffer;
@@ -18,7 +18,7 @@ export class Cursor {
     return this.readBytes(1).readUInt8();
   }
 
-  /** Reads a number whose highest seven bits come first. */
+  /** Reads one of Git's varints, which put the most significant seven bits first. */
   readOffset(high = 0): number {
     const byte = this.readByte();
     return byte < 0x80 ? high + byte : this.readOffset((high + byte - 0x80 + 1) * 0x80);

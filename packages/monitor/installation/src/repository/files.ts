@@ -1,11 +1,11 @@
 import { constants, open, realpath, stat } from 'node:fs/promises';
 import { parse, resolve } from 'node:path';
 
-/** Returns the beginning of a regular file. It's empty for anything else, such as a named pipe. */
+/** Reads the start of a regular file. Anything else, such as a named pipe, reads as empty. */
 export async function readPart(path: string, maxBytes = 4096): Promise<Buffer> {
   try {
     const stats = await stat(path);
-    // Merely opening a device can have effects.
+    // Merely opening a device can have side effects.
     if (!stats.isFile()) return Buffer.alloc(0);
     const count = Math.min(maxBytes, stats.size);
     // The path may be a pipe by now. On Windows the flag is undefined, which counts as 0.
@@ -21,17 +21,17 @@ export async function readPart(path: string, maxBytes = 4096): Promise<Buffer> {
   }
 }
 
-/** Returns {@link readPart} as text, without the line break at its end. */
+/** Like {@link readPart}, but as text without trailing whitespace. */
 export async function readText(path: string, maxBytes?: number): Promise<string> {
   return (await readPart(path, maxBytes)).toString().trimEnd();
 }
 
-/** Returns a path without links. Undefined if it leads nowhere. */
+/** Resolves symlinks, or returns undefined if the path doesn't exist. */
 export function followLinks(path: string | undefined): Promise<string | undefined> {
   return path === undefined ? Promise.resolve(path) : realpath(path).catch(() => undefined);
 }
 
-/** Resolves a path from a file of Git. Windows would send credentials to a share that it names. */
+/** Resolves a path from a Git file, unless it's on another share, where Windows would log in. */
 export function resolveTarget(base: string, target: string | undefined): string | undefined {
   if (target === undefined || target === '') return undefined;
   const path = resolve(base, target);

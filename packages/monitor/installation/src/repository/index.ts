@@ -1,5 +1,5 @@
-// Reads Git repositories from their files. Agents can write to those, so every file is hostile, and
-// `git` never runs: it would start the programs that the repository configures.
+// Reads Git repositories directly. Agents can write to them, so every file is treated as hostile,
+// and we never run `git`, which would start whatever programs the repository configures.
 export { readBranch } from './branch.js';
 export {
   findProject,

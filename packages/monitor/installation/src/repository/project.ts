@@ -13,15 +13,15 @@ const MAX_WORKTREES = 1000;
 const MAX_CONFIG_BYTES = 65_536;
 const STICKY_BIT = 0o1000;
 
-/** The project around a folder. Its paths are absolute, and contain no links. */
+/** The project that contains a folder. Its paths are absolute, with symlinks resolved. */
 export interface FoundProject {
-  /** Top folder of the main checkout, or a bare repository. Outside of Git, the folder itself. */
+  /** The root of the main checkout, or a bare repository. Outside Git, the folder itself. */
   readonly project: string;
-  /** Top folder of the checkout that contains the folder. Outside of Git, the folder itself. */
+  /** The root of the checkout that contains the folder. Outside Git, the folder itself. */
   readonly worktree: string;
   /** Where that checkout keeps its `HEAD`. Undefined outside of Git, or if `.git` is broken. */
   readonly gitDir: string | undefined;
-  /** Whether the path exists. If not, the rest describes what is around it. */
+  /** Whether the path exists. If not, the other fields are based on its ancestors. */
   readonly exists: boolean;
 }
 
@@ -61,7 +61,7 @@ export async function listWorktrees(project: string): Promise<string[]> {
   return worktrees.filter((path) => path !== undefined);
 }
 
-/** Returns the addresses of a project's remotes. They can contain passwords. Never rejects. */
+/** Returns the URLs of a project's remotes, which can contain passwords. Never rejects. */
 export async function readRemotes(project: string): Promise<string[]> {
   return await readSetting((await findGitDir(project)) ?? project, 'remote', 'url');
 }
@@ -73,7 +73,7 @@ export async function followExisting(path: string): Promise<string> {
   return join(await followExisting(dirname(path)), basename(path));
 }
 
-/** Returns the `worktree` of {@link findProject} for a folder, but blocks. Never throws. */
+/** Synchronously finds just the `worktree` of {@link findProject}. Never throws. */
 export function findWorktreeSync(folder: string): string {
   const real = realPath(folder);
   const hasMarker = (path: string) => ignoreErrors(() => lstatSync(join(path, '.git')));
@@ -87,7 +87,7 @@ export function findWorktreeSync(folder: string): string {
     : top;
 }
 
-/** Returns the top of the checkout around a folder without links. */
+/** Returns the root of the checkout that contains a folder, given its real path. */
 async function findTop(folder: string): Promise<string | undefined> {
   for (const path of listAncestors(folder)) {
     const marker = await lstat(join(path, '.git')).catch(() => undefined);
@@ -122,8 +122,8 @@ async function findGitDir(top: string): Promise<string | undefined> {
 }
 
 /**
- * Returns the project of a linked worktree. Each step needs the consent of the folder it leads to,
- * where a sandboxed agent can't write. That rules out `commondir`, which can name any repository.
+ * Returns a linked worktree's project. Each step must be confirmed by the folder it leads to, where
+ * a sandboxed agent can't write. That rules out `commondir`, which can name any repository.
  */
 async function findMain(worktree: string, gitDir: string): Promise<string | undefined> {
   if (basename(dirname(gitDir)) !== 'worktrees') return undefined;
@@ -131,11 +131,11 @@ async function findMain(worktree: string, gitDir: string): Promise<string | unde
   if (!isSamePath((await readListedPath(gitDir)) ?? '', worktree)) return undefined;
 
   const repository = dirname(dirname(gitDir));
-  // The repository of a submodule is not inside its checkout, and names it.
+  // A submodule's repository lives outside its checkout, and points to it.
   const [named] = await readSetting(repository, 'core', 'worktree');
   const checkout = await followLinks(resolveTarget(repository, named ?? '..'));
   const isCheckout = checkout !== undefined && (await findGitDir(checkout)) === repository;
-  // A checkout is no bare repository, even if an agent has put a folder `worktrees` in it.
+  // Don't mistake a checkout for a bare repository just because it has a `worktrees` folder.
   if (!isCheckout && (await findTop(repository)) === repository) return undefined;
   const project = isCheckout ? checkout : repository;
   return (await isShared(project)) ? undefined : project;

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { cleanPath } from '../programs/trust.js';
 
 /**
- * Variables with paths, on which commands and service have to agree. The service does not get the
- * whole environment, which can contain secrets.
+ * The paths that the CLI and the service have to agree on. The service doesn't inherit the rest of
+ * the environment, which can contain secrets.
  */
 const PATH_VARIABLES = [
   'XDG_CONFIG_HOME',
@@ -17,9 +17,9 @@ const PATH_VARIABLES = [
 ];
 
 /**
- * Returns the variables of this process that the service gets.
+ * Returns the variables that the service inherits from this process.
  *
- * @param pathVariables further variables with paths, such as those that move the folders of agents
+ * @param pathVariables additional path variables, such as those that relocate agents' folders
  */
 export function selectVariables(
   pathVariables: readonly string[],

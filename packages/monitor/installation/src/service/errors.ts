@@ -1,11 +1,11 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Why a service could not be changed.
+ * Why the service couldn't be changed.
  *
- * - `no-manager`: this user has no systemd, launchd or Task Scheduler.
- * - `foreign-file`: the file of the service exists, but aepkit did not write it.
- * - `command-failed`: a command of the service manager is missing, failed, or took over a minute.
+ * - `no-manager`: systemd, launchd or Task Scheduler isn't available to this user.
+ * - `foreign-file`: the service file exists, but aepkit didn't write it.
+ * - `command-failed`: a service manager command is missing, failed, or took over a minute.
  */
 export type ServiceErrorCode = 'no-manager' | 'foreign-file' | 'command-failed';
 

@@ -6,10 +6,10 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { escapeXml, RESTART_S, type ServiceManager } from './manager.js';
 
-/** If the log is larger than this many bytes, the next start empties it. */
+/** A larger log is truncated at the next start. */
 const MAX_LOG_BYTES = 1_048_576;
 
-/** Returns the manager of macOS. */
+/** The service manager for macOS. */
 export function launchd({ home }: UserEnvironment): ServiceManager {
   const label = 'aepkit.collector';
   const domain = `gui/${process.getuid?.() ?? 0}`;
@@ -21,8 +21,7 @@ export function launchd({ home }: UserEnvironment): ServiceManager {
     encoding: 'utf8',
     log,
     quote,
-    // Agents wait for the collector, so its `ProcessType` is `Interactive`. launchd would otherwise
-    // slow it down as background work.
+    // Agents wait for the collector, so `Interactive` keeps launchd from throttling it.
     describe: ({ node, main, env }) => `<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
 <dict>
@@ -44,7 +43,7 @@ export function launchd({ home }: UserEnvironment): ServiceManager {
       ['launchctl', 'bootstrap', domain, file],
     ],
     disable: [['launchctl', 'bootout', `${domain}/${label}`]],
-    // At each login, launchd loads the files that are there.
+    // launchd loads everything in LaunchAgents at login.
     register: [['launchctl', 'enable', `${domain}/${label}`]],
     unregister: [],
     query: ['launchctl', 'print', `${domain}/${label}`],
@@ -54,14 +53,14 @@ export function launchd({ home }: UserEnvironment): ServiceManager {
   };
 }
 
-/** launchd never shortens a log, and restarts a program after each exit code except 0. */
+/** launchd never rotates logs, and restarts a program after any nonzero exit code. */
 function adaptProcess(): void {
   const { fd } = process.stderr;
   ignoreErrors(() => {
     if (fstatSync(fd).size > MAX_LOG_BYTES) ftruncateSync(fd);
   });
   process.on('exit', (code) => {
-    // 2 means wrong settings, so a restart would not help.
+    // Exit code 2 means invalid settings, so restarting wouldn't help.
     if (code === 2) process.exitCode = 0;
   });
 }

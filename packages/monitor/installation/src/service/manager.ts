@@ -1,58 +1,56 @@
-/** A program and its arguments. */
 export type CommandLine = readonly [program: string, ...args: string[]];
 
 /** The collector that a service runs. */
 export interface ServiceProgram {
-  /** Path of Node. */
+  /** The path of the Node executable. */
   readonly node: string;
-  /** File that runs `aep`. */
+  /** The path of `aep`'s entry point. */
   readonly main: string;
-  /** Variables that the collector gets. */
   readonly env: Readonly<Record<string, string>>;
 }
 
 /** The part of an operating system that starts programs at login. */
 export interface ServiceManager {
-  /** Name for people. */
+  /** The display name. */
   readonly title: string;
-  /** File that describes the service. */
+  /** The path of the service file. */
   readonly file: string;
   readonly encoding: 'utf8' | 'utf16le';
-  /** File of the log, or the command that shows it. */
+  /** The log's path, or the command that shows it. */
   readonly log: string;
-  /** Returns the text of the file. */
+  /** Returns the contents of the service file. */
   describe(program: ServiceProgram): string;
-  /** Returns a path as it is written in the file. */
+  /** Quotes a path for the service file. */
   quote(path: string): string;
-  /** Succeeds if this user has the manager. */
+  /** Succeeds if the manager is available to this user. */
   readonly probe: CommandLine;
   /** Starts the service, now and at each login. */
   readonly enable: readonly CommandLine[];
-  /** Stops the service, and takes {@link enable} back. */
+  /** Stops the service and undoes {@link enable}. */
   readonly disable: readonly CommandLine[];
-  /** Starts the service from the next login on. */
+  /** Starts the service at future logins, but not now. */
   readonly register: readonly CommandLine[];
-  /** Takes {@link register} back. A service that runs keeps running. */
+  /** Undoes {@link register} without stopping the service. */
   readonly unregister: readonly CommandLine[];
-  /** Prints the state of the service. */
+  /** Prints the service's state. */
   readonly query: CommandLine;
-  /** Matches the state of a service that runs. */
+  /** Matches the output of {@link query} while the service is running. */
   readonly running: RegExp;
   /**
-   * Whether {@link disable} returns before the service is gone. Until then {@link query} succeeds,
-   * and {@link enable} fails. Default false.
+   * Whether {@link disable} returns before the service is gone. In the meantime, {@link query}
+   * succeeds and {@link enable} fails.
    */
   readonly disablesLate?: boolean;
-  /** Adapts the process that the manager has started. Default: nothing is needed. */
+  /** Works around the manager's quirks from inside the process that it started. */
   readonly adaptProcess?: () => void;
 }
 
-/** Wait between a crash and the next start, in seconds. */
+/** The delay before restarting after a crash. */
 export const RESTART_S = 5;
-/** Description of the service in the lists of the system. */
+/** Shown in the system's list of services. */
 export const DESCRIPTION = 'aepkit: stores what your AI coding agents do';
 
-/** Returns a string that is safe as the content of an XML element. */
+/** Escapes text for an XML element, but not for an attribute. */
 export function escapeXml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

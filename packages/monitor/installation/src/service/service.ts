@@ -19,32 +19,29 @@ import type { CommandLine, ServiceManager, ServiceProgram } from './manager.js';
 import { systemd } from './systemd.js';
 import { taskScheduler } from './task-scheduler.js';
 
-/** State of the service. */
 export interface ServiceStatus {
   readonly installed: boolean;
   readonly running: boolean;
-  /** Whether it runs the given copy of aepkit. */
+  /** Whether it's set up to run the given copy of aepkit. */
   readonly current: boolean;
-  /** File that describes the service. */
+  /** The path of the service file. */
   readonly file: string;
-  /** File of the log, or the command that shows it. */
+  /** The log's path, or the command that shows it. */
   readonly log: string;
 }
 
-/** Longest wait for a command of the service manager, in milliseconds. */
 const MAX_COMMAND_MS = 60_000;
-/** A service that is disabled late gets 30 seconds to go: launchd kills it after 20. */
+/** Wait up to 30 seconds for a disabled service to go away. launchd kills it after 20. */
 const LATE_ATTEMPTS = 120;
 const LATE_PAUSE_MS = 250;
-/** Variable that the collector of the service gets. It also marks the file as ours. */
+/** Set in the service's environment, which also marks the service file as ours. */
 const MARKER = 'AEPKIT_SERVICE';
 
-/** Returns whether the service has started this process. */
+/** Returns whether this process was started by the service. */
 export function isServiceProcess(): boolean {
   return process.env[MARKER] === '1';
 }
 
-/** Returns the manager of a platform. */
 export function selectManager(user: UserEnvironment): ServiceManager {
   if (user.platform === 'darwin') return launchd(user);
   return user.platform === 'win32' ? taskScheduler(user) : systemd(user);
@@ -58,12 +55,12 @@ export class Service {
     home: homedir(),
   });
 
-  /** Call it at the start of the collector. It does nothing unless the service has started that. */
+  /** Call this when the collector starts. It does nothing outside the service. */
   adaptProcess(): void {
     if (isServiceProcess()) this.#manager.adaptProcess?.();
   }
 
-  /** File that describes the service. It may not exist. */
+  /** The path of the service file, which may not exist. */
   get file(): string {
     return this.#manager.file;
   }
@@ -72,16 +69,12 @@ export class Service {
     return existsSync(this.file);
   }
 
-  /** File of the log, or the command that shows it. */
+  /** The log's path, or the command that shows it. */
   get log(): string {
     return this.#manager.log;
   }
 
-  /**
-   * Returns the state of the service.
-   *
-   * @param main file that runs `aep`, for `current`. Default: that of the installed copy
-   */
+  /** @param main the entry point that `current` checks for */
   async status(main: string = installPaths().main): Promise<ServiceStatus> {
     const { file, log, encoding } = this.#manager;
     const text = await readFile(file, encoding).catch(() => undefined);
@@ -92,13 +85,12 @@ export class Service {
     return { installed: true, running, current, file, log };
   }
 
-  /** Returns whether the service manager reports that the service runs. */
   async isRunning(): Promise<boolean> {
     const state = await run(this.#manager.query).catch(() => '');
     return this.#manager.running.test(state);
   }
 
-  /** Returns the text that {@link Service.install} would write. Undefined without a manager. */
+  /** Returns what {@link Service.install} would write, or undefined without a service manager. */
   async preview(pathVariables: readonly string[] = []): Promise<string | undefined> {
     if (!(await succeeds(this.#manager.probe))) return undefined;
     const { node, main } = installPaths();
@@ -110,11 +102,12 @@ export class Service {
   }
 
   /**
-   * Installs a copy of aepkit, and writes the service that runs it. Follow it with
+   * Installs a copy of aepkit and writes a service file for it. Follow this with
    * {@link Service.enable} or {@link Service.register}.
    *
-   * @param pathVariables further variables with paths that the collector gets from this process
-   * @throws {@link ServiceError} `no-manager`, `foreign-file`; InstallationError `copy-failed`
+   * @param pathVariables additional path variables for the collector to inherit
+   * @throws {@link ServiceError} `no-manager`, `foreign-file`
+   * @throws {@link InstallationError} `copy-failed`
    */
   async install(
     installation: Pick<Installation, 'installCopy'>,
@@ -122,7 +115,7 @@ export class Service {
   ): Promise<void> {
     const { node, main } = installPaths();
     const wasInstalled = this.isInstalled;
-    // First, so that nothing is copied on a machine without a service manager.
+    // Write the file first, so that nothing is copied if there's no service manager.
     await this.write({ node, main, env: selectVariables(pathVariables) });
     try {
       await installation.installCopy();
@@ -133,7 +126,7 @@ export class Service {
   }
 
   /**
-   * Writes or replaces the file of the service. It takes effect with {@link Service.enable}.
+   * Writes or replaces the service file, which takes effect with {@link Service.enable}.
    *
    * @throws {@link ServiceError} `no-manager`, `foreign-file`
    */
@@ -164,12 +157,12 @@ export class Service {
   }
 
   /**
-   * Stops the service, and no longer starts it at login. Windows does not let the collector end in
-   * order, so stop the collector first.
+   * Stops the service and keeps it from starting at login. Windows has no graceful shutdown, so
+   * stop the collector first.
    */
   async disable(): Promise<void> {
     const { disable, disablesLate = false, query } = this.#manager;
-    // The commands fail if the service is not enabled, or does not run.
+    // Ignore failures, which just mean that the service wasn't enabled or running.
     for (const command of disable) await succeeds(command);
     if (disablesLate) await until(async () => !(await succeeds(query)));
   }
@@ -189,7 +182,7 @@ export class Service {
   }
 
   /**
-   * Starts the service from the next login on, and not now. A collector that runs can call this.
+   * Starts the service at future logins but not now, so a running collector can call this.
    *
    * @throws {@link ServiceError} `command-failed`
    */
@@ -198,7 +191,7 @@ export class Service {
   }
 
   /**
-   * Removes the service, but does not stop it. So its own collector can call this.
+   * Removes the service without stopping it, so its own collector can call this.
    *
    * @throws {@link ServiceError} `foreign-file`
    */
@@ -208,7 +201,7 @@ export class Service {
     await rm(this.file, { force: true });
   }
 
-  /** A person may have written a service of the same name. */
+  /** The user may have written their own service with the same name. */
   async #rejectForeignFile(): Promise<void> {
     const { file, encoding } = this.#manager;
     if (!existsSync(file)) return;
@@ -233,7 +226,6 @@ function succeeds(command: CommandLine): Promise<boolean> {
   );
 }
 
-/** Runs a command, and returns its output. */
 async function run([program, ...args]: CommandLine): Promise<string> {
   try {
     return await runProgram(program, args, { timeoutMs: MAX_COMMAND_MS });

@@ -10,7 +10,7 @@ import {
   type ServiceProgram,
 } from './manager.js';
 
-/** Returns the manager of Linux. */
+/** The service manager for Linux. */
 export function systemd(user: UserEnvironment): ServiceManager {
   const systemctl = (...args: string[]): CommandLine => ['systemctl', '--user', ...args];
   const configFolder = dirname(dirname(settingsFile(user)));
@@ -34,8 +34,8 @@ export function systemd(user: UserEnvironment): ServiceManager {
 function describe({ node, main, env }: ServiceProgram): string {
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
   const environment = variables.map((variable) => `Environment=${literal(variable)}`);
-  // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program.
-  // Exit code 2 means wrong settings, so a restart would not help.
+  // Node is started through `/usr/bin/env`, since systemd rejects some characters in an
+  // executable's path. Exit code 2 means invalid settings, so restarting wouldn't help.
   return `[Unit]
 Description=${DESCRIPTION}
 ConditionPathExists=${escapePercent(main)}
@@ -55,7 +55,7 @@ WantedBy=default.target
 `;
 }
 
-/** In a unit, `%` starts a placeholder. It is escaped by writing it twice. */
+/** In a unit file, `%` starts a specifier unless it's doubled. */
 function escapePercent(text: string): string {
   return text.replaceAll('%', '%%');
 }
@@ -64,7 +64,7 @@ function literal(text: string): string {
   return JSON.stringify(escapePercent(text));
 }
 
-/** In a command, `$` starts a variable. It is escaped by writing it twice. */
+/** In a command, `$` starts a variable unless it's doubled. */
 function quote(path: string): string {
   return literal(path).replaceAll('$', () => '$$');
 }

@@ -10,7 +10,7 @@ import {
   type ServiceProgram,
 } from './manager.js';
 
-/** Returns the manager of Windows. */
+/** The service manager for Windows. */
 export function taskScheduler(user: UserEnvironment): ServiceManager {
   const { USERDOMAIN = '.', USERNAME = '' } = user.env;
   const account = `<UserId>${escapeXml(`${USERDOMAIN}\\${USERNAME}`)}</UserId>`;
@@ -59,7 +59,7 @@ export function taskScheduler(user: UserEnvironment): ServiceManager {
     ],
     register: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file]],
     unregister: [['schtasks', '/Delete', '/F', '/TN', name]],
-    // schtasks would print the state in the language of the user, and `running` would not match it.
+    // schtasks prints a localized state, which `running` wouldn't match.
     query: [
       'powershell',
       '-NoProfile',
@@ -71,8 +71,8 @@ export function taskScheduler(user: UserEnvironment): ServiceManager {
 }
 
 /**
- * Returns the PowerShell that runs the collector. The scheduler does not start a task again because
- * of its exit code, so a loop does. It ends after a normal stop (0) or wrong settings (2).
+ * Returns the PowerShell script that runs the collector. Task Scheduler doesn't restart on exit
+ * codes, so the script loops until a normal stop (0) or invalid settings (2).
  */
 function createScript({ node, main, env }: ServiceProgram, log: string): string {
   const variables = Object.entries(env)
@@ -89,7 +89,7 @@ function createScript({ node, main, env }: ServiceProgram, log: string): string 
   return [...variables, loop].join('; ');
 }
 
-/** PowerShell also ends a string at typographic quotes. Each is escaped by writing it twice. */
+/** PowerShell treats typographic quotes as delimiters too, so double those as well. */
 function literal(text: string): string {
   return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
 }

@@ -1,5 +1,5 @@
-// A phone shows a success as soon as ntfy or the collector has the press of a button. So a decision
-// that does not count needs a message of its own.
+// A phone reports success as soon as ntfy or the collector receives a button press, so a decision
+// that doesn't take effect needs a follow-up message.
 import { OWNER } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
@@ -10,7 +10,7 @@ import { backgroundTimers, delay } from '@aepkit/utils';
 import { createMessage, type Message } from './message.js';
 import type { ButtonAction } from './sent-log.js';
 
-/** Sender of decisions from buttons. The page shows this name as "from a notification". */
+/** The page shows decisions from this sender as "from a notification". */
 const SENDER = 'aepkit-notification';
 const PRINCIPAL = {
   name: SENDER,
@@ -20,12 +20,12 @@ const PRINCIPAL = {
   // A notification shows only the stored prompt, so it cannot allow a call that needs its preview.
   ceiling: 'redacted' as const,
 };
-/** The request of a decision is among this many of the latest ones of its session. */
+/** How many of a session's latest requests to search for the one that was answered. */
 const RECENT_REQUESTS = 200;
 
 type Decision = NonNullable<ButtonAction['decision']>;
 
-/** Sends a decision to its agent. Rejects as {@link Decide} does. */
+/** Sends a decision to its agent. Rejects like {@link Decide}. */
 export function sendDecision(
   decide: Decide,
   { sessionId, event, option }: Decision,
@@ -40,7 +40,7 @@ export function describeFailure(error: unknown): Message {
   );
 }
 
-/** Gives the agent time to confirm a sent decision. Returns a message if it does not. */
+/** Waits for the agent to confirm a decision, and returns a message if it doesn't. */
 export async function checkConfirmation(
   history: Pick<History, 'rows'>,
   { sessionId, event }: Decision,

@@ -10,33 +10,23 @@ import type { ButtonAction, SentLog } from './sent-log.js';
 import type { NotifyValues } from './settings.js';
 
 const LIFETIME_MS = 3_600_000;
-/**
- * A connection to the push service ntfy is replaced after this time. If it broke while the machine
- * slept, it would never end.
- */
+/** Reconnect to ntfy this often, since a connection that broke during sleep would hang forever. */
 const CONNECTION_MS = 60_000;
 const RECONNECT_MS = 5000;
-/**
- * Body of a button, as it arrives in the topic for decisions. 43 characters are 32 bytes in
- * base64url.
- */
+/** A button's body as it arrives in the answers topic. The token is 32 bytes in base64url. */
 const TOKEN = /\{"token":"(aepk_[\w-]{43})"\}/g;
-/**
- * Number of characters at the end of a chunk that are searched again with the next chunk, because
- * the body of a button can span both.
- */
+/** How much of a chunk to search again with the next one, since a body can span both. */
 const OVERLAP_CHARS = 100;
 
 interface ButtonDeps {
   readonly sent: SentLog;
   readonly log: Log;
-  /** Carries out the action of a button. */
   readonly onPress: (action: ButtonAction) => Promise<void>;
 }
 
 /**
- * Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens
- * become invalid when the settings change.
+ * Notification buttons. Each has a single-use token for one action, which expires after an hour or
+ * when the settings change.
  */
 export class Buttons {
   readonly #values: NotifyValues;
@@ -66,13 +56,14 @@ export class Buttons {
         ? this.#topicUrl
         : resolveBelow(this.#values['public-url'][0] ?? '', '/api/notifications/decision');
     this.listen();
-    // Proxies log addresses, and programs open them for previews. So the token is in the body of a
-    // POST.
+    // The token goes in a POST body, because proxies log URLs and apps fetch them for previews.
     return [{ label, url, body: JSON.stringify({ token }) }];
   }
 
   /**
-   * Runs the action of a button. Rejects with RouteError `invalid-button`, or as the action does.
+   * Runs a button's action.
+   *
+   * @throws {@link RouteError} `invalid-button` if the token is unknown, used or expired
    */
   async press(token: string): Promise<void> {
     const { sent, onPress } = this.#deps;
@@ -87,7 +78,7 @@ export class Buttons {
     await onPress(button);
   }
 
-  /** Starts to read decisions from ntfy, if buttons send them there. */
+  /** Starts reading decisions from ntfy, if that's where buttons send them. */
   listen(): void {
     if (this.#values['notify-buttons'] === 'ntfy' && !this.#isListening) {
       void this.#listen(this.#topicUrl);
@@ -98,18 +89,18 @@ export class Buttons {
     return `${this.#values['notify-ntfy']}-answers`;
   }
 
-  /** The settings are part of the hash, because they can also change while no collector runs. */
+  /** Includes the settings, because they can also change while the collector is stopped. */
   #hash(token: string): string {
     const settings = Object.entries(this.#values).filter(([name]) => name.startsWith('notify-'));
     return hash('sha256', JSON.stringify([token, settings]));
   }
 
-  /** Reads the topic for decisions until all buttons have expired. */
+  /** Reads the answers topic until all buttons have expired. */
   async #listen(url: string): Promise<void> {
     this.#isListening = true;
     let hasFailed = false;
     while (this.#deps.sent.hasButtons() && !this.#signal.aborted) {
-      // The pause runs during the connection, so it delays only the attempt after a quick failure.
+      // The delay overlaps the connection, so it only slows down retries after a quick failure.
       const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
       const timeout = AbortSignal.timeout(CONNECTION_MS);
       const isRead = await this.#read(url, AbortSignal.any([this.#signal, timeout])).catch(
@@ -129,8 +120,8 @@ export class Buttons {
 
   /** Returns false if ntfy rejects the request. */
   async #read(url: string, signal: AbortSignal): Promise<boolean> {
-    // ntfy repeats the last minutes, so no decision is lost between two connections. A token that
-    // comes twice does nothing.
+    // Replay the last few minutes, so that nothing is lost between connections. Tokens are
+    // single-use, which makes duplicates harmless.
     const { ok, body } = await fetch(`${url}/raw?since=5m`, {
       headers: bearer(this.#values['notify-ntfy-token']),
       redirect: 'manual',

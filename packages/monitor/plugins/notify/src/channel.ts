@@ -5,53 +5,58 @@ import { isWebPage, responseText } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
 
-/** A way to reach a person. */
+/** A way to deliver notifications. */
 export interface Channel {
   /** Such as `desktop` or `slack`. */
   readonly name: string;
   /** Tells channels of the same name apart, such as `Chrome on Android`. */
   readonly device?: string;
-  /** Whether its messages get the buttons of `notify-buttons`. Default `false`. */
+  /**
+   * Whether its messages get buttons when `notify-buttons` is on.
+   *
+   * @defaultValue false
+   */
   readonly hasButtons?: boolean;
-  /** Rejects with {@link SendError}. */
+  /** @throws {@link SendError} if the message wasn't delivered */
   send(message: Message, signal: AbortSignal): Promise<void>;
 }
 
 /**
- * A notification was not delivered. The message has no secret, so it can be logged.
+ * Thrown if a notification isn't delivered. The message contains no secrets, so it's safe to log.
  *
- * - `unavailable`: the server does not respond, or is busy. Another attempt may work.
- * - `rejected`: the server does not accept the request.
- * - `gone`: the server does not know the address, or no longer.
- * - `program-failed`: the program is missing, has failed, or did not end.
+ * - `unavailable`: the server is unreachable or busy, and a retry may work.
+ * - `rejected`: the server refused the request.
+ * - `gone`: the address doesn't exist, or has expired.
+ * - `program-failed`: the program is missing, failed or timed out.
  */
 export class SendError extends CodedError<'unavailable' | 'rejected' | 'gone' | 'program-failed'> {
   override readonly name = 'SendError';
 }
 
-/** Longest time for one attempt to send, in milliseconds. */
+/** The timeout for each delivery attempt. */
 export const TIMEOUT_MS = 10_000;
 const MAX_ERROR_BYTES = 4096;
 
-/** A request of {@link post}. */
+/** The request for {@link post} to send. */
 export interface PostOptions {
-  /** The default content type is JSON. Names are in lower case. */
+  /** Use lowercase names. The content type is JSON unless you override it. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array<ArrayBuffer>;
   readonly signal: AbortSignal;
 }
 
 /**
- * Sends a request to a service. It does not follow redirects. Rejects with {@link SendError}.
+ * Posts to a notification service, without following redirects.
  *
- * @param remedy ends the message if the server rejects the request without a reason
+ * @param remedy advice to append if the server rejects the request without a reason
+ * @throws {@link SendError} if the service doesn't accept the request
  */
 export async function post(
   url: string,
   { headers, body, signal }: PostOptions,
   remedy: string,
 ): Promise<void> {
-  // The path can be a secret.
+  // Errors only name the host, since the path can be a secret.
   const { host } = new URL(url);
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const init = {
@@ -87,7 +92,7 @@ export async function post(
   }
 }
 
-/** Returns a code such as Apple's `BadJwtToken`. Free text could repeat a secret of the request. */
+/** Only returns a code such as Apple's `BadJwtToken`, since free text could echo a secret. */
 async function readReason(response: Response): Promise<string | undefined> {
   const text = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
   return /"reason"\s*:\s*"([A-Za-z]{1,40})"/.exec(text ?? '')?.[1];

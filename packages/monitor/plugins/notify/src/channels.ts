@@ -47,7 +47,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
     send({ reason, title, text, url, urlLabel, buttons }, signal) {
       const posts = buttons.map((each) => ({ action: 'http', method: 'POST', ...each }));
       const links = urlLabel === undefined ? [] : [{ action: 'view', label: urlLabel, url }];
-      // As JSON, so that no word of an agent becomes a header.
+      // Publish as JSON, so that an agent's text never ends up in a header.
       const body = JSON.stringify({
         topic: topicUrl.slice(server.length),
         title,
@@ -61,7 +61,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
   };
 }
 
-/** Signs as Standard Webhooks describes, so that receivers can use its libraries. */
+/** Signs requests according to Standard Webhooks, so that receivers can use its libraries. */
 function createWebhookChannel(url: string, signingKey: Buffer): Channel {
   return {
     name: 'webhook',
@@ -87,7 +87,7 @@ const DESKTOP_REMEDY =
   'Start aepkit on your desktop, not over SSH. Linux needs the package libnotify-bin or libnotify';
 
 /**
- * Runs a program without a shell. It gets the message as JSON on standard input, and its main parts
+ * Runs a program without a shell, passing the message as JSON on standard input and its main fields
  * in the environment.
  */
 async function run(
@@ -95,7 +95,7 @@ async function run(
   message: Message,
   { signal, remedy }: { readonly signal: AbortSignal; readonly remedy: string },
 ): Promise<void> {
-  // The settings of the collector have tokens.
+  // The collector's own variables can contain tokens.
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('AEP_'));
   const env = {
     ...Object.fromEntries(inherited),

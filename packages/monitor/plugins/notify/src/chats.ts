@@ -1,11 +1,11 @@
-// Agents choose parts of the title and of the text. So each format puts both where its service
-// finds no mention, link or markup. The only link is ours.
+// Agents control parts of the title and text, so each format puts them where the service won't
+// parse mentions, links or markup. The only link is ours.
 import { type Channel, post } from './channel.js';
 import type { Message } from './message.js';
 import type { NotifyValues } from './settings.js';
 
 const LINK_TEXT = 'Open in aepkit';
-/** Flag of a message of Discord that gets no previews of links. */
+/** Discord's message flag for disabling link previews. */
 const SUPPRESS_EMBEDS = 4;
 
 /** Returns the channels for Slack, Discord and Telegram that the settings turn on. */
@@ -36,7 +36,7 @@ function createChat(
   return [{ name, send }];
 }
 
-/** Slack does not parse `plain_text`. `text` is only for the notification of the app. */
+/** Slack doesn't parse `plain_text`. The top-level `text` is only used in push notifications. */
 function toSlack({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
   const plain = (words: string) => ({ type: 'plain_text', text: escape(words), emoji: false });
   const link = { type: 'mrkdwn', text: `<${escape(url ?? '')}|${urlLabel}>` };
@@ -57,7 +57,7 @@ function toSlack({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
 /** Discord links nothing in a code block, but would still ping: hence `allowed_mentions`. */
 function toDiscord({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
   const fence = '```';
-  // No escape works inside a code block. So a similar character takes the place of a backtick.
+  // Escapes don't work inside a code block, so replace backticks with a lookalike.
   const block = `${title}\n${text}`.replaceAll('`', '\u02cb');
   const link = url === undefined ? '' : `[${urlLabel}](<${url}>)`;
   return {
@@ -67,7 +67,7 @@ function toDiscord({ title, text, url, urlLabel = LINK_TEXT }: Message): object 
   };
 }
 
-/** Telegram finds links, mentions and commands in any text, except in `code` and `pre`. */
+/** Telegram detects links, mentions and commands everywhere except in `code` and `pre`. */
 function toTelegram({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
   const link = url === undefined ? '' : `\n<a href="${escape(url)}">${urlLabel}</a>`;
   return {

@@ -6,8 +6,8 @@ import type { NotifyValues } from './settings.js';
 const TIMEOUT_MS = 5000;
 
 /**
- * Checks whether the settings are enough to read the ntfy topic. Then an agent that reads them can
- * press the buttons of its own requests. It finds nothing if the server does not answer.
+ * Warns if the settings alone grant read access to the ntfy topic, since an agent that reads them
+ * could press the buttons for its own requests. It stays silent if the server is unreachable.
  */
 export async function* checkTopicReaders(values: NotifyValues): AsyncGenerator<Finding> {
   const topic = values['notify-ntfy'];

@@ -1,6 +1,6 @@
 import type { Message } from './message.js';
 
-/** Windows shows toasts only for programs that it knows, so this one has the id of PowerShell. */
+/** Windows only shows toasts from registered apps, so this borrows PowerShell's id. */
 const WINDOWS_TOAST = [
   "$ErrorActionPreference = 'Stop'",
   '$toasts = [Windows.UI.Notifications.ToastNotificationManager, Windows.UI.Notifications, ContentType = WindowsRuntime]',
@@ -19,8 +19,8 @@ const MAC_NOTIFICATION = [
 ].join('; ');
 
 /**
- * Returns the program that shows a message on the desktop. Words of agents never become a part of a
- * script: scripts read them from the environment.
+ * Returns the command that shows a desktop notification. Scripts read the text from the
+ * environment, so an agent can't inject code into them.
  */
 export function desktopCommand(
   platform: NodeJS.Platform,
@@ -30,8 +30,8 @@ export function desktopCommand(
     return ['powershell.exe', '-NoProfile', '-NonInteractive', '-Command', WINDOWS_TOAST];
   }
   if (platform === 'darwin') return ['osascript', '-l', 'JavaScript', '-e', MAC_NOTIFICATION];
-  // Other users can see the arguments of a program, so the text of the agent is left out.
-  // notify-send reads backslashes as escapes, and desktops read markup.
+  // Other users can see a process's arguments, so only pass the summary. It needs escaping because
+  // notify-send interprets backslashes and desktops interpret markup.
   const body = summary
     .replaceAll('\\', '\\\\')
     .replaceAll('&', '&amp;')

@@ -21,18 +21,18 @@ export { type Channel, post, type PostOptions, SendError } from './channel.js';
 export { createMessage } from './message.js';
 export type { Message } from './message.js';
 
-/** Lets a plugin add its own ways to reach a person. */
+/** Lets a plugin add its own notification channels. */
 export interface Channels {
-  /** Adds a function that returns the channels of a plugin. It is called for each message. */
+  /** Registers a function that lists the plugin's channels. It's called for each message. */
   add(list: () => readonly Channel[]): void;
-  /** Call it when that list has grown while the collector runs. */
+  /** Call this when the list grows while the collector is running. */
   refresh(): void;
 }
 
-/** See {@link Channels}. */
+/** Put this in a plugin's `needs` to add {@link Channels}. */
 export const CHANNELS = defineService<Channels>('@aepkit/plugin-notify/channels');
 
-/** Notifies a person when an agent needs them, and adds the routes under `/api/notifications`. */
+/** Sends notifications when an agent needs attention, and serves `/api/notifications`. */
 export const notifyPlugin = definePlugin({
   name: 'notify',
   settings,
@@ -70,7 +70,7 @@ export const notifyPlugin = definePlugin({
     host.provide(NOTIFY, (announcement) => notifier.announce(announcement));
 
     api(ROUTES['POST /api/notifications/test'], async ({ channel }) => {
-      // A person who has just edited the settings file wants to test the new settings.
+      // The user has probably just edited the settings file, and wants to test the new values.
       await reloadSettings(control);
       return { results: await notifier.test(channel) };
     });
@@ -82,8 +82,7 @@ export const notifyPlugin = definePlugin({
     return {
       ready: () => notifier.start(),
       reload(changed) {
-        // The buttons of sent notifications stop working, too: a person may have changed the ntfy
-        // topic because others know it.
+        // Invalidate existing buttons too, in case the ntfy topic was changed because it leaked.
         void sent.clearButtons();
         current = changed;
         restart();

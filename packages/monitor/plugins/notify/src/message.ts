@@ -30,11 +30,14 @@ import type { Trigger } from './triggers.js';
 
 /** A notification. Webhooks and commands get it as JSON. */
 export interface Message {
-  /** The same in every attempt to deliver it. */
+  /** Stays the same across retries. */
   readonly id: string;
   /**
-   * `too-late`: a decision from a button did not count. `not-confirmed`: its agent has given no
-   * sign that it did. `limit`: a usage limit is nearly or fully used.
+   * Besides the triggers and `test`:
+   *
+   * - `limit`: a usage limit is nearly or fully used.
+   * - `too-late`: a button's decision didn't count.
+   * - `not-confirmed`: the agent never confirmed a button's decision.
    */
   readonly reason: Trigger['reason'] | 'limit' | 'test' | 'too-late' | 'not-confirmed';
   readonly title: string;
@@ -46,12 +49,12 @@ export interface Message {
   readonly text: string;
   readonly agent?: string;
   readonly session?: string;
-  /** Name of the session's project. */
+  /** The name of the session's project. */
   readonly project?: string | undefined;
-  /** At the end of a turn: how it has ended, and the session's tests and changes, as numbers. */
+  /** At the end of a turn, its outcome and the session's test and change counts. */
   readonly outcome?: Outcome | null;
   readonly work?: Work;
-  /** Address of the session in the page, if there is a `public-url`. */
+  /** The link to the session, if there's a `public-url`. */
   readonly url?: string | undefined;
   /** Set if `url` opens a dialog, such as `Continue in Codex`. */
   readonly urlLabel?: string;
@@ -65,7 +68,7 @@ export interface Message {
 
 /** A phone shows about this much of a notification. */
 const MAX_CHARS = 300;
-/** A secret that begins in the part that is shown may end much later. */
+/** A secret that starts in the visible part may end much later. */
 const MAX_SEARCHED_CHARS = 16_384;
 const MAX_LINES = 5;
 const MAX_NAME_CHARS = 60;
@@ -86,7 +89,7 @@ const ALLOW_OR_DENY: readonly Option[] = [
   { id: 'deny', label: 'Deny' },
 ];
 
-/** Returns the message for a trigger, and the options that its buttons may choose. */
+/** Returns the message for a trigger, and the options that may get buttons. */
 export async function composeMessage(
   {
     history,
@@ -100,7 +103,7 @@ export async function composeMessage(
   // A notification passes through other people's servers, even if the history is stored at `full`.
   const from = { session: activity.session, sender: trigger.sender };
   const hide = (text: string): string => redaction.hideSecrets(text, from);
-  // A title that comes from a prompt is that prompt's text.
+  // A title taken from a prompt would reveal that prompt's text.
   const withoutPrompt = shortenName(
     hide(findTitle({ ...activity, firstPrompt: null }, sessionId, name)),
   );
@@ -141,7 +144,7 @@ export async function composeMessage(
         work: pickWork(activity),
       }),
     },
-    // A part of a call can look harmless, so only a message with all of it gets an Allow button.
+    // Part of a call can look harmless, so only a message that shows all of it gets Allow.
     options: isWhole ? options : options.filter(({ id }) => id === 'deny'),
   };
 }
@@ -160,7 +163,7 @@ function fitContent(
 ) {
   const beginning = cutText(hide(cutText(whole, MAX_SEARCHED_CHARS)), MAX_CHARS);
   const mark = reason === 'asks-you' ? toMarkedString : visibleText;
-  // Codes for invisible characters make the text longer again.
+  // Escaping invisible characters lengthens the text, so truncate it again.
   const visible = mark(beginning);
   const shown = cutText(visible, MAX_CHARS).split('\n', MAX_LINES).join('\n');
   const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
@@ -179,9 +182,9 @@ export async function findAgentTitle(agent: string): Promise<string> {
 }
 
 interface Details {
-  /** Follows the name of the session in the title. */
+  /** Follows the session's name in the title. */
   readonly titleEnd: string;
-  /** Follows the name of the agent in the summary. */
+  /** Follows the agent's name in the summary. */
   readonly action: string;
   readonly content: string;
   readonly options: readonly Option[];
@@ -189,7 +192,7 @@ interface Details {
   readonly warning?: string;
   /** Whether the call can do more than `content` shows. */
   readonly isPartial?: boolean;
-  /** Whether a person has to see `content` to say yes. Default true. */
+  /** Whether the user has to see `content` to say yes, which is the default. */
   readonly needsContent?: boolean;
 }
 
@@ -253,14 +256,14 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   };
 }
 
-/** A command must be whole, so that the caller can tell whether a notification shows all of it. */
+/** Returns a command untruncated, so that the caller can tell whether all of it is shown. */
 function readContent(request: AepEvent): string {
   const { kind, prompt } = request.data ?? {};
   if (kind === 'form') return readRequestText(request) ?? '';
   return typeof prompt === 'string' ? readPermission(prompt).what : '';
 }
 
-/** Returns what the stored prompt of a permission does not say about its call. */
+/** Returns what a stored permission prompt doesn't reveal about its call. */
 function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 'isPartial'> {
   const { data, capture } = request ?? {};
   const hasText = capture === 'redacted' || capture === 'full';
@@ -270,10 +273,7 @@ function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 
   };
 }
 
-/**
- * Makes a name safe to show on one short line. Any program that can send Events chooses the names
- * of agents, sessions and tools.
- */
+/** Fits a name safely on one short line. Senders choose agent, session and tool names freely. */
 function shortenName(name: string): string {
   return cutText(visibleText(name.replace(/\s+/g, ' ')), MAX_NAME_CHARS).toWellFormed();
 }

@@ -1,5 +1,4 @@
-// A trigger is a reason to notify: a request that waits, or the end of a turn. A channel is a
-// way to send, such as the push service ntfy.
+// Turns triggers (an open request, or the end of a turn) into messages on every channel.
 import { setMaxListeners } from 'node:events';
 
 import type { History } from '@aepkit/history';
@@ -21,14 +20,13 @@ import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './trigg
 
 const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
-/** Notifications that can wait at a time. Further ones are dropped. */
+/** Any further notifications are dropped. */
 const MAX_PENDING = 1000;
-/** Delay before each attempt to deliver a message, in milliseconds. */
+/** The delay before each delivery attempt. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
 const CLOSE_MS = 2000;
 const STANDBY_POLL_MS = 2000;
 
-/** Dependencies of the collector that {@link Notifier} needs. */
 interface NotifierDeps {
   readonly history: History;
   readonly redaction: Redaction;
@@ -36,7 +34,7 @@ interface NotifierDeps {
   readonly findAlternative: FindAlternative;
   readonly sent: SentLog;
   readonly log: Log;
-  /** Returns the channels of other plugins. */
+  /** Returns the channels that other plugins have added. */
   readonly listAdded: () => readonly Channel[];
 }
 
@@ -46,7 +44,7 @@ interface TestResult {
   readonly error: string | null;
 }
 
-/** Sends notifications with one state of the settings. */
+/** Sends notifications. It's replaced whenever the settings change. */
 export class Notifier {
   readonly buttons: Buttons;
   readonly #values: NotifyValues;
@@ -60,7 +58,7 @@ export class Notifier {
 
   constructor(values: NotifyValues, deps: NotifierDeps) {
     const { signal } = this.#closing;
-    // Each notification that waits listens to this signal.
+    // Every pending notification listens to this signal.
     setMaxListeners(Infinity, signal);
     this.#values = values;
     this.#deps = deps;
@@ -73,7 +71,7 @@ export class Notifier {
     this.#revision = deps.history.revision();
   }
 
-  /** Whether it looks for triggers. It does not if it had no channel at its start. */
+  /** Whether it's watching for triggers, which it only does if it started with a channel. */
   get isWatching(): boolean {
     return this.#isWatching;
   }
@@ -83,7 +81,7 @@ export class Notifier {
   }
 
   /**
-   * Begins to notify. Changes since the construction count, and so do requests that still wait.
+   * Starts notifying, including for changes since construction and requests that are still open.
    */
   start(): void {
     const { signal } = this.#closing;
@@ -110,17 +108,16 @@ export class Notifier {
   }
 
   /**
-   * Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or
-   * null.
+   * Sends a test message right away, even in quiet hours, and returns each channel's result.
    *
-   * @param name only the channels of this name
+   * @param name if given, only channels with this name are tested
    */
   test(name?: string): Promise<TestResult[]> {
     const channels = this.#channels.filter((each) => name === undefined || each.name === name);
     return Promise.all(channels.map((channel) => this.#testChannel(channel)));
   }
 
-  /** Sends an announcement now, unless `notify-on` lacks its reason or the hours are quiet. */
+  /** Sends an announcement right away, unless `notify-on` or quiet hours rule it out. */
   announce(announcement: Announcement): void {
     const values = this.#values;
     if (!values['notify-on'].includes(announcement.reason)) return;
@@ -134,10 +131,10 @@ export class Notifier {
     for (const channel of this.#channels) void this.#deliver(channel, message);
   }
 
-  /** Drops the notifications that wait, and stops reading decisions. Never rejects. */
+  /** Drops pending notifications and stops reading decisions. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
-    // They release their leases, so that a replica takes over at once.
+    // Give them time to release their leases, so that a replica can take over at once.
     await within(systemTimers, CLOSE_MS, Promise.all(this.#pending));
   }
 
@@ -181,10 +178,7 @@ export class Notifier {
     await Promise.all(Array.from(names, (name) => this.#sendOnce(trigger, name, send)));
   }
 
-  /**
-   * Every replica gets this far, and one sends on the channels of a name. The others stand by, in
-   * case it fails or dies.
-   */
+  /** Only one replica sends on each kind of channel. The others stand by in case it fails. */
   async #sendOnce(
     trigger: Trigger,
     name: string,
@@ -203,7 +197,7 @@ export class Notifier {
     await sent.release(id, results.includes(true));
   }
 
-  /** The news of a limit must go out even if no alternative can be found. */
+  /** A limit notification must go out even if looking for an alternative fails. */
   async #addOffer(message: Message, { sessionId }: Trigger): Promise<Message> {
     if (message.outcome !== 'limited') return message;
     const alternative = await this.#deps
@@ -212,7 +206,7 @@ export class Notifier {
     return alternative ? offerAlternative(message, sessionId, alternative) : message;
   }
 
-  /** A request that moves from aepkit to the terminal gets a new request, but is no news. */
+  /** A request that moves from aepkit to the terminal gets a new id, but isn't news. */
   async #repeatsRequest(trigger: Trigger): Promise<boolean> {
     if (trigger.reason !== 'asks-you') return false;
     const { history, sent } = this.#deps;
@@ -222,8 +216,8 @@ export class Notifier {
   }
 
   /**
-   * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a request waits longer,
-   * and other triggers are dropped. Returns whether to send.
+   * Waits for `notify-delay-ms`, and returns whether to send. During quiet hours or at the rate
+   * limit, requests keep waiting and other triggers are dropped.
    */
   async #waitUntilDue(trigger: Trigger): Promise<boolean> {
     let waitMs = this.#values['notify-delay-ms'];
@@ -241,13 +235,13 @@ export class Notifier {
     return false;
   }
 
-  /** Waits, and returns whether the session still needs a person for the same reason. */
+  /** Waits, and then returns whether the trigger still applies. */
   async #isStillNeededAfter(waitMs: number, trigger?: Trigger): Promise<boolean> {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
     return trigger === undefined || isStillNeeded(this.#deps.history, trigger);
   }
 
-  /** Returns whether the channel has taken the message. */
+  /** Sends with retries, and returns whether the channel accepted the message. */
   async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<boolean> {
     const { signal } = this.#closing;
     for (const waitMs of ATTEMPTS_MS) {
@@ -278,7 +272,7 @@ export class Notifier {
     return this.buttons.create(label, { channel: channel.name, decision });
   }
 
-  /** Carries out the action of a button. Rejects if its decision cannot be sent. */
+  /** Runs a button's action. Rejects if its decision can't be sent. */
   async #press({ channel: name, decision }: ButtonAction): Promise<void> {
     const { decide, history } = this.#deps;
     const channel = this.#channels.find((each) => each.name === name);

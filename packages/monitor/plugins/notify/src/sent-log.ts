@@ -1,6 +1,6 @@
-// What has been sent is plugin state, so that neither a restart nor a replica repeats or loses a
-// notification, and its buttons keep working. It is in no Event: whoever can send Events must not
-// be able to make up a button.
+// Sent notifications are kept in plugin state, so that restarts and replicas neither repeat nor
+// lose them, and their buttons keep working. They aren't stored as Events, because anyone who can
+// send Events could then forge a button.
 import { standardSchema } from '@aepkit/api/server';
 import type { Host, Log, State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
@@ -10,9 +10,9 @@ import type { Channel } from './channel.js';
 const MAX_REQUESTS = 2000;
 const MAX_BUTTONS = 1000;
 const MAX_LEASES = 1000;
-/** Longer than all attempts to deliver a message. */
+/** Long enough for all delivery attempts. */
 const LEASE_MS = 120_000;
-/** A hook call can itself start the first collector, so its request is this much older. */
+/** A hook call can start the first collector, so its request may predate the log by this much. */
 const BEFORE_START_MS = 10_000;
 
 /** What a button does. Without a `decision`, it only shows that buttons work. */
@@ -30,9 +30,9 @@ export interface ButtonAction {
 
 /** A button that has not been pressed. */
 export interface SentButton extends ButtonAction {
-  /** Hash of its token, so that reading the file is not enough to press it. */
+  /** The token's hash, so that reading the state isn't enough to press the button. */
   readonly hash: string;
-  /** Milliseconds since 1970. */
+  /** In Unix milliseconds. */
   readonly expiresAt: number;
 }
 
@@ -83,7 +83,7 @@ const LEASES: StateDefinition<readonly Lease[]> = {
 
 /** The notifications and buttons that were sent. */
 export class SentLog {
-  /** Start of the log, in milliseconds since 1970. It says nothing about earlier requests. */
+  /** When the log began, in Unix milliseconds. It knows nothing about earlier requests. */
   readonly since: number;
   readonly #state: State<Saved>;
   readonly #leases: State<readonly Lease[]>;
@@ -122,7 +122,7 @@ export class SentLog {
     await this.#leases.update((all = []) => withLease(all, { id, until: isSent ? null : 0 }));
   }
 
-  /** Returns whether the request with this trigger id was announced. */
+  /** Returns whether the request with this trigger id has been announced. */
   hasRequest(id: string): boolean {
     return this.#state.value?.questions.includes(id) === true;
   }

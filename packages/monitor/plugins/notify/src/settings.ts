@@ -2,7 +2,7 @@ import { isLoopbackHost } from '@aepkit/access';
 import { boolean, choice, ConfigError, integer, list, string } from '@aepkit/config';
 import type { PluginValues } from '@aepkit/plugin';
 
-/** Settings of notifications. They take effect while the collector runs. */
+/** All of these take effect without a restart. */
 export const settings = {
   'notify-desktop': boolean({
     default: false,
@@ -107,7 +107,6 @@ export const settings = {
   }),
 };
 
-/** Values of {@link settings}. */
 export type NotifyValues = PluginValues<typeof settings>;
 
 type SettingName = keyof typeof settings;
@@ -115,16 +114,14 @@ type ChatSetting = 'notify-slack' | 'notify-discord' | 'notify-telegram-token';
 
 const REASONS = ['asks-you', 'your-turn', 'failed', 'limit'];
 const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
-/**
- * ntfy allows 64 characters in a topic. Buttons use a second topic, with `-answers` appended, which
- * leaves 56.
- */
+/** ntfy allows 64 characters per topic, and the buttons' topic needs 8 of them for `-answers`. */
 const TOPIC_URL = /^https?:\/\/[^?#]+\/([\w-]{1,56})$/;
 const MIN_SECRET_CHARS = 16;
 
 /**
- * Checks the settings of notifications. Error messages never quote a value, since most values are
- * secret. Throws ConfigError `invalid-value`.
+ * Validates the settings. Errors never quote a value, since most of them are secret.
+ *
+ * @throws {@link ConfigError} `invalid-value`
  */
 export function checkNotifySettings(values: NotifyValues): void {
   const { 'notify-ntfy': ntfy, 'notify-buttons': buttons, 'notify-quiet': quiet } = values;
@@ -153,7 +150,7 @@ export function checkNotifySettings(values: NotifyValues): void {
   checkChats(values);
 }
 
-/** Each format is safe only in its own service, so these settings can name no other host. */
+/** Each message format is only safe for its own service, so no other host is allowed. */
 function checkChats(values: NotifyValues): void {
   const fits = (setting: ChatSetting, pattern: RegExp): boolean =>
     values[setting] === undefined || pattern.test(values[setting]);
@@ -186,7 +183,7 @@ function checkChats(values: NotifyValues): void {
 function checkNtfy(values: NotifyValues): void {
   const { 'notify-ntfy': ntfy, 'notify-ntfy-token': token } = values;
   const hasButtons = values['notify-buttons'] !== 'off';
-  // This checks only that the token fits into a header. The server checks the rest.
+  // Only check that the token is safe in a header, and leave the rest to the server.
   check(
     'notify-ntfy-token',
     token === undefined || /^[\w.~+/=-]+$/.test(token),
@@ -239,24 +236,18 @@ function checkUrl(
 }
 
 function check(setting: SettingName, isValid: boolean, remedy: string): asserts isValid {
-  // Flags, variables and the file are merged by now, so the origin of the value is unknown.
+  // Flags, variables and the file are merged by now, so the value's origin is unknown.
   if (!isValid) throw new ConfigError('invalid-value', setting, undefined, `${setting} ${remedy}`);
 }
 
-/**
- * Returns the key that signs webhooks. Receivers that follow Standard Webhooks write it in base64,
- * after `whsec_`.
- */
+/** Returns the webhook signing key. Standard Webhooks writes it as `whsec_` followed by base64. */
 export function readSigningKey({ 'notify-webhook-secret': secret = '' }: NotifyValues): Buffer {
   return secret.startsWith('whsec_')
     ? Buffer.from(secret.slice('whsec_'.length), 'base64')
     : Buffer.from(secret);
 }
 
-/**
- * Returns whether a time is within quiet hours such as `22:00-07:00`, by the time zone of this
- * machine.
- */
+/** Returns whether a time falls within quiet hours such as `22:00-07:00`, in the local zone. */
 export function isQuietTime(hours: string | undefined, time: Date): boolean {
   const [from = '', until = ''] = hours?.split('-') ?? [];
   const clock = time.toTimeString().slice(0, 5);

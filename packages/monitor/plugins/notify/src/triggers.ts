@@ -10,43 +10,39 @@ import {
 import type { History, SessionSummary } from '@aepkit/history';
 import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
-/** A reason to notify a person: a request that waits, or the end of a turn. */
+/** A reason to notify the user: an open request, or the end of a turn. */
 export type Trigger = {
   readonly id: string;
-  /** Id of the session in the history. */
+  /** The session's number in the history. */
   readonly sessionId: number;
   readonly sender: string;
-  /** Name that a person gave to the session. */
+  /** The title that the user gave the session. */
   readonly name: string | null;
   readonly activity: SessionActivity;
-  /** Milliseconds since 1970. */
+  /** In Unix milliseconds. */
   readonly since: number;
 } & (
   | { readonly reason: 'asks-you'; readonly request: Request }
   | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn }
 );
 
-/** Older ends of turns cause no notification. They come from an import, or have waited on disk. */
+/** Turns that ended longer ago come from an import or a spool, and aren't announced. */
 const MAX_AGE_MS = 600_000;
-/** The same for requests. They stay urgent while they wait, unless their agent is long gone. */
+/** A request stays urgent while it's open, unless its agent is long gone. */
 const MAX_REQUEST_AGE_MS = 86_400_000;
-/** At the start, the sessions of this many of the latest open requests are checked. */
+/** How many of the latest open requests to check at startup. */
 const MAX_EARLIER_REQUESTS = 200;
-/**
- * Ends of turns from this long before the start still count, because a hook call can itself start
- * the collector.
- */
+/** Turns that ended just before startup still count, since a hook call can start the collector. */
 const BEFORE_START_MS = 10_000;
-/** Shortest time between two reads of the changes, in milliseconds. */
+/** The minimum interval between reads. */
 const PAUSE_MS = 250;
 const MAX_KNOWN = 10_000;
 
-/** Returns the id of the trigger for an Event of a session. */
 export function toTriggerId(sessionId: number, event: string | null): string {
   return `${sessionId} ${event}`;
 }
 
-/** Returns why a session needs a person now. */
+/** Returns the reasons why a session needs attention now. */
 function findTriggers(
   { sessionId, sender, activity, marks: { name } }: SessionSummary,
   now: number,
@@ -69,7 +65,7 @@ function findTriggers(
   const end = { ...session, id: toTriggerId(sessionId, turn.endEvent), since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.
   if (endedInError(turn)) return [{ ...end, reason: 'failed' }];
-  // Whoever has resumed the session knows about its crash.
+  // Anyone who resumed the session already knows about its crash.
   if (turn.outcome === 'crashed' && state === 'ended') return [{ ...end, reason: 'failed' }];
   return turn.outcome === 'finished' && state === 'your-turn'
     ? [{ ...end, reason: 'your-turn' }]
@@ -77,8 +73,8 @@ function findTriggers(
 }
 
 /**
- * Returns whether a session still needs a person for the same reason. The end of a turn does not if
- * they have looked at it. That goes by the order of arrival, because clocks can jump.
+ * Returns whether a trigger still applies. A turn's end doesn't once the user has seen it, which is
+ * judged by offset because clocks can jump.
  */
 export async function isStillNeeded(history: History, trigger: Trigger): Promise<boolean> {
   const [summary] = await history.sessions({ sessionId: trigger.sessionId });
@@ -91,9 +87,9 @@ export async function isStillNeeded(history: History, trigger: Trigger): Promise
 }
 
 interface WatchOptions {
-  /** Revision of the history after which changes count. */
+  /** The history revision after which changes count. */
   readonly since: number;
-  /** Requests from this time on count even without a change, in milliseconds since 1970. */
+  /** Requests made since then count even without a change. In Unix milliseconds. */
   readonly askedSince: number;
   readonly signal: AbortSignal;
   readonly onTrigger: (trigger: Trigger) => void;
@@ -143,7 +139,7 @@ export function watchTriggers(
   findAskingSessions(history).then(reportNew).catch(onError);
 }
 
-/** Returns the sessions with open requests, the one with the latest request first. */
+/** Returns the sessions with open requests, most recent first. */
 async function findAskingSessions(history: History): Promise<SessionSummary[]> {
   const rows = await history.rows('requests', {
     outcomes: ['open'],

@@ -9,7 +9,7 @@ import { serial } from '@aepkit/utils';
 import { findFreeUrl, isInstalled, isServed, serve, TailscaleError } from './tailscale.js';
 import { closeTunnel, TUNNEL } from './tunnel-file.js';
 
-/** Serves the collector in the tailnet of its owner, with the routes at `/api/tailscale`. */
+/** Serves the collector on its owner's tailnet, controlled through `/api/tailscale`. */
 export const tailscalePlugin = definePlugin({
   name: 'tailscale',
   needs: { api: API, settings: SETTINGS },
@@ -31,7 +31,7 @@ export const tailscalePlugin = definePlugin({
     async function close(): Promise<void> {
       const tunnel = saved.value;
       if (tunnel === undefined) return;
-      // Without the setting, the collector rejects the tunnel, even if Tailscale cannot end it now.
+      // Once the setting is gone, the collector rejects the tunnel even if closing it fails.
       await replaceUrl(tunnel.url);
       await closeTunnel(tunnel);
       await saved.save(undefined);
@@ -43,7 +43,7 @@ export const tailscalePlugin = definePlugin({
 
       await close();
       const tunnel = { url: await findFreeUrl(), target };
-      // The setting comes first. It makes every caller need a key, before others can connect.
+      // Change the setting first, so that a key is required before anyone else can connect.
       await replaceUrl(undefined, tunnel.url);
       await saved.save(tunnel);
       try {

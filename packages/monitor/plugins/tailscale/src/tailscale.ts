@@ -1,41 +1,41 @@
-// Calls the command `tailscale`.
+// Wraps the `tailscale` CLI. Failures are thrown as TailscaleError.
 import { existsSync } from 'node:fs';
 
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
-/** On macOS, the app has the command, and does not put it on the PATH. */
+/** The macOS app includes the CLI, but doesn't put it on the PATH. */
 const MAC_PROGRAM = '/Applications/Tailscale.app/Contents/MacOS/Tailscale';
 const TIMEOUT_MS = 15_000;
-/** Without the last flag, the status lists every machine of the tailnet. */
+/** Without the last flag, this would list every machine on the tailnet. */
 const STATUS = ['status', '--json', '--peers=false'];
 const PORTS = [443, 8443, 10_000];
 
 /**
- * Tailscale cannot serve. The message says what to do.
+ * Thrown if Tailscale can't serve the collector. The message says what to do.
  *
- * - `no-tailscale`: it is not installed.
- * - `tailscale-failed`: it is not connected, may not serve, or its command has failed.
+ * - `no-tailscale`: it isn't installed.
+ * - `tailscale-failed`: it's disconnected or lacks permission, or its command failed.
  */
 export class TailscaleError extends CodedError<'no-tailscale' | 'tailscale-failed'> {
   override readonly name = 'TailscaleError';
 }
 
-/** An address in the tailnet, and where it leads. */
+/** A tailnet URL and the local origin that it proxies to. */
 export interface Tunnel {
   readonly url: string;
   readonly target: string;
 }
 
-/** Output of `tailscale status --json`. */
+/** The output of `tailscale status --json`. */
 interface Status {
   readonly BackendState?: string;
   readonly Self?: { readonly DNSName?: string };
   readonly CertDomains?: readonly string[] | null;
 }
 
-/** Output of `tailscale serve status --json`. `Web` and `AllowFunnel` are by `host:port`. */
+/** The output of `tailscale serve status --json`. `Web` and `AllowFunnel` use `host:port` keys. */
 interface ServeConfig {
   readonly TCP?: Readonly<Record<string, unknown>>;
   readonly Web?: Readonly<Record<string, { Handlers?: Record<string, { Proxy?: string }> }>>;
@@ -43,7 +43,6 @@ interface ServeConfig {
   readonly Foreground?: Readonly<Record<string, ServeConfig>>;
 }
 
-/** Returns whether the command is there. */
 export function isInstalled(): Promise<boolean> {
   return run(['version']).then(
     () => true,
@@ -52,16 +51,14 @@ export function isInstalled(): Promise<boolean> {
 }
 
 /**
- * Returns an address of this machine that serves nothing yet. A port is never shared: the other
- * pages of an origin could use the key of a phone.
- *
- * @throws {@link TailscaleError}
+ * Returns an unused tailnet URL for this machine. We never share a port, because other pages on the
+ * same origin could use a phone's browser key.
  */
 export async function findFreeUrl(): Promise<string> {
   const { BackendState, Self, CertDomains } = await read<Status>(STATUS);
   if (BackendState !== 'Running') throw failure('Tailscale is not connected. Run: tailscale up');
   const host = Self?.DNSName?.replace(/\.$/, '') ?? '';
-  // Without this check, `tailscale serve` would wait until an administrator turns that on.
+  // Otherwise, `tailscale serve` would hang until an administrator enables HTTPS.
   if (CertDomains?.includes(host) !== true) {
     throw failure(
       'your tailnet has no HTTPS. Turn on MagicDNS and HTTPS certificates at https://login.tailscale.com/admin/dns',
@@ -83,18 +80,17 @@ export async function findFreeUrl(): Promise<string> {
   );
 }
 
-/** Returns whether Tailscale serves a tunnel. @throws {@link TailscaleError} */
 export async function isServed({ url, target }: Tunnel): Promise<boolean> {
   const { Web } = await read<ServeConfig>(['serve', 'status', '--json']);
   return Web?.[`${new URL(url).hostname}:${findPort(url)}`]?.Handlers?.['/']?.Proxy === target;
 }
 
-/** Serves a tunnel, also after a restart of the machine. @throws {@link TailscaleError} */
+/** Opens a tunnel that persists across reboots. */
 export async function serve({ url, target }: Tunnel): Promise<void> {
   await run(['serve', '--bg', `--https=${findPort(url)}`, target]);
 }
 
-/** Ends a tunnel, unless its address leads elsewhere by now. @throws {@link TailscaleError} */
+/** Closes a tunnel, unless its URL has since been pointed elsewhere. */
 export async function unserve(tunnel: Tunnel): Promise<void> {
   if (!(await isServed(tunnel))) return;
   await run(['serve', `--https=${findPort(tunnel.url)}`, '--set-path=/', 'off']);

@@ -1,4 +1,4 @@
-// Tailscale keeps serving when the collector ends. So a file says what aepkit has to take back.
+// Tailscale keeps serving after the collector exits, so we record the tunnel to close it later.
 import { standardSchema } from '@aepkit/api/server';
 import { endpointSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import type { StateDefinition } from '@aepkit/plugin';
@@ -18,7 +18,7 @@ export const TUNNEL: StateDefinition<Tunnel> = {
     'Tailscale may still serve this collector, and aepkit can no longer turn that off. Check with: tailscale serve status',
 };
 
-/** Ends a tunnel, unless Tailscale is gone. Rejects with TailscaleError `tailscale-failed`. */
+/** Closes a tunnel. It's not an error if Tailscale has been uninstalled. */
 export async function closeTunnel(tunnel: Tunnel): Promise<void> {
   await unserve(tunnel).catch((error: unknown) => {
     if (errorCode(error) !== 'no-tailscale') throw error;
@@ -26,9 +26,8 @@ export async function closeTunnel(tunnel: Tunnel): Promise<void> {
 }
 
 /**
- * For an uninstall: ends the tunnel of a data folder, removes its address from `public-url` in a
- * settings file, and returns it.
- * Otherwise Tailscale would serve the next program on the port of the collector.
+ * Closes a data folder's tunnel, removes its URL from `public-url`, and returns that URL. Call this
+ * when uninstalling, or Tailscale would expose the next program on the collector's port.
  */
 export async function removeTunnel(
   data: string,

@@ -12,7 +12,7 @@ import { checkPushServices, isPushService, PUSH_SERVICES } from './push-services
 import { sendPush } from './send.js';
 import { SAVED, Subscriptions } from './subscriptions.js';
 
-/** Sends notifications to the phones of the owner, and adds the routes under `/api/push`. */
+/** Sends Web Push notifications to the owner's phones, and serves `/api/push`. */
 export const webPushPlugin = definePlugin({
   name: 'web-push',
   settings: {
@@ -46,14 +46,14 @@ export const webPushPlugin = definePlugin({
       return { name: 'push', device: browser.name, send };
     }
 
-    /** Notifications are about the sessions of all people, so a browser of a token gets none. */
+    /** Notifications cover everyone's sessions, so a browser paired through a token gets none. */
     function findBrowser(caller: Principal): BrowserKeyInfo {
       const browser = browsers.find(caller);
       if (browser !== undefined) return browser;
       throw new RouteError(403, 'no-push', 'only a phone of the owner can get notifications');
     }
 
-    // A phone gets nothing from the moment when its key is removed.
+    // A phone stops getting notifications as soon as its browser key is revoked.
     channels.add(() =>
       subscriptions.list().flatMap(([id, subscription]) => {
         const browser = browsers.get(id);
@@ -64,7 +64,7 @@ export const webPushPlugin = definePlugin({
 
     api(ROUTES['GET /api/push'], async (_input, caller, c) => {
       findBrowser(caller);
-      // The endpoint would take the service worker of such a browser for a foreign one.
+      // For a local request, the endpoint would mistake our service worker for a foreign one.
       if (isLocal(honoRequestInfo(c))) {
         const detail = 'push needs a public-url whose proxy passes the Host header on';
         throw new RouteError(403, 'no-push', detail);
@@ -89,7 +89,7 @@ export const webPushPlugin = definePlugin({
           throw new RouteError(400, 'push-failed', (error as Error).message);
         });
 
-      // A phone that was paired again has a new key, but the same subscription.
+      // A re-paired phone has a new browser key, but the same subscription.
       await subscriptions.replace(
         ([id, other]) => other.endpoint === endpoint || browsers.get(id) === undefined,
         [browser.id, subscription],

@@ -1,5 +1,5 @@
-// A browser chooses the address to which the collector posts. Without a list of services, a stolen
-// phone could make the collector call any host of its network.
+// The browser chooses the URL that the collector posts to. Without an allowlist, a stolen phone
+// could make the collector call any host on its network.
 import { isLoopbackHost } from '@aepkit/access';
 import { ConfigError } from '@aepkit/config';
 
@@ -11,7 +11,7 @@ export const PUSH_SERVICES = [
   'https://*.notify.windows.com',
 ];
 
-/** Returns whether the endpoint of a subscription belongs to one of these origins. */
+/** Returns whether a subscription's endpoint belongs to one of these origins. */
 export function isPushService(endpoint: string, origins: readonly string[]): boolean {
   const url = URL.parse(endpoint);
   if (url?.username !== '' || url.password !== '' || url.host === '') return false;
@@ -22,7 +22,11 @@ export function isPushService(endpoint: string, origins: readonly string[]): boo
   });
 }
 
-/** Checks the setting `push-services`. Throws ConfigError `invalid-value`. */
+/**
+ * Validates the `push-services` setting.
+ *
+ * @throws {@link ConfigError} `invalid-value`
+ */
 export function checkPushServices(origins: readonly string[]): void {
   for (const pattern of origins) {
     const origin = pattern.replace('//*.', '//any.');

@@ -1,22 +1,22 @@
 import { type Message, post, SendError } from '@aepkit/plugin-notify';
 import type { PushSubscription, VapidKeys } from 'web-push';
 
-/** How long the push service keeps a message for a phone that is offline, in seconds. */
+/** How long the push service keeps a message for an offline phone. */
 const LIFETIME_S = 3600;
 /** An IP address, a name without a dot, or one that only a local network resolves. */
 const LOCAL_HOST = /^[\d.]+$|^[^.]+$|\.(?:localhost|local|lan|internal|home\.arpa)$/;
 
-/** The receiver of a push. */
 export interface PushTarget {
   readonly subscription: PushSubscription;
   readonly vapid: VapidKeys;
-  /** Origin of the page. Push services demand an address of the sender. */
+  /** The page's origin, since push services require a contact address. */
   readonly origin: string;
 }
 
 /**
- * Encrypts a message for one browser (RFC 8291), and posts it to its push service. Rejects with
- * SendError.
+ * Encrypts a message for one browser (RFC 8291) and posts it to its push service.
+ *
+ * @throws {@link SendError} if the keys are invalid, or the service doesn't accept the message
  */
 export async function sendPush(
   target: PushTarget,
@@ -29,7 +29,7 @@ export async function sendPush(
   const entries = Object.entries(headers).map(
     ([name, value]) => [name.toLowerCase(), value] as const,
   );
-  // The library would send it too, but without a limit on the response or a way to abort.
+  // The library could send this itself, but can't abort or limit the response size.
   await post(
     target.subscription.endpoint,
     { headers: Object.fromEntries(entries), body: new Uint8Array(body), signal },
@@ -40,7 +40,7 @@ export async function sendPush(
 async function createRequest({ subscription, vapid, origin }: PushTarget, message: Message) {
   const { generateRequestDetails } = await import('web-push');
   const { id, reason, title, text, url, session } = message;
-  // With the same tag, the phone shows only the latest notification of a session.
+  // Sharing a tag makes the phone show only a session's latest notification.
   const payload = JSON.stringify({ title, text, url, tag: session?.slice(0, 200) ?? id });
   return generateRequestDetails(subscription, payload, {
     vapidDetails: { ...vapid, subject: toSubject(origin) },

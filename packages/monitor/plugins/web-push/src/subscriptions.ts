@@ -25,10 +25,10 @@ export const SAVED: StateDefinition<Saved> = {
   ifLost: 'Open the page on your phone to get notifications again.',
 };
 
-/** The id of a browser key, and the subscription of that browser. */
+/** A browser key's id and that browser's subscription. */
 type Entry = readonly [id: string, subscription: PushSubscription];
 
-/** The push subscriptions, and the key of the collector (RFC 8292). */
+/** The push subscriptions and the collector's VAPID keys (RFC 8292). */
 export class Subscriptions {
   readonly #state: State<Saved>;
 
@@ -40,7 +40,7 @@ export class Subscriptions {
     return Object.entries(this.#state.value?.subscriptions ?? {});
   }
 
-  /** Returns the key of the collector. It is created at its first use. */
+  /** Returns the VAPID keys, generating them on first use. */
   async findVapid(): Promise<VapidKeys> {
     if (this.#state.value !== undefined) return this.#state.value.vapid;
     const { generateVAPIDKeys } = await import('web-push');
