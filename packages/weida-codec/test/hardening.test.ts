@@ -184,7 +184,7 @@ describe('memory', () => {
             // The only possible error is that of this package, with a position in the stream.
             if (!(error instanceof WeidaDecodeError)) throw error;
             expect(error.offset).toBeLessThanOrEqual(mutated.length);
-            expect(error.clause).toMatch(/^(W-\d{3}|OPEN-\d+)$/);
+            expect(error.clause).toMatch(/^(W-\d{3}|NOTE-\d+)$/);
           }
           expect(asked.length).toBeLessThanOrEqual(1);
           for (const length of asked) {
