@@ -6,11 +6,11 @@ import { errorCode } from '@aepkit/utils/files';
  *
  * - `not-one-line`: the JSON text of an Event contains a CR or LF.
  * - `too-large`: an Event exceeds `maxLineBytes`.
- * - `invalid-name`: an agent or session id is empty or contains half of a surrogate pair.
+ * - `invalid-name`: an agent or session id is empty or contains a lone surrogate.
  * - `no-space`: the disk or quota is full, or the file has its maximum size.
  * - `short-write`: the system wrote only a part, twice, without an error.
  * - `unwritable`: the file or its folder cannot be opened for writing, or is not a regular file.
- * - `sync-failed`: the lines were written, but may not be on the disk.
+ * - `sync-failed`: the lines were written, but may not be on disk.
  * - `rotate-failed`: the file could not be renamed. Writing continues in it.
  * - `io`: another system error. See `cause`.
  * - `queue-full`: too many bytes are waiting. No Event of this call was written.
@@ -31,11 +31,10 @@ export type JsonlWriteErrorCode =
   | 'broken-pipe'
   | 'closed';
 
-/** Common properties of the errors of this package. */
 abstract class JsonlError<Code extends string> extends CodedError<Code> {
   /** Path of the file, if the error concerns one. */
   readonly path: string | undefined;
-  /** Error code of the system, for example `ENOSPC`. */
+  /** The system error code, such as `ENOSPC`. */
   readonly errno: string | undefined;
 
   constructor(
@@ -91,7 +90,6 @@ export class JsonlLogsError extends JsonlError<JsonlLogsErrorCode> {
   override readonly name = 'JsonlLogsError';
 }
 
-/** Wraps the error of a file or folder that cannot be read. */
 export function readError(cause: unknown, path: string): JsonlLogsError {
   const message = `cannot read ${path}: ${(cause as Error).message}`;
   return new JsonlLogsError('unreadable', message, { path, cause });
@@ -115,10 +113,7 @@ const CODES_BY_ERRNO: ReadonlyMap<string, JsonlWriteErrorCode> = new Map([
   ['ERR_STREAM_WRITE_AFTER_END', 'closed'],
 ]);
 
-/**
- * Wraps an error of the system. Leave out `path` for an error of a stream. `code` overrides the
- * code from `CODES_BY_ERRNO`.
- */
+/** Wraps a system error. Omit `path` for stream errors. `code` overrides the errno mapping. */
 export function writeError(
   cause: unknown,
   path?: string,

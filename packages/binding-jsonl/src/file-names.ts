@@ -1,4 +1,3 @@
-// Names of log files: safe names for untrusted ids, and names of rotated files.
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
@@ -6,7 +5,7 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { JsonlWriteError } from './errors.js';
 
-/** Extension of a log that is being written. */
+/** File extension of an active log. */
 export const LOG_EXTENSION = '.jsonl';
 
 /**
@@ -16,11 +15,11 @@ export const LOG_EXTENSION = '.jsonl';
 export const AGENT_LOG_NAME = '%agent.jsonl';
 
 /**
- * Returns the log path of an Event: `{root}/{agent}/{session}.jsonl`, or
- * `{root}/{agent}/%agent.jsonl` without a session. The names are encoded by {@link encodeName}
- * (AEP-0003 §3.1, §9.6).
+ * Returns the log path for an Event: `{root}/{agent}/{session}.jsonl`, or
+ * `{root}/{agent}/%agent.jsonl` if it has no session. Ids are escaped, so they can't point outside
+ * `root` (AEP-0003 §3.1, §9.6).
  *
- * @throws {@link JsonlWriteError} `invalid-name`
+ * @throws {@link JsonlWriteError} `invalid-name` if an id is empty or contains a lone surrogate
  *
  * @example
  * logPath('/var/log/agents', { agent: 'claude', session: '../x' })
@@ -36,8 +35,8 @@ export function logPath(
 }
 
 /**
- * Maximum length of an encoded name in characters. File systems allow 255, and extension and
- * rotation add 39. Longer names are replaced by a hash.
+ * Longer encoded names are replaced by a hash. File systems allow 255 characters, and the extension
+ * and rotation suffix take 39.
  */
 export const MAX_NAME_LENGTH = 160;
 /** Reserved device names on Windows, with any extension. */
@@ -50,15 +49,15 @@ const HASH_MARK = '%+';
  * Turns an untrusted id into a safe file or folder name (AEP-0003 §9.6). Different ids have
  * different names, even if the file system ignores case or normalizes Unicode:
  *
- * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lower-case
+ * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lowercase
  *   hex. So are a leading `.` or `-`, a trailing `.`, and the first letter of a device name on
  *   Windows.
  * - A name with capitals ends in `%=` and hex digits that mark them. Each digit covers four
  *   letters, lowest bit first. `Claude` becomes `Claude%=1`.
- * - A name longer than 160 characters is replaced by `%+` and the SHA-256 of the id. The
- *   Events in the file contain the id.
+ * - A name longer than 160 characters is replaced by `%+` and the SHA-256 of the id. The Events in
+ *   the file contain the id.
  *
- * @throws {@link JsonlWriteError} `invalid-name` for an empty id and for half of a surrogate pair
+ * @throws {@link JsonlWriteError} `invalid-name` for an empty id and for a lone surrogate
  */
 export function encodeName(id: string): string {
   if (id === '') {
@@ -115,9 +114,9 @@ export function rotatedPath(path: string, nowMs: number, suffix: string): string
 }
 
 /**
- * Returns whether a name can belong to a rotated file of the log `base`. Such a name starts with
- * `base` and a dot or hyphen, and is neither a `.jsonl` nor a compressed file. Matches
- * {@link rotatedPath} and common rotation tools (`log.1`, `log-20260131`).
+ * Whether a name looks like a rotated file of the log `base`: it starts with `base` and a dot or
+ * hyphen, and is neither `.jsonl` nor compressed. This covers {@link rotatedPath} and common
+ * rotation tools (`log.1`, `log-20260131`).
  */
 export function isRotatedName(name: string, base: string): boolean {
   return (

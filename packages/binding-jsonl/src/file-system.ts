@@ -3,17 +3,16 @@ import { type FileHandle, stat } from 'node:fs/promises';
 
 import { orMissing } from '@aepkit/utils/files';
 
-/** The byte of a line feed. */
 export const LF = 0x0a;
 
-/** Returns the status of a path, or `undefined` if it does not exist. Follows symbolic links. */
+/** Like `stat`, but returns `undefined` if the path doesn't exist. */
 export function statPath(path: string): Promise<BigIntStats | undefined> {
   return orMissing(stat(path, { bigint: true }));
 }
 
 /**
- * Returns device and inode of a file. They identify it only while it exists or is open, because the
- * system reuses inodes.
+ * Returns a file's device and inode. Inodes are reused, so the id is only valid while the file
+ * exists or is open.
  */
 export function fileId({ dev, ino }: BigIntStats): string {
   return `${dev}:${ino}`;
@@ -29,7 +28,7 @@ export async function readRange(file: FileHandle, start: number, end: number): P
   return buffer.subarray(0, bytesRead);
 }
 
-/** Returns a path option. Throws TypeError if it is not a path. */
+/** @throws TypeError if the value isn't a valid path */
 export function pathOption(name: string, value: unknown): string {
   if (typeof value !== 'string' || value === '' || value.includes('\0')) {
     throw new TypeError(`${name} must be a path`);

@@ -17,13 +17,14 @@ import { compareAge, type FoundFile, stableId, Watcher } from './watcher.js';
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
  * retargeted symlinks, and waits for a missing file to appear. After a rotation, the old file is
- * read to its end and then checked for late lines for `lateMs`.
+ * read to the end and then checked for late lines for `lateMs`.
  *
- * The iteration ends when `signal` aborts or the caller leaves the loop; with `once`, after the
- * existing lines. All files are then closed. The follower does not read ahead of its caller. It
- * throws {@link JsonlFollowError} `not-a-file` or `unreadable`.
+ * Iteration ends, and all files are closed, when `signal` aborts or you break out of the loop. With
+ * `once`, it ends after the existing lines. The follower never reads ahead of its caller.
  *
- * @throws RangeError or TypeError for invalid options, {@link JsonlFollowError} `invalid-position`
+ * @throws RangeError or TypeError if an option is invalid
+ * @throws {@link JsonlFollowError} `invalid-position` if `from` is malformed; while iterating,
+ * `not-a-file` or `unreadable` if the path can't be read
  *
  * @example
  * ```ts
@@ -39,10 +40,10 @@ export function followJsonl(path: string, options: FollowOptions = {}): JsonlFol
 }
 
 /**
- * A followed file. Iterate over it once.
+ * The iterable returned by {@link followJsonl}. It can only be iterated once.
  *
- * This class decides which file to read next. A `Tail` reads one open file, and the `Watcher` says
- * when to check again.
+ * This class decides which file to read next, while a `Tail` reads each open file and the `Watcher`
+ * signals when to check again.
  */
 export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #path: string;
@@ -51,16 +52,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   #isStarted = false;
   #isReportedMissing = false;
   #current: Tail | undefined;
-  /** The file that becomes the current one after all earlier files were read. */
+  /** Becomes the current file once all earlier files have been read. */
   #next: Tail | undefined;
   /**
-   * Rotated files, oldest first. A writer that looked up the path just before the rotation still
-   * writes late lines into them.
+   * Rotated files, oldest first. A writer that resolved the path just before the rotation may still
+   * append to them.
    */
   #late: Tail[] = [];
-  /**
-   * Ids of the files that the last two scans found. One scan can miss a file while it is renamed.
-   */
+  /** File ids from the last two scans, since a single scan can miss a file that's being renamed. */
   #scans: ReadonlySet<string>[] = [];
 
   constructor(path: string, settings: FollowSettings) {
@@ -100,8 +99,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async *#batches(): Batches {
     try {
       for await (const reason of this.#watcher.changes()) {
-        // Begin inside the loop, because the watcher knows its folders only from its first round
-        // on.
+        // This can't run before the loop, because the watcher resolves its paths in the first
+        // round.
         if (this.#scans.length === 0) yield* this.#begin();
         yield this.#watcher.failures.splice(0);
         yield* this.#readCurrent();
@@ -136,8 +135,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   /**
-   * Finds the files of a position, even if they were renamed, and yields what was written to
-   * rotated files since.
+   * Locates the files in a saved position, even if they were renamed, and yields whatever has been
+   * written to rotated files since.
    */
   async *#resume(from: JsonlPosition, rotated: readonly FoundFile[]): Batches {
     const stats = await this.#stat();
@@ -154,8 +153,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     } else if (own !== undefined) {
       const listed = rotated.find(({ path }) => path === own.path) ?? own;
       yield* this.#readRotated(own);
-      // Continue with the newer files, and with those whose age compares as equal (0). It is better
-      // to yield Events twice than to skip them.
+      // Continue with the newer files, including those of the same age: duplicates are better than
+      // gaps.
       yield* this.#switchFile(rotated.filter((file) => compareAge(file, listed) >= 0));
     } else if (from.offset > 0) {
       yield [{ type: 'lost', file: from.file, offset: from.offset }];
@@ -163,15 +162,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   /**
-   * Opens the file that has the content of a position. Tries its inode first, then the newest
-   * files.
+   * Opens the file whose content matches a position, trying its inode first and then the newest.
    */
   async #find(position: JsonlPosition, files: readonly FoundFile[]): Promise<Tail | undefined> {
     const candidates = files
       .filter((file) => file.stats.size >= position.offset && !this.#isOpen(file))
       .reverse();
     const sameInode = candidates.filter(({ stats }) => fileId(stats) === position.file);
-    // At offset 0, every file has the right content.
+    // At offset 0 any content would match, so only the inode counts.
     const others = position.offset === 0 ? [] : candidates;
     for (const { path } of new Set([...sameInode, ...others])) {
       const tail = await Tail.open(path, position, this.#settings);
@@ -242,7 +240,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  /** Reads the late lines of rotated files, and closes those whose time has ended. */
+  /** Reads late lines from rotated files, and closes the files that have expired. */
   async *#readLate(): Batches {
     for (const tail of this.#late) {
       const isExpired = performance.now() >= tail.lateUntil;
@@ -251,10 +249,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  /**
-   * Programs that truncate a log copy it first. The copy contains the lines written after our last
-   * read.
-   */
+  /** With copy-and-truncate rotation, the copy has the lines written since our last read. */
   async *#readCopy(position: JsonlPosition): Batches {
     const rotated = await this.#scan();
     const longer = rotated.filter(({ stats }) => stats.size > position.offset);
@@ -309,8 +304,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   /**
-   * Throws if the path is not a regular file. Call this before opening the path, because reading
-   * from a pipe would remove its content.
+   * Throws unless the path is a regular file. Call it before opening the path, because reading a
+   * pipe would consume its data.
    */
   async #stat(): Promise<BigIntStats | undefined> {
     const stats = await statPath(this.#path);

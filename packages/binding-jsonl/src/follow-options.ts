@@ -8,7 +8,7 @@ import type { LineReaderOptions } from './line-reader.js';
 
 /** Position in a followed file, as plain JSON. Pass it as `from` to resume there (AEP-0003 §7). */
 export interface JsonlPosition {
-  /** Device and inode of the file. */
+  /** The file's device and inode. */
   readonly file: string;
   /** Byte offset after the last complete line that the caller received. */
   readonly offset: number;
@@ -20,22 +20,21 @@ export interface JsonlPosition {
   readonly late?: readonly JsonlPosition[];
 }
 
-/** An item of a reader, with the id of its file. */
+/** A reader item, tagged with the id of the file it came from. */
 export type FollowedLine = JsonlItem & { readonly file: string };
 
 /**
- * A change of the followed file.
+ * A change in the followed file.
  *
- * - `opened`: starts to read `file` at `offset`. `path` differs from the followed path if the file
- *   was rotated.
- * - `rotated`: another file is at the path. `file` was read to its end, at `offset`.
- * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts
- *   again at 0. Unread lines are lost, unless the file was copied before the cut, as log rotation
- *   does, and that copy was found.
+ * - `opened`: reading of `file` starts at `offset`. For a rotated file, `path` differs from the
+ *   followed path.
+ * - `rotated`: a new file has taken the path, and `file` has been read to its end at `offset`.
+ * - `truncated`: `file` was truncated or rewritten after being read up to `offset`, so reading
+ *   restarts at 0. Unread lines are lost unless the follower finds a copy made by log rotation.
  * - `missing`: there is no file at the path.
- * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path.
- *   If `offset` is 0, the note instead means that a rotated file disappeared before it was read.
- * - `polling`: the system cannot watch the folder, so changes are found by polling.
+ * - `lost`: the position to resume at no longer exists, so reading starts with the file at the
+ *   path. If `offset` is 0, a rotated file disappeared before it could be read.
+ * - `polling`: the folder can't be watched, so the follower has fallen back to polling.
  */
 export type FollowNote =
   | {
@@ -53,26 +52,42 @@ export type FollowNote =
   | { readonly type: 'missing'; readonly path: string }
   | { readonly type: 'polling'; readonly directory: string; readonly errno: string | undefined };
 
-/** An item that a follower yields. */
 export type FollowItem = FollowedLine | FollowNote;
 
-/** Options of {@link followJsonl}. */
 export interface FollowOptions extends LineReaderOptions {
   /**
-   * Where to start: at the beginning (`start`, the default), after the last complete line (`end`),
-   * or at a stored position. `oldest` begins with the oldest rotated file. With `end`, line numbers
-   * do not count the skipped lines.
+   * Where to start: at the beginning of the file (`start`), in the oldest rotated file (`oldest`),
+   * after the last complete line (`end`), or at a saved position. With `end`, line numbers don't
+   * include the skipped lines.
+   *
+   * @defaultValue `'start'`
    */
   readonly from?: 'start' | 'oldest' | 'end' | JsonlPosition;
   /** Ends the iteration when aborted. */
   readonly signal?: AbortSignal;
-  /** Ends the iteration after the existing lines, instead of waiting for more. Default: `false`. */
+  /**
+   * Ends the iteration after the existing lines, instead of waiting for more.
+   *
+   * @defaultValue false
+   */
   readonly once?: boolean;
-  /** Poll interval in milliseconds. `Infinity` disables polling. Default: 1 s. */
+  /**
+   * Poll interval in milliseconds. `Infinity` disables polling.
+   *
+   * @defaultValue 1_000
+   */
   readonly pollMs?: number;
-  /** How long a rotated file is checked for late lines, in milliseconds. Default: 10 s. */
+  /**
+   * How long a rotated file is checked for late lines, in milliseconds.
+   *
+   * @defaultValue 10_000
+   */
   readonly lateMs?: number;
-  /** Maximum number of rotated files that are checked for late lines. Default: 16. */
+  /**
+   * Maximum number of rotated files that are checked for late lines.
+   *
+   * @defaultValue 16
+   */
   readonly maxLateFiles?: number;
   /**
    * Returns whether a name in the folder belongs to a rotated file. Default: names that start with
@@ -80,26 +95,25 @@ export interface FollowOptions extends LineReaderOptions {
    */
   readonly isRotated?: (name: string, base: string) => boolean;
   /**
-   * Whether to use file system notifications. With `false`, the follower only polls. Default:
-   * `true`.
+   * Whether to use file system notifications. With `false`, the follower only polls.
+   *
+   * @defaultValue true
    */
   readonly watch?: boolean;
 }
 
-/** {@link FollowOptions} with defaults. */
 export type FollowSettings = FollowOptions &
   Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>> & {
-    /** Lists the names that may be a file's rotated files. Default: its whole folder. */
+    /** Lists the candidates for a log's rotated files, to avoid reading its whole folder. */
     readonly listSiblings?: ListSiblings | undefined;
   };
 
-/** See {@link FollowSettings}. Undefined makes the follower list the folder itself. */
+/** Resolve to `undefined` to have the follower list the folder itself. */
 export type ListSiblings = (path: string) => Promise<readonly string[] | undefined>;
 
-/** Adds defaults. Throws RangeError, or {@link JsonlFollowError} `invalid-position`. */
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
-  // The type proves nothing here, because a position usually comes from a stored file.
+  // Positions are usually loaded from disk, so the static type can't be trusted.
   if (from !== 'start' && from !== 'oldest' && from !== 'end' && !isPosition(from)) {
     throw new JsonlFollowError(
       'invalid-position',

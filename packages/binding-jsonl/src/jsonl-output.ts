@@ -7,19 +7,13 @@ import { JsonlWriteError, writeError } from './errors.js';
 /** An Event to write: as received, or built in code. */
 export type Writable = WireEvent | AepEvent;
 
-/**
- * An Event with its text. The text is taken during the call, so later changes by the caller do not
- * affect it.
- */
+/** An Event that's serialized during `append`, so the caller's later changes don't affect it. */
 interface OutgoingLine extends WireEvent {
   /** Size of the text in bytes, with its line feed. */
   readonly size: number;
 }
 
-/**
- * Returns one line per Event. Throws `EnvelopeError` or {@link JsonlWriteError} if one of them
- * cannot be written.
- */
+/** Serializes each Event to a line, and throws if any of them can't be written. */
 export function outgoingLines(
   events: Writable | readonly Writable[],
   maxLineBytes: number,
@@ -28,17 +22,14 @@ export function outgoingLines(
   return list.map((event) => outgoingLine(event, maxLineBytes));
 }
 
-/**
- * Returns the size of lines in bytes. Throws {@link JsonlWriteError} `queue-full` if they must not
- * be queued.
- */
+/** Returns the total size of the lines in bytes, or throws `queue-full` if they don't fit. */
 export function checkRoom(
   lines: readonly OutgoingLine[],
   queuedBytes: number,
   maxQueuedBytes: number,
 ): number {
   const size = lines.reduce((sum, line) => sum + line.size, 0);
-  // If nothing is waiting, accept a call of any size: its Events are in memory anyway.
+  // An empty queue accepts a call of any size, since its Events are already in memory.
   if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) {
     throw new JsonlWriteError(
       'queue-full',
@@ -65,15 +56,22 @@ function outgoingLine(event: Writable, maxLineBytes: number): OutgoingLine {
   return { event: wire.event, json, size };
 }
 
-/** Limits of a writer, with defaults. */
 export const OUTPUT_LIMITS = {
-  /** Maximum size of a line in bytes, without its line feed. Default: 1 MiB. */
+  /**
+   * Maximum size of a line in bytes, without its line feed.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
+   */
   maxLineBytes: 1_048_576,
-  /** Maximum number of bytes that wait to be written. Default: 64 MiB. */
+  /**
+   * Maximum number of bytes queued for writing.
+   *
+   * @defaultValue 67_108_864 (64 MiB)
+   */
   maxQueuedBytes: 67_108_864,
 };
 
-/** Options of {@link JsonlOutput}. `Infinity` turns a limit off. */
+/** Size limits for a writer. `Infinity` disables a limit. */
 export type JsonlOutputOptions = Partial<Readonly<typeof OUTPUT_LIMITS>>;
 
 /**
@@ -99,7 +97,7 @@ export class JsonlOutput {
   ) {
     this.#stream = stream;
     this.#limits = resolveLimits(options, OUTPUT_LIMITS);
-    // Without a listener, an error of the pipe would end the process.
+    // Without a listener, a pipe error would crash the process.
     stream.on('error', (error: unknown) => {
       this.#failure ??= writeError(error);
     });
@@ -109,10 +107,11 @@ export class JsonlOutput {
   }
 
   /**
-   * Writes one Event or several. Resolves once the stream has flushed them, so awaiting it applies
+   * Writes one or more Events. Resolves once the stream has flushed them, so awaiting it applies
    * backpressure.
    *
-   * Rejects with {@link JsonlWriteError}, or with `EnvelopeError` for an invalid Event.
+   * @throws {@link JsonlWriteError} if the Events can't be written
+   * @throws {@link EnvelopeError} if an Event is invalid
    */
   async append(events: Writable | readonly Writable[]): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;

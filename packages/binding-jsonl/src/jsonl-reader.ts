@@ -17,7 +17,7 @@ export type JsonlBadCode = EnvelopeErrorCode | 'line-too-long';
 
 /** Line number and byte range of an item. */
 export interface JsonlLineRange {
-  /** Line number, from 1. */
+  /** One-based line number. */
   readonly line: number;
   /** Byte offset of the first byte. */
   readonly start: number;
@@ -25,9 +25,11 @@ export interface JsonlLineRange {
   readonly end: number;
 }
 
-/** An item that a reader returns. */
+/**
+ * A parsed line, or a notice about the input. An `event` item has the parsed Event in `event` and
+ * its original text in `json`.
+ */
 export type JsonlItem = JsonlLineRange &
-  /** A line with a valid Event. */
   (
     | ({ readonly type: 'event' } & WireEvent)
     /**
@@ -45,7 +47,7 @@ export type JsonlItem = JsonlLineRange &
      * untrusted, and is truncated to 64 characters.
      */
     | { readonly type: 'skipped-version'; readonly version: string }
-    /** A line that contains only white space. */
+    /** A line that contains only whitespace. */
     | { readonly type: 'blank' }
     /**
      * The file starts with a byte-order mark, or its lines end in CR LF. The reader accepts both,
@@ -56,23 +58,24 @@ export type JsonlItem = JsonlLineRange &
     | { readonly type: 'tail' }
   );
 
-/** Options of a reader. */
 export interface JsonlReaderOptions extends LineReaderOptions {
   /**
-   * Where the first chunk starts in its file, in bytes. The reader counts from there, and skips
-   * nothing. Must be the start of a line. Default: 0.
+   * Byte offset of the first chunk within its file, which must be the start of a line. It only
+   * affects the reported offsets: the reader doesn't skip any input.
+   *
+   * @defaultValue 0
    */
   readonly offset?: number;
-  /** Number of the line that starts at `offset`. Default: 1. */
+  /**
+   * Number of the line that starts at `offset`.
+   *
+   * @defaultValue 1
+   */
   readonly line?: number;
 }
 
-/**
- * Maximum number of unsupported versions that are reported. Lines of further versions are only
- * counted.
- */
+/** How many unsupported versions are reported. Lines from any further versions are only counted. */
 const MAX_VERSIONS = 16;
-/** Maximum length of a version that is stored and reported. */
 const MAX_VERSION_LENGTH = 64;
 const CR = 0x0d;
 const BYTE_ORDER_MARK = 0xfeff;
@@ -104,7 +107,7 @@ export class JsonlReader {
   #hasReportedCrlf = false;
   #skipped = 0;
 
-  /** Throws RangeError for invalid options. */
+  /** @throws RangeError if an option is invalid */
   constructor({ maxLineBytes = DEFAULT_MAX_BYTES, offset = 0, line = 1 }: JsonlReaderOptions = {}) {
     this.#maxLineBytes = checkLimit('maxLineBytes', maxLineBytes);
     this.#pending = new LineBuffer(maxLineBytes);
@@ -134,8 +137,7 @@ export class JsonlReader {
    * reused afterwards.
    */
   push(chunk: Uint8Array): JsonlItem[] {
-    // Offsets count bytes. A string does not tell how many bytes it had, because decoding replaces
-    // invalid ones.
+    // Offsets are in bytes, and a decoded string has lost its original byte length.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
     splitLines(
@@ -167,7 +169,7 @@ export class JsonlReader {
     };
   }
 
-  /** Removes a byte-order mark and a CR. Adds a note for the first of each. */
+  /** Strips a byte-order mark and a trailing CR, adding a note the first time each is seen. */
   #trim(text: string, range: JsonlLineRange, items: JsonlItem[]): string {
     const hasMark = range.start === 0 && text.charCodeAt(0) === BYTE_ORDER_MARK;
     const hasCr = text.charCodeAt(text.length - 1) === CR;
@@ -181,8 +183,8 @@ export class JsonlReader {
   #read(text: string, range: JsonlLineRange): CompleteLine {
     if (isBlank(text)) return { type: 'blank', ...range };
     try {
-      // The line is within `maxLineBytes`. `parseEvent` is faster without options, so lift its own
-      // size limit only if that is the lower one.
+      // The line is already within `maxLineBytes`. `parseEvent` is faster without options, so only
+      // lift its size limit when ours is higher.
       const options = this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined;
       const { event, json, received } = parseEvent(text, options);
       const { line, start, end } = range;
@@ -253,7 +255,10 @@ const STEP_BYTES = 65_536;
  * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no
  * line feed, the last item is a `tail`.
  *
- * Errors from the source are passed on. Throws RangeError for invalid options.
+ * Errors from the source are passed on.
+ *
+ * @throws RangeError if an option is invalid
+ *
  * @example
  * ```ts
  * for await (const item of readJsonl(createReadStream(path))) {

@@ -13,19 +13,16 @@ import {
   type WriterSettings,
 } from './writer-options.js';
 
-/**
- * Common part of {@link JsonlWriter} and {@link JsonlLog}: queues calls, and writes their lines to
- * one file or many.
- */
+/** Base class that queues appends and writes their lines to one or more files. */
 abstract class Appender implements AsyncDisposable {
   /** Open files by path, least recently used first. */
   readonly #files = new Map<string, LogFile>();
-  /** Runs writes, syncs and rotations one after the other. */
+  /** Runs writes, syncs and rotations one at a time. */
   protected readonly enqueue: ReturnType<typeof serial> = serial();
   readonly #settings: WriterSettings;
   readonly #maxOpenFiles: number;
   readonly #waiting: QueuedLine[] = [];
-  /** Resolves when the waiting lines were written or have failed. */
+  /** Resolves once the queued lines have been written or have failed. */
   #written: Promise<void> | undefined;
   #queuedBytes = 0;
   #cancelSync: (() => void) | undefined;
@@ -36,18 +33,17 @@ abstract class Appender implements AsyncDisposable {
     this.#maxOpenFiles = checkLimit('maxOpenFiles', maxOpenFiles);
   }
 
-  /** Number of bytes that are waiting or being written. */
+  /** Number of bytes that are queued or being written. */
   get queuedBytes(): number {
     return this.#queuedBytes;
   }
 
   /**
-   * Appends one Event or several. Resolves when the operating system has all of them; with
-   * `fsync: 'always'`, when they are on the disk.
+   * Appends one or more Events. Resolves once they've been handed to the operating system or, with
+   * `fsync: 'always'`, once they're on disk. An error in one file doesn't affect the others.
    *
-   * Rejects with {@link JsonlWriteError}. Its `failed` contains the indexes of Events that may be
-   * missing. An error in one file does not affect others. Rejects with `EnvelopeError` for an
-   * invalid Event: then no Event of the call was written.
+   * @throws {@link JsonlWriteError} if a write fails. `failed` lists the Events that may be missing
+   * @throws {@link EnvelopeError} if an Event is invalid, in which case nothing is written
    */
   async append(events: Writable | readonly Writable[]): Promise<void> {
     this.checkOpen();
@@ -61,7 +57,7 @@ abstract class Appender implements AsyncDisposable {
     }));
     const size = checkRoom(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
 
-    // The first waiting call plans a write. Later calls join it until it starts.
+    // The first call schedules a write, and later calls join it until it starts.
     if (this.#waiting.length === 0) this.#written = this.enqueue(() => this.#writeWaiting());
     for (const line of lines) this.#waiting.push(line);
     this.#queuedBytes += size;
@@ -76,17 +72,19 @@ abstract class Appender implements AsyncDisposable {
   }
 
   /**
-   * Flushes everything appended so far to the disk. With `fsync: 'never'`, this leaves out files
-   * that were rotated, or closed because of `maxOpenFiles`. Rejects with {@link JsonlWriteError}
-   * `sync-failed`.
+   * Flushes everything appended so far to disk. With `fsync: 'never'`, this doesn't cover files
+   * that have been rotated, or closed because of `maxOpenFiles`.
+   *
+   * @throws {@link JsonlWriteError} `sync-failed` if a file can't be flushed
    */
   sync(): Promise<void> {
     return this.enqueue(() => settleAll(Array.from(this.#files.values(), (file) => file.sync())));
   }
 
   /**
-   * Writes everything that is waiting, syncs unless `fsync` is `never`, and closes all files.
-   * Rejects with {@link JsonlWriteError} `sync-failed`.
+   * Drains the queue, syncs unless `fsync` is `never`, and closes all files.
+   *
+   * @throws {@link JsonlWriteError} `sync-failed` if a file can't be flushed
    */
   close(): Promise<void> {
     this.#closing ??= this.enqueue(async () => {
@@ -137,7 +135,7 @@ abstract class Appender implements AsyncDisposable {
     }
 
     if (typeof fsync !== 'number') return;
-    // This timer need not keep the program running, because the system already has the lines.
+    // The OS already has the lines, so this timer doesn't have to keep the process alive.
     this.#cancelSync ??= after(backgroundTimers, fsync, () => {
       this.#cancelSync = undefined;
       this.sync().catch((error: unknown) => onError(writeError(error)));
@@ -168,9 +166,11 @@ export class JsonlWriter extends Appender {
   }
 
   /**
-   * Renames the file and returns its new path. The next append creates a new file. Returns
-   * `undefined` if the file is empty or missing, or if another process has just renamed it. Rejects
-   * with {@link JsonlWriteError} `rotate-failed` or `closed`.
+   * Renames the file and returns its new path, so that the next append creates a new file. Returns
+   * `undefined` if the file is empty or missing, or if another process has just renamed it.
+   *
+   * @throws {@link JsonlWriteError} `rotate-failed` if the rename fails, or `closed` after
+   * `close()`
    */
   async rotate(): Promise<string | undefined> {
     this.checkOpen();
@@ -183,9 +183,10 @@ export class JsonlWriter extends Appender {
 }
 
 /**
- * Appends each Event to the file of its session, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1).
- * See {@link logPath} for the names and {@link JsonlWriter} for the guarantees. If more than
- * `maxOpenFiles` would be open, the log closes the least recently used.
+ * Appends each Event to its session's file, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1). See
+ * {@link logPath} for the names and {@link JsonlWriter} for the guarantees. Beyond `maxOpenFiles`,
+ * the least recently used file is closed.
+ *
  * @example
  * ```ts
  * const log = new JsonlLog({ root: 'logs', rotateBytes: 64 * 1024 * 1024 });

@@ -2,12 +2,11 @@ import { decodeUtf8, DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 const LF = 0x0a;
-/** Returns whether a line has only white space. */
 export const isBlank = (line: string): boolean => /^[ \t\r]*$/.test(line);
 
 /**
- * Number of bytes decoded together. Each line is a slice of a decoded block, so a line that the
- * caller stores keeps up to this much in memory.
+ * How many bytes are decoded at once. Each line is a slice of a decoded block, so holding on to a
+ * line retains up to this much memory.
  */
 const BLOCK_BYTES = 8_192;
 
@@ -25,8 +24,8 @@ export function splitLines(
 ): void {
   let start = 0;
   /**
-   * Lines that start before this offset are decoded one by one, because their block is not UTF-8. 1
-   * selects the first line, which continues `pending`.
+   * Lines that start before this offset are decoded individually, either because their block isn't
+   * valid UTF-8 or because the first line continues `pending`.
    */
   let separateUntil = pending.size > 0 ? 1 : 0;
   for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
@@ -60,11 +59,11 @@ function splitBlock(block: Uint8Array, onLine: OnLine): boolean {
   return true;
 }
 
-/** Options of {@link LineReader}. */
 export interface LineReaderOptions {
   /**
-   * Maximum size of a line in bytes, without its line feed. `Infinity` turns the limit off.
-   * Default: 1 MiB.
+   * Maximum size of a line in bytes, without its line feed. `Infinity` disables the limit.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
    */
   readonly maxLineBytes?: number;
 }

@@ -11,18 +11,17 @@ import type { WriterSettings } from './writer-options.js';
 
 /** Maximum size of a write in bytes. A longer line is written alone. */
 const MAX_BATCH_BYTES = 262_144;
-/** How often a growing file is checked before an incomplete last line counts as final. */
+/** How many times to recheck a growing file before treating its last line as torn. */
 const MAX_END_CHECKS = 8;
 
-/** A line that waits for its file. */
 export interface QueuedLine {
   readonly json: string;
   /** Size in bytes, with the line feed. */
   readonly size: number;
   readonly path: string;
-  /** The same for all lines of one call of `append`. */
+  /** Identifies the `append` call that the line belongs to. */
   readonly call: unknown;
-  /** Set if the line may be missing in the file. */
+  /** Set if the line may be missing from the file. */
   error?: JsonlWriteError;
 }
 
@@ -35,10 +34,7 @@ interface FileEnd {
 interface OpenFile {
   readonly file: FileHandle;
   readonly id: string;
-  /**
-   * The end of the file after our last complete write. If the file has another size now, its end
-   * must be checked again.
-   */
+  /** Where the file ended after our last complete write. Stale if its size has changed since. */
   end?: FileEnd;
 }
 
@@ -48,9 +44,9 @@ export class LogFile {
   readonly #settings: WriterSettings;
   #open: OpenFile | undefined;
   #isSynced = true;
-  /** Reused for each write, because new memory is slow. */
+  /** Reused across writes to avoid allocations. */
   #buffer = Buffer.alloc(0);
-  /** After a failed rotation: the file size at which to try again. */
+  /** The file size at which to retry a failed rotation. */
   #rotateAgainAt = 0;
 
   constructor(path: string, settings: WriterSettings) {
@@ -58,7 +54,7 @@ export class LogFile {
     this.#settings = settings;
   }
 
-  /** Writes lines in batches. Never rejects, but sets the `error` of lines. */
+  /** Writes lines in batches. Instead of rejecting, it sets `error` on the lines that failed. */
   async write(lines: readonly QueuedLine[]): Promise<void> {
     let batch: QueuedLine[] = [];
     let size = 0;
@@ -121,10 +117,7 @@ export class LogFile {
     }
   }
 
-  /**
-   * Closes the file. Reports an error to `onError`, because it does not concern the calls that are
-   * waiting.
-   */
+  /** Closes the file. Errors go to `onError`, since they're unrelated to the queued calls. */
   release(): Promise<void> {
     return this.close().catch((error: unknown) =>
       this.#settings.onError(writeError(error, this.#path)),
@@ -155,7 +148,7 @@ export class LogFile {
       failure = writeError(error, this.#path);
     }
 
-    // Also after a partial write, because its complete lines count as written.
+    // Sync even after a partial write, because its complete lines count as written.
     if (this.#settings.fsync === 'always' && reached > 0) {
       await this.sync().catch((error: unknown) => {
         failure = writeError(error, this.#path);
@@ -210,11 +203,10 @@ export class LogFile {
 }
 
 /**
- * Sets the error of the lines that end after the offset `reached`. After a failed sync, all lines
- * get it.
+ * Marks the lines that end after the offset `reached` as failed, or all of them if the sync failed.
  */
 function markFailed(lines: readonly QueuedLine[], failure: JsonlWriteError, reached: number): void {
-  // The bytes of a batch start with a line feed.
+  // Every batch starts with a line feed.
   let lineEnd = 1;
   for (const line of lines) {
     lineEnd += line.size;
@@ -223,9 +215,9 @@ function markFailed(lines: readonly QueuedLine[], failure: JsonlWriteError, reac
 }
 
 /**
- * Checks the end of a file. Another process may be writing at this moment, so a missing line feed
- * only counts if the file has stopped growing. A wrong `torn: true` only costs a blank line,
- * because the system never mixes two writes.
+ * Checks whether a file ends in a torn line. Another process may be mid-write, so a missing line
+ * feed only counts once the file stops growing. A false positive just costs a blank line, because
+ * the OS never interleaves two writes.
  */
 export async function fileEnd(file: FileHandle): Promise<FileEnd> {
   let previousSize = -1;
@@ -238,15 +230,15 @@ export async function fileEnd(file: FileHandle): Promise<FileEnd> {
 }
 
 /**
- * Returns where to continue after a short write. A cut line is terminated and written again,
- * because another process may have appended a line after our half. A line that lacks only its line
- * feed just gets that.
+ * Returns where to resume after a short write. A torn line is terminated and rewritten in full,
+ * because another process may have appended after it. If only the line feed is missing, only that
+ * is written.
  */
 function retryStart(bytes: Buffer, reached: number): number {
   return bytes[reached - 1] === LF ? reached : bytes.lastIndexOf(LF, reached);
 }
 
-/** Opens a file. Creates it and its folders if they are missing. */
+/** Opens a file, creating it and its parent folders if needed. */
 async function openForAppend(
   path: string,
   { fileMode, directoryMode, fsync }: WriterSettings,
@@ -270,7 +262,7 @@ async function openForAppend(
 }
 
 /**
- * A new file or folder is only safe on the disk after its parent was synced.
+ * A new file or folder isn't durable until its parent has been synced.
  *
  * @param topmost the outermost folder that was created for the file
  */

@@ -1,4 +1,4 @@
-// Entry `@aepkit/binding-jsonl/logs`: folders of logs (AEP-0003 §3.1). It needs Node.
+// Helpers for whole folders of logs (AEP-0003 §3.1). Node only.
 export { JsonlLogsError } from './errors.js';
 export { findLogs } from './logs/find-logs.js';
 export { followLogs } from './logs/follow-logs.js';

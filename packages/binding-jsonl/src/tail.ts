@@ -10,29 +10,26 @@ import { JsonlReader } from './jsonl-reader.js';
 import type { FoundFile } from './watcher.js';
 
 /**
- * Number of bytes before an offset that are compared to recognise a file. They usually contain ids
- * of Events, which are unique.
+ * How many bytes before an offset are compared to identify a file. They usually include Event ids,
+ * which are unique.
  */
 const WINDOW_BYTES = 4_096;
 const CHUNK_BYTES = 65_536;
 
-/** Items in groups, because each step of an asynchronous generator costs time. */
+/** Items are yielded in batches to amortize the overhead of async generators. */
 export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result, void>;
 
 /**
- * An open file that is read as it grows. While it is open, no other file can get its inode, and so
- * its `id`.
+ * An open file that's read as it grows. Keeping it open stops its inode, and therefore its `id`,
+ * from being reused.
  */
 export class Tail {
   readonly path: string;
   readonly stats: BigIntStats;
   readonly file: FileHandle;
-  /** Offset up to which the file was read. */
+  /** How many bytes have been read. */
   offset = 0;
-  /**
-   * If the file was rotated: when to stop checking it for late lines, on the scale of
-   * `performance.now`.
-   */
+  /** The `performance.now()` time at which a rotated file is no longer checked for late lines. */
   lateUntil = 0;
   readonly #maxLineBytes: number;
   #reader = new JsonlReader();
@@ -55,7 +52,7 @@ export class Tail {
     this.#maxLineBytes = maxLineBytes;
   }
 
-  /** Opens a file. Returns `undefined` if it is missing, or is not the file of the position. */
+  /** Opens a file, or returns `undefined` if it's missing or doesn't match the position. */
   static async open(
     path: string,
     from: FollowSettings['from'],
@@ -76,7 +73,7 @@ export class Tail {
     }
   }
 
-  /** Returns false if this file does not have the content of the position. */
+  /** Returns false if the file's content doesn't match the position. */
   async #startAt(from: FollowSettings['from']): Promise<boolean> {
     if (typeof from === 'object') {
       await this.seek(from.offset, from.line);
@@ -91,10 +88,7 @@ export class Tail {
     return fileId(this.stats);
   }
 
-  /**
-   * Continues at `offset`, which must be the start of a line. `line` is the number that this line
-   * gets.
-   */
+  /** Moves to `offset`, which must be the start of a line, and numbers that line `line`. */
   async seek(offset: number, line = 1): Promise<void> {
     this.#window = await readRange(this.file, Math.max(0, offset - WINDOW_BYTES), offset);
     this.#reader = new JsonlReader({ maxLineBytes: this.#maxLineBytes, offset, line });
@@ -103,8 +97,8 @@ export class Tail {
   }
 
   /**
-   * Reads to the end of the file. Each read includes the bytes of `#window` again. If they have
-   * changed, the file was truncated, even if it is larger now.
+   * Reads to the end of the file. Each read overlaps `#window`: if those bytes have changed, the
+   * file was truncated, even if it has since grown past its old size.
    */
   async *read(): Batches<'end' | 'truncated'> {
     for (;;) {
@@ -128,7 +122,6 @@ export class Tail {
     return this.#delivered.position;
   }
 
-  /** Returns the item that says where reading starts. */
   opened(): FollowItem[] {
     const { offset, line } = this.#delivered;
     return [{ type: 'opened', file: this.id, path: this.path, offset, line }];
@@ -141,8 +134,8 @@ export class Tail {
   }
 
   /**
-   * Yields the items in `bytes`, and moves the position with each. The first `known` bytes were
-   * read before, and are skipped.
+   * Yields the items in `bytes`, advancing the position with each. Skips the first `known` bytes,
+   * which have already been read.
    */
   *#deliver(bytes: Buffer, known: number): Generator<FollowItem> {
     const file = this.id;
@@ -157,8 +150,7 @@ export class Tail {
     this.offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
     for (const item of this.#reader.push(bytes.subarray(known))) {
-      // A note, such as one about CR LF, comes before the item of its line. So it must not move the
-      // position past that line.
+      // A note precedes the item for its line, so it must not advance the position past that line.
       if (item.type !== 'note') moveTo(item.end, item.line + 1);
       yield { ...item, file };
     }

@@ -9,25 +9,21 @@ import { isRotatedName } from './file-names.js';
 import { fileId, statPath } from './file-system.js';
 import type { FollowNote, FollowSettings } from './follow-options.js';
 
-/** A file that was found in a folder. */
 export interface FoundFile {
   readonly path: string;
   readonly stats: BigIntStats;
 }
 
-/** Notices changes of a log and of its rotated files, through the system and by polling. */
+/** Detects changes to a log and its rotated files, using `fs.watch` and polling. */
 export class Watcher {
-  /**
-   * A `polling` note for each folder that cannot be watched. The follower yields and removes these
-   * notes.
-   */
+  /** A `polling` note for each folder that can't be watched. The follower drains this list. */
   readonly failures: FollowNote[] = [];
   readonly #path: string;
   readonly #settings: FollowSettings;
   readonly #wakeup = new Wakeup();
-  /** The path and, for a symbolic link, its target. Rotated files can be next to both. */
+  /** The path and, for a symlink, its target. Rotated files can be next to either. */
   #paths: readonly string[] = [];
-  /** The watched paths with the ids of their folders, to notice a replaced folder or link. */
+  /** The watched paths and their folder ids, used to detect a replaced folder or symlink. */
   #watched = '';
   #unwatch = new AbortController();
 
@@ -46,7 +42,7 @@ export class Watcher {
     signal?.addEventListener('abort', wake);
     try {
       while (signal?.aborted !== true) {
-        // Start to wait before the check, so that no change during it is missed.
+        // Start waiting before the check, so that a change during the check isn't missed.
         const changed = this.#wakeup.wait();
         // The first round is a poll, and so is each round after the timer has fired.
         const isPoll = cancelPoll === undefined;
@@ -103,8 +99,7 @@ export class Watcher {
     };
     try {
       watch(directory, { signal: this.#unwatch.signal }, (_event, name) => {
-        // Some systems do not name the file. Rotated files with other names are found by the next
-        // poll.
+        // Some platforms don't report the file name.
         if (name === null || name.startsWith(logName)) this.#wakeup.wake();
       }).once('error', fail);
     } catch (error) {
@@ -123,7 +118,7 @@ async function findPaths(path: string): Promise<string[]> {
   return isLink ? [path, target] : [path];
 }
 
-/** Returns an id that also differs from that of a deleted file with the same inode. */
+/** Like `fileId`, but stays unique when an inode is reused. */
 export function stableId({ stats }: Pick<FoundFile, 'stats'>): string {
   return `${fileId(stats)}:${stats.birthtimeNs}`;
 }

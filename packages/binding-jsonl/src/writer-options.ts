@@ -4,9 +4,9 @@ import type { JsonlWriteError } from './errors.js';
 import { OUTPUT_LIMITS } from './jsonl-output.js';
 
 /**
- * When lines are flushed to the disk.
+ * When lines are flushed to disk.
  *
- * - `never`: the system decides. Lines survive a crash of the process, but not of the machine.
+ * - `never`: the OS decides. Lines survive a process crash, but not a power failure.
  * - a number: at most this many milliseconds after the write.
  * - `always`: before `append` resolves.
  */
@@ -19,18 +19,31 @@ export interface JsonlRotation {
   readonly to: string;
 }
 
-/** Common options of {@link JsonlWriter} and {@link JsonlLog}. */
+/** Options shared by {@link JsonlWriter} and {@link JsonlLog}. */
 export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
   /**
-   * Maximum size of a file in bytes. The writer renames the file before a write that would exceed
-   * it. Default: no limit.
+   * Maximum file size in bytes. The file is rotated before a write that would exceed it.
+   *
+   * @defaultValue Infinity
    */
   readonly rotateBytes?: number;
-  /** When lines are flushed to the disk. Default: `never`. */
+  /**
+   * When lines are flushed to disk.
+   *
+   * @defaultValue `'never'`
+   */
   readonly fsync?: FsyncPolicy;
-  /** Permissions of new files. Default: 0o600, so only the owner can read them. */
+  /**
+   * Permissions for new files.
+   *
+   * @defaultValue 0o600
+   */
   readonly fileMode?: number;
-  /** Permissions of new folders. Default: 0o700. */
+  /**
+   * Permissions for new folders.
+   *
+   * @defaultValue 0o700
+   */
   readonly directoryMode?: number;
   /** Called after each rotation by this writer. Exceptions are ignored. */
   readonly onRotate?: (rotation: JsonlRotation) => void;
@@ -38,24 +51,24 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
   readonly onError?: (error: JsonlWriteError) => void;
 }
 
-/** Options of {@link JsonlWriter}. */
 export interface JsonlWriterOptions extends JsonlCommonOptions {
   /** Path of the file. Missing folders are created. */
   readonly path: string;
 }
 
-/** Options of {@link JsonlLog}. */
 export interface JsonlLogOptions extends JsonlCommonOptions {
-  /** Folder of the logs. The file of a session is `{root}/{agent}/{session}.jsonl`. */
+  /** The folder to write to. Each session goes to `{root}/{agent}/{session}.jsonl`. */
   readonly root: string;
-  /** Maximum number of open files. Default: 64. */
+  /**
+   * Maximum number of open files.
+   *
+   * @defaultValue 64
+   */
   readonly maxOpenFiles?: number;
 }
 
-/** {@link JsonlCommonOptions} with defaults. */
 export type WriterSettings = Required<JsonlCommonOptions>;
 
-/** Adds defaults. Throws RangeError or TypeError. */
 export function resolveWriterOptions(options: JsonlCommonOptions): WriterSettings {
   const {
     fsync = 'never',

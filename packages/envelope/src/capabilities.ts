@@ -1,4 +1,4 @@
-// Reads what a target, the agent that receives commands, declares in its `hello`.
+// Parses the control capabilities that a command's target declares in its `hello`.
 import { MAX_TIMER_MS, own } from '@aepkit/utils';
 
 /**
@@ -17,9 +17,10 @@ export function parseAccepts(capabilities: unknown): ReadonlySet<string> | undef
 }
 
 /**
- * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, as an integer of
- * milliseconds, clamped to the range of a timer. Default {@link DEFAULT_ACK_WINDOW_MS}, also for an
- * invalid value (AEP-0004 §3).
+ * Returns `control.ack_window_ms` from a `hello` or roster entry, rounded up and clamped to the
+ * range of a timer. Falls back to {@link DEFAULT_ACK_WINDOW_MS} if it's missing or invalid
+ * (AEP-0004 §3).
+ *
  * @param control the `control` object as received
  */
 export function parseAckWindow(control: unknown): number {

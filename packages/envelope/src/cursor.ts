@@ -1,9 +1,13 @@
-// Our extension for resuming at a place in the log. spec/aepkit-cursor.md specifies it.
+// The aepkit extension for resuming from a point in the log, specified in spec/aepkit-cursor.md.
 
-/** Its name in `capabilities.experimental`, in a `subscribe` frame and in the query of a stream. */
+/**
+ * The extension's name in `capabilities.experimental`, `subscribe` frames and SSE query strings.
+ */
 export const CURSOR = 'aepkit.cursor';
 
-/** Returns whether a value has the form of a cursor, or is empty, which stands for none. */
+/**
+ * Whether a value is a well-formed cursor. The empty string is valid, and means "no cursor yet".
+ */
 export function isCursor(value: unknown): value is string {
   return typeof value === 'string' && /^[\w.:-]{0,200}(?:~\d{1,15})?$/.test(value);
 }

@@ -11,7 +11,7 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
  * - `too-large`: more bytes than `maxBytes`, or more than 524,288 values.
- * - `lone-surrogate`: a name or a string contains half of a surrogate pair.
+ * - `lone-surrogate`: a name or a string contains a lone surrogate.
  * - `not-an-object`: the value is not a JSON object.
  * - `missing-attribute`: a required context attribute is missing.
  * - `forbidden-attribute`: the type does not allow the attribute (AEP-0001 §5.2).
@@ -47,10 +47,9 @@ const CODES = [
   'invalid-extension',
 ] as const;
 
-/** Every {@link EnvelopeErrorCode}. */
 export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze(CODES);
 
-/** One problem of an Event. */
+/** A reason why an Event is invalid. */
 export interface EnvelopeIssue {
   readonly code: EnvelopeErrorCode;
   /**
@@ -58,7 +57,7 @@ export interface EnvelopeIssue {
    * are truncated and end in `…`.
    */
   readonly path: string;
-  /** Section of the specification with the rule, for example `AEP-0001 §5`. */
+  /** The specification section that states the rule, such as `AEP-0001 §5`. */
   readonly section: string;
   /**
    * A human-readable explanation that starts with the path. It includes member names, but never
@@ -68,16 +67,14 @@ export interface EnvelopeIssue {
 }
 
 /**
- * Thrown if an Event or another value cannot be parsed, serialised or digested. `instanceof` also
- * recognises errors from another copy of this package.
+ * Thrown if an Event or another value cannot be parsed, serialized or digested. `instanceof` also
+ * recognizes errors from another copy of this package.
  */
 export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   override readonly name = 'EnvelopeError';
-  /** HTTP status of the response to a request with this Event (AEP-0003 §3.2). */
+  /** The HTTP status with which to reject the Event (AEP-0003 §3.2). */
   readonly status: 400 | 413;
-  /** See {@link EnvelopeIssue}. */
   readonly path: string;
-  /** See {@link EnvelopeIssue}. */
   readonly section: string;
 
   constructor(issue: EnvelopeIssue) {
@@ -92,7 +89,6 @@ export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   }
 }
 
-/** Creates an issue. Its message consists of the path, the explanation and the section. */
 export function issueAt(
   code: EnvelopeErrorCode,
   path: string,

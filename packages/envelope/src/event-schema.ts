@@ -45,7 +45,7 @@ export const eventSchema: JsonObject = deepFreeze({
       pattern: DATE_TIME.source,
       description: 'RFC 3339 with a zone.',
     },
-    // The ranges in the pattern are the control characters and the white space of Unicode.
+    // The pattern excludes control characters and Unicode whitespace.
     source: {
       type: 'string',
       pattern:
@@ -82,8 +82,7 @@ export const eventSchema: JsonObject = deepFreeze({
   if: typeMatches('^agent\\.'),
   then: { properties: absent('session', 'run', 'step', 'seq') },
   else: {
-    // Commands and `attention.routed` do not come from the owner of the session, who alone numbers
-    // its Events.
+    // Only a session's owner assigns `seq`, and commands and `attention.routed` come from others.
     if: typeMatches(
       '^(control\\.(attention\\.respond|cancel|pause|resume)|x\\.[a-z0-9_-]+\\.control\\..+|attention\\.routed)$',
     ),

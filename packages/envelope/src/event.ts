@@ -23,13 +23,13 @@ export function isSupportedVersion(version: unknown): version is typeof AEP_VERS
 export type ExtensionValue = string | number | boolean | bigint;
 
 /**
- * One Event of AEP 0.1 (AEP-0001 §5): context attributes, `data`, and extension attributes by name.
+ * An AEP 0.1 Event (AEP-0001 §5): context attributes, `data`, and any extension attributes.
  *
- * Defaults are never written into an Event. Read `severity`, `capture` and `epoch` with
- * `severityOf`, `captureOf` and `epochOf`.
+ * Defaults are never written into an Event. Use `severityOf`, `captureOf` and `positionOf` to read
+ * attributes with their defaults applied.
  */
 export interface AepEvent {
-  /** Version of the envelope. */
+  /** The envelope version. */
   readonly aep: '0.1';
   /** Unique per `source`. See `dedupeKey`. */
   readonly id: string;
@@ -37,7 +37,7 @@ export interface AepEvent {
   readonly type: string;
   /** Identifies what the Event is about. Never content. */
   readonly subject?: string;
-  /** RFC 3339 with a time zone. Do not use it to order a session. */
+  /** An RFC 3339 timestamp with a time zone. Don't use it to order a session's Events. */
   readonly time: string;
   /** URI of the emitter. */
   readonly source: string;
@@ -47,28 +47,32 @@ export interface AepEvent {
   readonly session?: string;
   /** A run within the session: one prompt and everything the agent does for it. */
   readonly run?: string;
-  /** Step in the run. */
+  /** A step within the run. */
   readonly step?: string;
-  /** Position in the epoch, 0 to 2^53−1. */
+  /** Sequence number within the epoch, from 0 to 2^53−1. */
   readonly seq?: number;
-  /** Increases when `seq` starts again, 0 to 2^53−1. Default 0. */
+  /**
+   * Increases whenever `seq` restarts, from 0 to 2^53−1.
+   *
+   * @defaultValue 0
+   */
   readonly epoch?: number;
-  /** `id` of the Event that caused this one directly. */
+  /** The `id` of the Event that directly caused this one. */
   readonly cause?: string;
   /** W3C trace context. */
   readonly traceparent?: string;
-  /** Default `info`. */
+  /** @defaultValue `'info'` */
   readonly severity?: Severity;
-  /** Default `metadata`. */
+  /** @defaultValue `'metadata'` */
   readonly capture?: Capture;
-  /** Payload. Its structure depends on `type`, and this package does not check it. */
+  /** The payload. Its shape depends on `type`, and this package doesn't validate it. */
   readonly data?: JsonObject;
   /** Extension attributes. Their names match `[a-z0-9]{1,20}`. */
   readonly [extension: string]: ExtensionValue | JsonObject | undefined;
 }
 
 /**
- * An Event with its text. Forward `json` instead of reserialising `event`.
+ * An Event with its text. Forward `json` instead of reserializing `event`.
  *
  * If the Event was parsed from a part of a larger string, `json` may keep that string in memory.
  */
@@ -85,9 +89,7 @@ export interface WireEvent {
    * must reach its target unchanged (AEP-0004 §4.4).
    */
   readonly received?: string;
-  /**
-   * Set by a store that parses {@link WireEvent.event} only when it is read. Read it with `headOf`.
-   */
+  /** Set by stores that parse {@link WireEvent.event} lazily. */
   readonly head?: EventHead;
 }
 
@@ -102,7 +104,7 @@ export interface EventHead {
   readonly session: string | undefined;
   /** 0 if the Event has none. */
   readonly epoch: number;
-  /** Absent on Events without a place in the order of their session (AEP-0001 §5.2). */
+  /** Absent on Events that aren't sequenced within a session (AEP-0001 §5.2). */
   readonly seq: number | undefined;
 }
 
@@ -123,7 +125,7 @@ export const CATEGORIES: readonly string[] = Object.freeze([
   'control',
 ]);
 
-/** Code of `x`, the first character of vendor types only. */
+/** Only vendor types start with `x`. */
 const LOWER_X = 0x78;
 /** Grammar of a core type, such as `tool.completed` (AEP-0001 §6). */
 export const CORE_TYPE: Readonly<RegExp> = new RegExp(
@@ -175,8 +177,8 @@ export function isCommand(type: string): boolean {
 }
 
 /**
- * Whether a type is an ack: `control.accepted` or `control.rejected`. The agent that receives a
- * command sends one, with the id of the command as its `cause` (AEP-0004 §3).
+ * Whether a type is an ack: `control.accepted` or `control.rejected`. An agent responds to each
+ * command with one, using the command's id as `cause` (AEP-0004 §3).
  */
 export function isAck(type: string): boolean {
   return type === 'control.accepted' || type === 'control.rejected';

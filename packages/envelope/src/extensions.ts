@@ -77,10 +77,7 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
   return undefined;
 }
 
-/**
- * Returns the issue of an attribute that is not a core attribute, if there is one. Callers check
- * for lone surrogates.
- */
+/** Validates one extension attribute. Checking for lone surrogates is up to the caller. */
 export function extensionIssue(name: string, value: unknown): EnvelopeIssue | undefined {
   if (!NAME.test(name)) {
     return issueAt(

@@ -7,12 +7,7 @@ const RANDOM_DIGITS = 16;
 const MAX_TIME = 2 ** 48 - 1;
 
 /**
- * Creates a function that returns ULIDs for `id` (AEP-0001 §5.1): 26 characters that sort by time.
- * Each id is greater than the one before, even within a millisecond or after the clock goes
- * backwards.
- *
- * The function accepts a time in milliseconds since the Unix epoch, and defaults to now. It throws
- * a RangeError unless that is from 0 to 2^48−1.
+ * Creates a generator of ULIDs with its own monotonic sequence, independent of {@link createId}.
  */
 export function createIdFactory(): (now?: number) => string {
   let lastTime = -1;
@@ -30,8 +25,12 @@ export function createIdFactory(): (now?: number) => string {
 }
 
 /**
- * Returns a new ULID, as described at {@link createIdFactory}. Ids are ascending within this
- * process.
+ * Returns a new ULID for an Event's `id` (AEP-0001 §5.1): 26 characters that sort by time. Ids
+ * increase monotonically within a process, even within a millisecond or if the clock goes
+ * backwards.
+ *
+ * @param now the time to use instead of the current one, in milliseconds since the Unix epoch
+ * @throws RangeError if `now` isn't between 0 and 2^48−1
  */
 export const createId: (now?: number) => string = /* @__PURE__ */ createIdFactory();
 
@@ -43,7 +42,9 @@ function encodeTime(time: number): string {
   return text;
 }
 
-/** Adds 1 to a number in base 32. It starts at 80 random bits, so it does not overflow. */
+/**
+ * Adds 1 to a base-32 number. It starts from 80 random bits, so overflow isn't a practical concern.
+ */
 function increment(digits: Uint8Array): void {
   const index = digits.findLastIndex((digit) => digit < DIGITS.length - 1);
   digits[index] = (digits[index] ?? 0) + 1;

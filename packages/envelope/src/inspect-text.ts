@@ -10,8 +10,8 @@ const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a
- * duplicate member, too many levels, or half of a surrogate pair. Calls `onNumber` with each number
- * as written and its path. Copy the path to keep it, because the array is reused.
+ * duplicate member, too many levels, or a lone surrogate. Calls `onNumber` with each number as
+ * written and its path. Copy the path to keep it, because the array is reused.
  *
  * `JSON.parse` must accept the text. Takes linear time and needs no recursion. To find problems,
  * try the faster checks in `proof.ts` first.
@@ -23,7 +23,7 @@ export function inspectText(
   onNumber?: (path: readonly PathSegment[], token: string) => void,
 ): TextFinding | undefined {
   const path: PathSegment[] = [];
-  /** Per open container: the names so far, or `undefined` for an array. */
+  /** For each open container, the member names seen so far, or `undefined` for an array. */
   const open: (Set<string> | undefined)[] = [];
   /** The names of the current object, if the next string is a name. */
   let names: Set<string> | undefined;
@@ -100,8 +100,8 @@ const NUMBER =
   /^(?<sign>-?)(?<integer>[0-9]+)(?:\.(?<fraction>[0-9]+))?(?:[eE](?<exponent>[+-]?[0-9]+))?$/;
 
 /**
- * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The
- * number must be finite as a double, and at least 1 in size. So the result has at most 309 digits.
+ * Returns the exact value of a JSON number, or `undefined` if it isn't an integer. The number must
+ * be finite as a double, which limits the result to 309 digits, and its magnitude at least 1.
  */
 function exactInteger(token: string): bigint | undefined {
   const parts = NUMBER.exec(token)?.groups ?? {};

@@ -3,12 +3,11 @@ import { formatPath, type PathSegment } from '@aepkit/utils';
 import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
 
 /**
- * Returns the first reason to reject the JSON text of a value: too many levels, or half of a
- * surrogate pair.
+ * Returns the first reason why a value isn't acceptable JSON: excessive nesting or a lone
+ * surrogate.
  *
- * @param origin `built` for a value that was built in code. Then parts without a JSON form, such as
- *   `NaN`, are problems too
- * @param at path of the value, for the issue
+ * @param origin pass `built` for a value created in code, to also reject things like `NaN`
+ * @param at the path prefix to report
  */
 export function jsonIssue(
   value: unknown,
@@ -21,7 +20,7 @@ export function jsonIssue(
   return new IssueFinder(maxDepth, isBuilt, at).find(value);
 }
 
-/** The fast check, which builds no path. If it fails, `IssueFinder` decides. */
+/** The fast path, which doesn't track locations. If it fails, `IssueFinder` has the final say. */
 function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): boolean {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
@@ -54,7 +53,7 @@ interface Level {
   readonly children: Iterator<[segment: PathSegment, value: unknown], undefined>;
 }
 
-/** Finds the problem and its path. Works without recursion, so no depth can exhaust the stack. */
+/** Locates a problem iteratively, so that deep nesting can't overflow the stack. */
 class IssueFinder {
   readonly #maxDepth: number;
   readonly #isBuilt: boolean;
@@ -159,7 +158,6 @@ function isJsonContainer(value: object): boolean {
  */
 const WALK_DEPTH = 256;
 
-/** Returns how deep a recursive walk may go if values may have `maxDepth` levels. */
 export function walkDepth(maxDepth: number): number {
   return Math.min(maxDepth, WALK_DEPTH);
 }

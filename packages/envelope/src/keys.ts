@@ -8,7 +8,7 @@ import { EnvelopeError, issueAt } from './errors.js';
  * dedupeKey(a) === dedupeKey(b)   // the same Event, sent again
  */
 export function dedupeKey(event: { readonly source: string; readonly id: string }): string {
-  // The length shows where `source` ends. Any separator could be part of either string.
+  // Use a length prefix, because any separator could also occur in either string.
   return `${String(event.source.length)}:${event.source}${event.id}`;
 }
 
@@ -29,21 +29,20 @@ export function sessionKey({
   return dedupeKey({ source, id: session });
 }
 
-/** Parts of a {@link sourceUri}. Each can be any non-empty string. */
+/** The components of a {@link sourceUri}. Each can be any non-empty string. */
 export interface SourceParts {
   readonly host: string;
   readonly agent: string;
-  /** Leave it out for agent-scoped Events. */
+  /** Omit it for agent-scoped Events. */
   readonly session?: string;
 }
 
 /**
  * Returns the recommended `source`: `aep://{host}/agent/{agent}/session/{session}` (AEP-0001 §5.1,
- * §12). Each part is percent-encoded, so any session id gives a valid URI, and different parts
- * always give different URIs.
+ * §12). Each part is percent-encoded, so any session id yields a valid, distinct URI.
  *
- * Throws {@link EnvelopeError} `invalid-attribute` for an empty part, `lone-surrogate` for half of
- * a surrogate pair.
+ * @throws {@link EnvelopeError} `invalid-attribute` if a part is empty, or `lone-surrogate` if it
+ * isn't well-formed Unicode
  *
  * @example
  * sourceUri({ host: 'laptop', agent: 'claude-code', session: 'a/b' });

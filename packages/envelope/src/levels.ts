@@ -1,9 +1,7 @@
-// The two ordered scales of an Event: its capture level and its severity.
-
 /** How much content an Event contains, from `none` to `full` (AEP-0001 §8.2). */
 export type Capture = 'none' | 'metadata' | 'redacted' | 'full';
 
-/** The four levels in ascending order. The index is the rank. */
+/** The capture levels, in ascending order. */
 export const CAPTURES: readonly Capture[] = Object.freeze([
   'none',
   'metadata',
@@ -11,15 +9,13 @@ export const CAPTURES: readonly Capture[] = Object.freeze([
   'full',
 ] as const);
 
-/** Whether a value is a capture level. */
 export function isCapture(value: unknown): value is Capture {
   return value === 'metadata' || value === 'redacted' || value === 'full' || value === 'none';
 }
 
-/** Level of an Event without `capture`: `metadata` (AEP-0001 §5.1). */
 export const DEFAULT_CAPTURE: Capture = 'metadata';
 
-/** Returns the capture level of an Event. Default `metadata` (AEP-0001 §5.1). */
+/** Returns an Event's capture level, or `metadata` if it has none (AEP-0001 §5.1). */
 export function captureOf(event: { readonly capture?: Capture }): Capture {
   return event.capture ?? DEFAULT_CAPTURE;
 }
@@ -32,7 +28,7 @@ export function captureRank(capture: Capture): number {
 /** Severity of an Event, from `debug` up to `critical` (AEP-0001 §8.1). */
 export type Severity = 'debug' | 'info' | 'notice' | 'warning' | 'error' | 'critical';
 
-/** The six severities in ascending order. The index is the rank. */
+/** The severities, in ascending order. */
 export const SEVERITIES: readonly Severity[] = Object.freeze([
   'debug',
   'info',
@@ -42,7 +38,6 @@ export const SEVERITIES: readonly Severity[] = Object.freeze([
   'critical',
 ] as const);
 
-/** Whether a value is a severity. */
 export function isSeverity(value: unknown): value is Severity {
   return (
     value === 'info' ||
@@ -54,10 +49,9 @@ export function isSeverity(value: unknown): value is Severity {
   );
 }
 
-/** Severity of an Event without `severity`: `info` (AEP-0001 §5.1). */
 export const DEFAULT_SEVERITY: Severity = 'info';
 
-/** Returns the severity of an Event. Default `info` (AEP-0001 §5.1). */
+/** Returns an Event's severity, or `info` if it has none (AEP-0001 §5.1). */
 export function severityOf(event: { readonly severity?: Severity }): Severity {
   return event.severity ?? DEFAULT_SEVERITY;
 }

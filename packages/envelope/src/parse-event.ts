@@ -15,17 +15,17 @@ import {
 import { isCompact } from './proof.js';
 
 /**
- * Parses one Event from a string or from bytes of UTF-8 (AEP-0001 §5), and keeps its text.
+ * Parses an Event from a string or UTF-8 bytes (AEP-0001 §5), and keeps its original text.
  *
- * Rejects duplicate members, byte-order marks, invalid UTF-8, lone surrogates, and texts above the
- * limits. Integers in extension attributes are exact: beyond ±(2^53−1) they are `bigint`s. Numbers
- * inside `data` may be rounded in `event`, but not in `json`.
+ * Rejects duplicate members, byte-order marks, invalid UTF-8, lone surrogates, and input that
+ * exceeds the limits. Integers in extension attributes are exact, becoming `bigint`s beyond
+ * ±(2^53−1). Numbers inside `data` may be rounded in `event`, but never in `json`.
  *
  * `event` is a plain object. Changing it doesn't change `json`, so call {@link wireEvent}
  * afterward.
  *
- * Throws {@link EnvelopeError} with any code except `not-json` and `reserved-name`, and RangeError
- * for an invalid limit.
+ * @throws {@link EnvelopeError} if the input isn't a valid Event
+ * @throws RangeError if a limit is invalid
  *
  * @example
  * const { event, json } = parseEvent(body);
@@ -37,20 +37,18 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
   const lengthOrIssue = checkEnvelope(value, walkDepth(limits.maxDepth));
-  // For a valid Event, `checkEnvelope` returns the length of its shortest JSON text. Usually the
-  // text has that length. Then it has no duplicate member, nor anything else that `JSON.parse`
-  // hides (see proof.ts).
+  // Fast path: if the text is as short as this Event can be written, it has no room for a duplicate
+  // member or anything else that `JSON.parse` hides (see proof.ts).
   if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) {
     return { event: value as unknown as AepEvent, json: text };
   }
 
-  // Report a duplicate member before any other issue: with it, the text has two meanings, and the
-  // issue concerns only one.
+  // Report duplicate members first: they make the text ambiguous, and any other issue would only
+  // apply to one reading of it.
   rejectHiddenProblems(text, value, limits.maxDepth);
   if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
-  // With an integer that `JSON.parse` has rounded, `checkEnvelope` always returns NaN. So most
-  // Events skip the search for one.
+  // The length is always NaN if `JSON.parse` rounded an integer, so most Events skip this search.
   if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
   // A command must reach its target exactly as it was sent (AEP-0004 §4.4).
@@ -88,13 +86,13 @@ function restoreIntegers(event: AepEvent, text: string): void {
 }
 
 /**
- * Validates and serialises an Event that was built in code (AEP-0001 §10).
+ * Validates and serializes an Event that was built in code (AEP-0001 §10).
  *
- * The result contains the Event as a receiver reads it, so later changes to the argument have no
- * effect. Members that are `undefined` are left out. No defaults are filled in.
+ * The result holds a copy of the Event as a receiver would see it, so later changes to the argument
+ * have no effect. `undefined` members are omitted, and defaults aren't filled in.
  *
- * Throws {@link EnvelopeError} with the codes of `validateEvent`, `not-json` for values without a
- * JSON form, or `too-large`. Throws RangeError for an invalid limit.
+ * @throws {@link EnvelopeError} if the Event is invalid, too large, or contains a non-JSON value
+ * @throws RangeError if a limit is invalid
  *
  * @example
  * const id = createId();
@@ -114,7 +112,7 @@ export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
  */
 export function wireOwnEvent(event: AepEvent): WireEvent {
   const { maxDepth, maxBytes } = resolveParseLimits(undefined);
-  // `wireEvent` names the issue, or writes what plain JSON cannot express, such as a `bigint`.
+  // Fall back to `wireEvent` to report an issue or to serialize a `bigint`.
   const isPlain = (envelopeIssue(event) ?? jsonIssue(event, maxDepth, 'built')) === undefined;
   return isPlain ? { event, json: decodeInput(JSON.stringify(event), maxBytes) } : wireEvent(event);
 }
@@ -166,15 +164,14 @@ export function isEvent(value: unknown): value is AepEvent {
 
 /** Checks the envelope rules alone, without reading `data`. */
 function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
-  // The length is not needed. Depth 0 skips measuring `data`.
+  // The length isn't needed here, and a depth of 0 skips measuring `data`.
   const lengthOrIssue = checkEnvelope(value, 0);
   return typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue;
 }
 
 /**
- * Removes white space around a JSON text, and white space that contains a line break. Everything
- * else stays as it is. `JSON.parse` must accept the text. Then strings contain no raw line breaks,
- * so only white space between tokens is removed.
+ * Trims valid JSON and removes any whitespace that includes a line break. JSON strings can't
+ * contain raw line breaks, so this only affects whitespace between tokens.
  */
 export function oneLine(text: string): string {
   const trimmed = text.trim();
@@ -185,11 +182,11 @@ export function oneLine(text: string): string {
 }
 
 /**
- * Parses the text of an Event that `parseEvent` accepted before it was stored. Does not check it
- * again, because the rules may have become stricter. Large integers in extension attributes are
- * exact, as with `parseEvent`.
+ * Parses a stored Event that `parseEvent` has already accepted, so never pass it untrusted text. It
+ * skips validation, because the rules may have become stricter since. Large integers in extension
+ * attributes are still exact.
  *
- * Never pass untrusted text. Throws SyntaxError if the text is not JSON.
+ * @throws SyntaxError if the text isn't JSON
  */
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;

@@ -14,41 +14,41 @@ import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from '
 import { walkDepth } from './json-issue.js';
 import { compactLength, isCompact, isProvenByCount } from './proof.js';
 
-/** Default of `maxBytes`: 1 MiB of UTF-8. */
 export const DEFAULT_MAX_BYTES: number = 1024 * 1024;
 
-/** Default of `maxDepth`, including the outermost level. */
 export const DEFAULT_MAX_DEPTH = 64;
 
-/** Limits for JSON text. `Infinity` turns one off. */
+/** Parsing limits. `Infinity` disables a limit. */
 export interface ParseOptions {
   /**
-   * Maximum size in bytes of UTF-8. Default {@link DEFAULT_MAX_BYTES}. Larger text throws
-   * `too-large`, and so does text with more than 524,288 values, whatever its size.
+   * Maximum size in UTF-8 bytes. Larger input is rejected as `too-large`, as is any input with more
+   * than 524,288 values.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
    */
   readonly maxBytes?: number;
   /**
-   * Maximum number of nested arrays and objects. Default {@link DEFAULT_MAX_DEPTH}. Deeper nesting
-   * throws `too-deep`.
+   * Maximum nesting of arrays and objects, including the outermost level. Deeper input is rejected
+   * as `too-deep`.
+   *
+   * @defaultValue 64
    */
   readonly maxDepth?: number;
 }
 
-/** Limits with all defaults. */
 type Limits = Required<ParseOptions>;
 
 const DEFAULTS: Limits = { maxBytes: DEFAULT_MAX_BYTES, maxDepth: DEFAULT_MAX_DEPTH };
 
-/** Fills in the defaults. Throws RangeError for an invalid limit. */
 export function resolveParseLimits(options: ParseOptions | undefined): Limits {
   return options === undefined ? DEFAULTS : resolveLimits(options, DEFAULTS);
 }
 
-/** Options of {@link parseJson}. */
 export interface ParseJsonOptions extends ParseOptions {
   /**
-   * Return integers beyond ±(2^53−1) as exact `bigint`s. Default false: they are rounded as by
-   * `JSON.parse`.
+   * Returns integers beyond ±(2^53−1) as exact `bigint`s instead of rounding them.
+   *
+   * @defaultValue false
    */
   readonly bigints?: boolean;
 }
@@ -57,12 +57,11 @@ export interface ParseJsonOptions extends ParseOptions {
 const MAYBE_UNSAFE = /[0-9]{16}|[0-9][eE]/;
 
 /**
- * Parses JSON as strictly as an Event (AEP-0001 §5). Use it for filters and any other untrusted
- * JSON. Rejects duplicate members, byte-order marks, lone surrogates, invalid UTF-8 and excessive
- * nesting.
+ * Parses untrusted JSON, such as a filter, as strictly as an Event (AEP-0001 §5). Rejects duplicate
+ * members, byte-order marks, lone surrogates, invalid UTF-8 and excessive nesting.
  *
- * Throws {@link EnvelopeError}: `too-large`, `invalid-utf8`, `byte-order-mark`, `invalid-json`,
- * `too-deep`, `duplicate-member` or `lone-surrogate`. Throws RangeError for an invalid limit.
+ * @throws {@link EnvelopeError} if the input isn't strict JSON, or exceeds a limit
+ * @throws RangeError if a limit is invalid
  *
  * @example
  * parseJson('{"epoch":18014398509481985}', { bigints: true })   // { epoch: 18014398509481985n }
@@ -79,7 +78,7 @@ export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
-  // A shortcut: the shortest text for a value has no room for a duplicate member.
+  // Fast path: a value's shortest text has no room for a duplicate member.
   if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) {
     rejectHiddenProblems(text, value, limits.maxDepth);
   }
@@ -93,14 +92,13 @@ function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
   // The value itself may be such an integer, so it needs a container too.
   const root = { value };
   for (const { path, integer } of unsafeIntegers(text)) {
-    // A large number with a fraction, such as 9007199254740993.5, has no bigint. So it stays
-    // rounded.
+    // A fraction such as 9007199254740993.5 can't be a bigint, so it stays rounded.
     if (integer === undefined) continue;
     const steps = ['value', ...path];
     const name = steps.pop() ?? 'value';
     let container: object = root;
     for (const step of steps) container = Reflect.get(container, step) as object;
-    // Define the member instead of assigning it. Its name may be `__proto__`.
+    // Don't assign, because the name could be `__proto__`.
     Object.defineProperty(container, name, { value: integer });
   }
   return root.value;
@@ -112,7 +110,7 @@ export function decodeInput(input: string | Uint8Array, maxBytes: number): strin
   return typeof input === 'string' ? input : decodeUtf8(input);
 }
 
-/** Whether bytes, or a string in UTF-8, take more than `maxBytes` bytes. Copies nothing. */
+/** Whether the input exceeds `maxBytes` as UTF-8, without encoding it. */
 export function isLargerThan(input: string | Uint8Array, maxBytes: number): boolean {
   if (typeof input !== 'string') return input.byteLength > maxBytes;
   // A UTF-16 unit needs one to three bytes, so the length alone decides for most strings.
@@ -136,26 +134,24 @@ export function parseNatively(text: string, maxDepth: number): JsonValue {
   try {
     return JSON.parse(text) as JsonValue;
   } catch {
-    // Some engines fail with an error of their own for deep JSON text. The result must not depend
-    // on the engine.
+    // Some engines fail on deeply nested JSON. Report the same error code on all of them.
     if (opensDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
     reject('invalid-json', 'the text is not one JSON value');
   }
 }
 
-/** A value takes at least two characters, so text within the default `maxBytes` needs no count. */
+/** Each value takes at least two characters, so short text doesn't need counting. */
 function hasTooManyValues(text: string): boolean {
   if (text.length <= 2 * MAX_JSON_VALUES) return false;
   return ignoreErrors(() => countJsonValues(text, { maxDepth: Infinity })) === undefined;
 }
 
 /**
- * Throws for problems of a JSON text that `JSON.parse` accepts: `duplicate-member`, `too-deep`,
- * `lone-surrogate`.
+ * Throws for what `JSON.parse` lets through: duplicate members, deep nesting and lone surrogates.
  */
 export function rejectHiddenProblems(text: string, value: JsonValue, maxDepth: number): void {
-  // A shortcut: if text and value have the same number of members, none is a duplicate.
-  // `isProvenByCount` also checks the depth and surrogates.
+  // Fast path: if the text and the value have the same number of members, there are no duplicates.
+  // `isProvenByCount` also checks depth and surrogates.
   const finding = isProvenByCount(text, value, maxDepth) ? undefined : inspectText(text, maxDepth);
   if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }
@@ -167,10 +163,9 @@ function reject(code: EnvelopeErrorCode, detail: string, path = '$'): never {
 let decoder: { decode(bytes: Uint8Array): string } | undefined;
 
 /**
- * Decodes UTF-8. Invalid bytes are rejected, not replaced by U+FFFD. A byte-order mark is kept as
- * U+FEFF.
+ * Decodes UTF-8 strictly, keeping a byte-order mark as U+FEFF.
  *
- * Throws {@link EnvelopeError} `invalid-utf8`.
+ * @throws {@link EnvelopeError} `invalid-utf8` if the bytes are malformed
  */
 export function decodeUtf8(bytes: Uint8Array): string {
   // Despite its name, `ignoreBOM` keeps the mark, so that parsing can reject it.

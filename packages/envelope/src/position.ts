@@ -1,6 +1,6 @@
 import type { AepEvent, EventHead, WireEvent } from './event.js';
 
-/** Position of an Event in its session. Consumers resume from it (AEP-0001 §7). */
+/** An Event's position within its session, which consumers use to resume (AEP-0001 §7). */
 export interface Position {
   readonly session: string;
   readonly epoch: number;
@@ -10,16 +10,15 @@ export interface Position {
 /** A position without its session. */
 export type SeqPosition = Pick<Position, 'epoch' | 'seq'>;
 
-/** Position of a stored Event in its session, with its offset in the log. */
+/** A stored Event's position, plus its offset in the log. */
 export interface StoredPosition extends SeqPosition {
   /** Order of arrival. Breaks ties between Events at the same position (AEP-0001 §7.2). */
   readonly offset: number;
 }
 
-/** Epoch of an Event without `epoch` (AEP-0001 §5.1). */
 export const DEFAULT_EPOCH = 0;
 
-/** Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). */
+/** Returns an Event's epoch, or 0 if it has none (AEP-0001 §5.1). */
 export function epochOf(event: { readonly epoch?: number }): number {
   return event.epoch ?? DEFAULT_EPOCH;
 }
@@ -36,8 +35,8 @@ export function positionOf(event: AepEvent): Position | undefined {
 }
 
 /**
- * Compares positions of one session: `epoch` first, then `seq` (AEP-0001 §7.3). Each may be up to
- * 2^53−1, so one number cannot combine them.
+ * Compares two positions in the same session, by `epoch` and then by `seq` (AEP-0001 §7.3). Both
+ * can reach 2^53−1, so they can't be packed into one number.
  */
 export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   if (a.epoch !== b.epoch) return a.epoch < b.epoch ? -1 : 1;
@@ -45,10 +44,7 @@ export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   return 0;
 }
 
-/**
- * Compares stored Events of one session, for `sort`: by position, then by arrival. Returns a
- * negative number if `a` comes first.
- */
+/** Orders a session's stored Events by position, then by arrival. */
 export function compareStored(a: StoredPosition, b: StoredPosition): number {
   return a.epoch - b.epoch || a.seq - b.seq || a.offset - b.offset;
 }
@@ -76,10 +72,7 @@ export function lowestPositions(positions: readonly Position[]): Map<string, Pos
   return lowest;
 }
 
-/**
- * Returns type, source and position of an Event. If a store has set `head`, the Event need not be
- * parsed.
- */
+/** Returns an Event's type, source and position, without parsing it if its store has set `head`. */
 export function headOf(wire: WireEvent): EventHead {
   if (wire.head !== undefined) return wire.head;
   const { event } = wire;

@@ -15,18 +15,18 @@ const LOWER_U = 0x75;
 const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 
 /**
- * Whether a JSON text is the shortest one for its value. `compact` is the `compactLength` of the
- * value. Such JSON text hides nothing that `JSON.parse` drops, and has no white space between
- * tokens. `false` proves nothing.
+ * Whether a text is provably the shortest JSON for its value, given the value's `compactLength`. If
+ * so, it has no whitespace between tokens and hides nothing that `JSON.parse` drops. `false` is
+ * inconclusive.
  *
- * An escape writes one UTF-16 unit as two or six characters. Without these extra characters, each
- * string takes its own length and two quotes. So no other JSON text for the value can be shorter. A
- * member that `JSON.parse` dropped would make the text longer.
+ * An escape spells one UTF-16 unit in two or six characters. Once those extra characters are
+ * discounted, every string takes exactly its length plus two quotes, so no text for the value can
+ * be shorter, and a dropped member would make it longer.
  */
 export function isCompact(text: string, compact: number): boolean {
   let length = text.length;
-  // JSON has backslashes only in strings, so each one found here starts an escape. The search skips
-  // two characters, and with them an escaped backslash.
+  // Backslashes only occur in strings, so each one found here starts an escape. Advancing by two
+  // skips over an escaped backslash.
   for (let at = text.indexOf('\\'); at !== -1; at = text.indexOf('\\', at + 2)) {
     const isUnicodeEscape = text.charCodeAt(at + 1) === LOWER_U;
     if (isUnicodeEscape && isSurrogateEscape(text, at)) return false;
@@ -35,7 +35,7 @@ export function isCompact(text: string, compact: number): boolean {
   return length === compact && text.isWellFormed();
 }
 
-/** Whether the escape `\uXXXX` at `at` is half of a surrogate pair: it starts with D8 to DF. */
+/** Whether the escape `\uXXXX` at `at` is a lone surrogate: it starts with D8 to DF. */
 function isSurrogateEscape(text: string, at: number): boolean {
   return (text.charCodeAt(at + 2) | LOWER_CASE_BIT) === LOWER_D && text.charCodeAt(at + 3) >= EIGHT;
 }
@@ -44,7 +44,7 @@ function isSurrogateEscape(text: string, at: number): boolean {
  * Whether a JSON text provably hides nothing that `JSON.parse` drops: too many levels, duplicate
  * members or lone surrogates. `false` proves nothing.
  *
- * In the text, the name of each member ends with an unescaped quote, optional white space and a
+ * In the text, the name of each member ends with an unescaped quote, optional whitespace and a
  * colon. Let C be the number of such places, T the number of members in the text and V the number
  * of members in the value. Then C ≥ T ≥ V, and T = V only if no member was dropped. So C = V proves
  * that none was. C is too high if a string starts with a colon. That is rare, and then nothing is
@@ -61,7 +61,7 @@ export function isProvenByCount(text: string, value: JsonValue, maxDepth: number
   );
 }
 
-/** Counts places where a name may end: an unescaped quote, optional white space, a colon. */
+/** Counts places where a name may end: an unescaped quote, optional whitespace, a colon. */
 function countNameEnds(text: string): number {
   let count = 0;
   for (let at = text.indexOf(':'); at !== -1; at = text.indexOf(':', at + 1)) {
@@ -74,7 +74,7 @@ function countNameEnds(text: string): number {
 
 /**
  * Returns the length of the shortest JSON text for a value, with each escape counted as one
- * character. It has no white space, each member once, and each number in its shortest form. Returns
+ * character. It has no whitespace, each member once, and each number in its shortest form. Returns
  * NaN if that cannot be determined quickly: for more than `levelsLeft` levels, and for numbers that
  * an exponent might shorten.
  */

@@ -4,14 +4,14 @@ import { epochOf, positionOf } from './position.js';
 import { timeMs } from './time.js';
 
 /**
- * Sorts the Events of one session as every consumer should show them (AEP-0001 §5.2, §7.2).
+ * Sorts one session's Events into display order (AEP-0001 §5.2, §7.2).
  *
- * Drops duplicates of a `(source, id)` and keeps the first. Numbered Events are sorted by
- * `(epoch, seq)`, then by arrival. An Event without a position (a command, `attention.routed`)
- * comes after the Event that is its `cause`, and before those that it caused. Between these limits
- * its `time` decides, then arrival.
+ * Only the first Event with each `(source, id)` is kept. Sequenced Events are sorted by
+ * `(epoch, seq)`, then by arrival. An Event without a position (a command or `attention.routed`)
+ * goes after its `cause` and before the Events it caused. Within those bounds, it's placed by
+ * `time`, then by arrival.
  *
- * Pass the Events of one `(source, session)`, and commands that address the session.
+ * @param events the Events of one `(source, session)`, plus any commands addressed to it
  *
  * @example
  * ```ts
@@ -35,9 +35,9 @@ export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
  * `numbered[n]`.
  */
 function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent[]): AepEvent[] {
-  /** By the id of a numbered Event: the first gap in which its effects may be. */
+  /** Maps a numbered Event's id to the first gap that its effects can go in. */
   const gapAfter = new Map<string | undefined, number>();
-  /** By the id of an Event: the gap before its first numbered effect. */
+  /** Maps an Event's id to the gap before its first numbered effect. */
   const gapBeforeEffects = new Map<string | undefined, number>();
   for (const [index, { id, cause }] of numbered.entries()) {
     if (!gapAfter.has(id)) gapAfter.set(id, index + 1);
@@ -69,8 +69,7 @@ function inCausalOrder(events: readonly AepEvent[]): AepEvent[] {
   const byId = new Map<string | undefined, AepEvent>(byTime.map(({ event }) => [event.id, event]));
   const ordered = new Set<AepEvent>();
   for (const { event } of byTime) {
-    // The loop also visits the causes that it adds. Causes that form a cycle end it, because the
-    // set has each one once.
+    // Iterating a Set also visits the items added along the way, and terminates on a cycle.
     const chain = new Set([event]);
     for (const link of chain) {
       const cause = byId.get(link.cause);

@@ -1,18 +1,15 @@
-// The parts of an event stream that server and client share (AEP-0003 §3.3).
+// SSE formats shared by the server and the client (AEP-0003 §3.3).
 import { utf8Length } from '@aepkit/utils';
 
 import type { Position } from './position.js';
 
 /**
- * Maximum length of an `id:` value in bytes of UTF-8. nginx accepts header lines of 8 KB, Node 16
- * KB for all headers.
+ * Maximum size of an `id:` value in UTF-8 bytes. nginx allows 8 KB per header line, and Node 16 KB
+ * for all headers.
  */
 export const MAX_EVENT_ID_BYTES = 4096;
 
-/**
- * Bytes of an id that are reserved for epoch, seq and their colons. With 16 digits for each number,
- * they need at most 34.
- */
+/** Bytes reserved in an id for the epoch and seq (up to 16 digits each) and their colons. */
 const POSITION_BYTES = 36;
 
 /**
@@ -34,10 +31,10 @@ export function formatEventId({ session, epoch, seq }: Position): string | undef
   return fitsHeader ? `${session}:${epoch}:${seq}` : undefined;
 }
 
-/** Our own comment at the start of a stream whose reader gets no text for lack of a token. */
+/** Our extension: opens a stream from which text is removed because the reader has no token. */
 export const WITHHELD_COMMENT = 'text-withheld: send a token with the scope observe to read text';
 
-/** The last comment of a stream says why it ends. */
+/** The final comments that tell a client why its stream ended. */
 export const CLOSING_COMMENTS = [
   'shutting-down',
   'slow-consumer',
@@ -83,7 +80,6 @@ export function parseExhausted(comment: string): Position | undefined {
   return { ...position, session };
 }
 
-/** Takes session, epoch and seq from the three groups of a match. */
 function matchedPosition(match: RegExpExecArray | null): Position | undefined {
   if (match === null) return undefined;
   const [_all, session = '', epoch, seq] = match;

@@ -7,7 +7,7 @@ const DAYS_PER_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const
 /**
  * Whether a string is an RFC 3339 date-time with a time zone and a valid date (AEP-0001 §5.1).
  *
- * Allows lower-case `t` and `z`, any number of fraction digits, and second 60 for leap seconds, but
+ * Allows lowercase `t` and `z`, any number of fraction digits, and second 60 for leap seconds, but
  * not hour 24.
  */
 export function isRfc3339(time: string): boolean {

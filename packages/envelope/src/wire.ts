@@ -1,5 +1,5 @@
-// Entry `@aepkit/envelope/wire`: what surrounds Events on a WebSocket and in an event stream.
-// Servers and clients both need it, and neither may depend on the other.
+// WebSocket and SSE framing. It lives here because servers and clients both need it, and neither
+// may depend on the other.
 export { CURSOR, formatCursor, isCursor, parseCursor } from './cursor.js';
 export { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from './capabilities.js';
 export { decodeMessage } from './decode-message.js';

@@ -8,31 +8,26 @@ import { JsonlLogsError, readError } from '../errors.js';
 import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '../file-names.js';
 import { STANDARD_INPUT } from './read-lines.js';
 
-/**
- * Files of one log: the rotated ones, oldest first, then the current one. `-` is standard input.
- */
+/** A log's files: the rotated ones, oldest first, then the current one. `-` is standard input. */
 export type LogFiles = readonly string[];
 
-/** A log in a folder. */
 export interface Log {
   /** Path of its current file, which may not exist. */
   readonly path: string;
   readonly files: LogFiles;
-  /** `path` without links to folders. It stays the same if such a link is changed. */
+  /** `path` with folder symlinks resolved, so that it stays valid if one is retargeted. */
   readonly realPath: string;
 }
 
-/**
- * Maximum number of logs in a group, whose Events are merged. A session with more logs gets several
- * groups.
- */
+/** Maximum number of logs to merge at once. A session with more is split into several groups. */
 const MAX_MERGED = 64;
 
 /**
- * Returns the logs at these paths, in reading order. A folder stands for every log under it. Logs
- * that different agents wrote for the same session are grouped together.
- * @param onLeftOut receives each file that is not a log
- * @throws {@link JsonlLogsError} `unreadable`
+ * Returns the logs at these paths in reading order, searching folders recursively. Logs that
+ * different agents wrote for the same session are grouped together.
+ *
+ * @param onLeftOut called for each file that isn't a log
+ * @throws {@link JsonlLogsError} `unreadable` if a path can't be read
  */
 export async function findLogs(
   paths: readonly string[],
@@ -67,23 +62,21 @@ function* groupBySession(logs: readonly Omit<Log, 'realPath'>[]): Generator<LogF
   }
 }
 
-/** Options of {@link walkLogs}. */
 interface WalkOptions {
-  /** Receives each file that is not a log. */
+  /** Called for each file that isn't a log. */
   readonly onLeftOut?: ((path: string) => void) | undefined;
-  /** Receives the error of a subfolder, which is then left out. Default: the error is thrown. */
+  /** Called for each unreadable subfolder, which is then skipped. Without it, the walk throws. */
   readonly onUnreadable?: (error: JsonlLogsError) => void;
 }
 
-/** A file or folder, as it was reached and as it really is. */
 interface Place {
   readonly path: string;
   readonly realPath: string;
 }
 
 /**
- * Yields every log below a folder once, sorted by name. What symbolic links lead to comes last,
- * under its real path. A link to a folder that contains the start is left out.
+ * Yields every log under a folder once, sorted by name. Symlink targets come last, under their real
+ * paths. Links to an ancestor of `root` are skipped.
  */
 export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncGenerator<Log> {
   const { onLeftOut, onUnreadable } = options;
@@ -117,7 +110,7 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
   }
 
   yield* walk({ path: root, realPath: realRoot });
-  // The loop also visits the links that it finds on its way.
+  // `links` grows during this loop, as linked folders are walked.
   for (const link of links) {
     const realPath = await realpath(link).catch(() => link);
     const stats = await stat(realPath).catch(() => undefined);
@@ -133,7 +126,7 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
   }
 }
 
-/** Sorts the entries of one folder by what they are. */
+/** Partitions a folder's entries into logs, symlinks and subfolders. */
 async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
   const entries = await readdir(folder.path, { withFileTypes: true }).catch((error: unknown) => {
     throw readError(error, folder.path);
@@ -152,7 +145,7 @@ async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
   const logs: Log[] = [];
   const links: string[] = [];
   for (const [name, parts] of byLog) {
-    // A link with rotated files beside it is part of their log: some tools point it at the newest.
+    // A symlink next to rotated files is part of their log: some tools point it at the newest file.
     if (name !== undefined && (parts.length > 1 || parts[0]?.isFile() === true)) {
       const log = toPlace(name);
       logs.push({ ...log, files: sortByAge(log.path, parts.map(toPath)) });
@@ -179,9 +172,8 @@ function findLogName(file: string): string | undefined {
 }
 
 /**
- * Sorts the files of a log by age. The names decide if all rotated files have a number, or all have
- * a date. The time of the last change decides only otherwise, because copying a file can change
- * that time.
+ * Sorts a log's files, oldest first. Uses the names if the rotated files are all numbered or all
+ * dated. The modification time is only a fallback, because copying a file can change it.
  *
  * @param files sorted by name
  */

@@ -4,13 +4,13 @@ import { basename, dirname } from 'node:path';
 import { orMissing } from '@aepkit/utils/files';
 
 /**
- * Lists each folder once, and finds the names that extend the name of a log. If each log listed its
- * folder to find its rotated files, the cost would grow with the square of their number.
+ * Caches folder listings by name prefix. Having each log list its folder to find its rotated files
+ * would take quadratic time.
  */
 export class FolderIndex {
   readonly #folders = new Map<string, ReadonlyMap<string, readonly string[]>>();
 
-  /** Returns the names beside a file that start with its name and a dot or hyphen. */
+  /** Returns the names of a file's siblings that start with its name and a dot or hyphen. */
   async findLonger(path: string): Promise<readonly string[]> {
     const folder = dirname(path);
     const index = this.#folders.get(folder) ?? (await indexFolder(folder));

@@ -14,47 +14,54 @@ import { FolderIndex } from './folder-index.js';
 import { LogCursor, type LogPositionStore } from './log-cursor.js';
 import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './read-lines.js';
 
-/** Minimum time between two checks of a folder, in milliseconds. */
 const MIN_INTERVAL_MS = 500;
-/** The next check waits this many times as long as the last one searched for changes. */
+/** The poll interval is at least this many times the duration of the last scan. */
 const REST_FACTOR = 10;
-/** After a link has moved on, its old logs are read this much longer, in milliseconds. */
+/** How long to keep reading the old logs after a symlink is retargeted. */
 const LINGER_MS = 60_000;
 
 /**
- * An item of a log that is not an Event. `unreadable`: this log or subfolder is left out until it
- * changes. `left-out`: a file or link in the folder is not a log. Both are reported once.
+ * Anything in a log other than an Event. These two are each reported once:
+ *
+ * - `unreadable`: a log or subfolder is skipped until it changes.
+ * - `left-out`: a file or link in the folder isn't a log.
  */
 export type LogNote =
   | Exclude<FollowItem | Line, { readonly type: 'event' }>
   | { readonly type: 'left-out' }
   | { readonly type: 'unreadable'; readonly error: JsonlFollowError | JsonlLogsError };
 
-/** Options of {@link followLogs}. */
 export interface FollowLogsOptions extends ReadLinesOptions {
   /**
    * Where to start in an existing log with no saved position. `oldest` includes its rotated files.
-   * Default: `start`.
+   *
+   * @defaultValue `'start'`
    */
   readonly from?: 'start' | 'oldest' | 'end';
-  /** Starts this many Events from the end. Default: all. */
+  /** If set, starts this many Events from the end. */
   readonly last?: number | undefined;
-  /** Ends after the existing Events, instead of waiting for more. Default: `false`. */
+  /**
+   * Ends after the existing Events, instead of waiting for more.
+   *
+   * @defaultValue false
+   */
   readonly once?: boolean;
-  /** Selects Events. Only those count for `last`. Default: all. */
+  /** Filters the Events. Only matching ones count toward `last`. */
   readonly matches?: (event: WireEvent) => boolean;
   /** Lets the next call resume where this one stopped. */
   readonly positions?: LogPositionStore | undefined;
-  /** Receives invalid lines, and changes such as a rotation. */
+  /** Called for invalid lines, and for changes such as a rotation. */
   readonly onNote?: (path: string, note: LogNote) => void;
 }
 
 /**
- * Yields the Events of a log, of all logs below a folder, or of standard input (`-`), through
- * rotation and truncation. It checks a folder at most twice a second, and opens one log at a time.
- * It follows symbolic links, and reads a log once even if several lead to it.
+ * Yields the Events from a log, from every log under a folder, or from standard input (`-`),
+ * surviving rotation and truncation. A folder is polled at most twice a second, with one log open
+ * at a time. Symlinks are followed, and a log is read only once even if several point to it. Errors
+ * from the position store propagate to the caller.
  *
- * @throws {@link JsonlLogsError} `missing`, `unreadable`, `not-followable`; and errors of the store
+ * @throws {@link JsonlLogsError} `missing`, `unreadable` or `not-followable` if `root` can't be
+ * read
  */
 export async function* followLogs(
   root: string,
@@ -78,9 +85,9 @@ export async function* followLogs(
 interface KnownLog {
   /** Real paths of its files. */
   readonly files: readonly string[];
-  /** When a search last found it. */
+  /** When a scan last found it. */
   readonly foundAt: number;
-  /** What its files were like when it was last read. */
+  /** The state of its files when it was last read. */
   readonly fingerprint?: string | undefined;
 }
 
@@ -88,15 +95,15 @@ class LogsFollower {
   readonly #root: string;
   readonly #cursor: LogCursor;
   readonly #options: FollowLogsOptions;
-  /** By real path. */
+  /** Keyed by real path. */
   readonly #logs = new Map<string, KnownLog>();
-  /** Paths that the latest search has left out. */
+  /** Paths that the last scan skipped. */
   #leftOut = new Set<string>();
   /** Where to begin in a log that has no position. */
   #start: 'start' | 'oldest' | 'end';
-  /** Positions are named by their path from here. A linked root can lead elsewhere later. */
+  /** Position keys are relative to this path. A symlinked root may be retargeted later. */
   #base = '';
-  /** Duration of the latest search for changes, in milliseconds. */
+  /** How long the last scan took. */
   #searchMs = 0;
 
   constructor(root: string, cursor: LogCursor, options: FollowLogsOptions) {
@@ -122,8 +129,8 @@ class LogsFollower {
 
     const isFolder = stats?.isDirectory() === true;
     this.#base = isFolder ? await resolveParent(path) : path;
-    // `takeLast` reads the logs to their ends, and so moves the cursor there. The second `yield*`
-    // therefore repeats no Event.
+    // `takeLast` advances the cursor to the end of each log, so the second `yield*` doesn't repeat
+    // any Events.
     if (last !== undefined && stats !== undefined) {
       const existing = isFolder ? this.#readChangedLogs() : this.#readLog(path, { once: true });
       yield* await takeLast(existing, last, { byTime: isFolder });
@@ -142,11 +149,11 @@ class LogsFollower {
     }
   }
 
-  /** Reads one log after the other, so that only one file is open. */
+  /** Reads the logs sequentially, so that only one file is open at a time. */
   async *#readChangedLogs(): AsyncGenerator<WireEvent> {
     const changed = await this.#findChangedLogs();
-    // The index is newer than `stats`. So it has all rotated files of a log that has not been
-    // replaced or cut since then.
+    // The index is built after `stats`, so it's complete for any log that hasn't been replaced or
+    // truncated since.
     const index = new FolderIndex();
     for (const { path, stats } of changed) {
       if (this.#options.signal?.aborted === true) return;
@@ -159,7 +166,7 @@ class LogsFollower {
         this.#options.onNote?.(path, { type: 'unreadable', error });
       }
     }
-    // All Events in a log that appears later are new, even if it was rotated since.
+    // A log that appears later is entirely new, including any files already rotated out of it.
     this.#start = 'oldest';
   }
 
@@ -234,10 +241,7 @@ class LogsFollower {
   }
 }
 
-/**
- * Returns the last Events, and never has many more in memory. Several logs are sorted by time. A
- * single log keeps its order.
- */
+/** Returns the last `count` Events, using bounded memory. With `byTime`, they're sorted by time. */
 async function takeLast(
   events: AsyncIterable<WireEvent>,
   count: number,
@@ -250,13 +254,13 @@ async function takeLast(
   };
   for await (const wire of events) {
     kept.push(wire);
-    // Cut the list only now and then, because that sorts it.
+    // Trimming involves a sort, so do it in batches.
     if (kept.length >= 2 * count + 100) kept = last();
   }
   return last();
 }
 
-/** Resolves the links in a path, except for its last part. */
+/** Resolves the symlinks in a path, except for its last segment. */
 async function resolveParent(path: string): Promise<string> {
   const absolute = resolve(path);
   return join(await realpath(dirname(absolute)), basename(absolute));
@@ -271,7 +275,7 @@ function toFingerprint(stats: BigIntStats | undefined): string {
   return stats === undefined ? '' : `${stats.ino}:${stats.size}:${stats.mtimeNs} `;
 }
 
-/** Returns whether a file has at most grown. */
+/** Whether a file is unchanged or has only grown. */
 function isContinued(before: BigIntStats | undefined, now: BigIntStats | undefined): boolean {
   return before?.ino === now?.ino && (before?.size ?? 0n) <= (now?.size ?? 0n);
 }

@@ -8,23 +8,22 @@ export type LogPositions = Readonly<Record<string, JsonlPosition>>;
 
 /** Persists how far each log has been read. */
 export interface LogPositionStore {
-  /** Returns the positions to continue at. */
+  /** Returns the positions to resume from. */
   load(): Promise<LogPositions>;
   /** Replaces the stored positions. Calls never overlap. */
   save(positions: LogPositions): Promise<void>;
 }
 
-/** Returns whether parsed JSON has the form of {@link LogPositions}. */
+/** Validates positions that were loaded from JSON. */
 export function isLogPositions(value: unknown): value is LogPositions {
   return isObject(value) && Object.values(value).every(isPosition);
 }
 
-/** Wait between a change and saving it, in milliseconds. */
 const SAVE_AFTER_MS = 250;
-/** Number of logs that add one millisecond to that wait: the positions of many logs are large. */
+/** Saving costs more with many logs, so the delay grows by a millisecond for this many of them. */
 const LOGS_PER_MS = 10;
 
-/** Remembers how far the caller has come in each log, and saves that now and then. */
+/** Tracks how far the caller has read in each log, and saves the positions periodically. */
 export class LogCursor {
   readonly positions: Map<string, JsonlPosition>;
   readonly #store: LogPositionStore | undefined;
@@ -44,8 +43,8 @@ export class LogCursor {
   }
 
   /**
-   * Yields the items of a log. The position after an item is taken only when the caller asks for
-   * the next item or ends the iteration. Throws the error of a failed save.
+   * Yields a log's items. An item only counts as read once the caller asks for the next one or
+   * stops iterating. Rethrows the error if a background save has failed.
    */
   async *track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
     const takePosition = (): void => {
@@ -67,7 +66,6 @@ export class LogCursor {
     }
   }
 
-  /** Saves the positions now. */
   async save(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;

@@ -10,28 +10,35 @@ import { type JsonlItem, JsonlReader } from '../jsonl-reader.js';
 /** The path that stands for standard input. */
 export const STANDARD_INPUT = '-';
 
-/** Options of {@link readLines}. */
 export interface ReadLinesOptions {
-  /** Maximum size of a line in bytes. Default: 1 MiB. */
+  /**
+   * Maximum size of a line in bytes.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
+   */
   readonly maxLineBytes?: number | undefined;
   /** Ends the iteration when aborted. */
   readonly signal?: AbortSignal | undefined;
-  /** The stream that `-` stands for. Default: `process.stdin`. */
+  /**
+   * The stream that `-` stands for.
+   *
+   * @defaultValue `process.stdin`
+   */
   readonly stdin?: Readable | undefined;
 }
 
 /**
- * A line of a file. For each unknown protocol version, only the first line is `bad`. A `skipped`
- * item at the end of the file counts the other such lines.
+ * A line from a file. Only the first line of each unknown protocol version is reported as `bad`;
+ * the rest are counted in a `skipped` item at the end of the file.
  */
 export type Line = (
   JsonlItem | { readonly type: 'skipped'; readonly line: number; readonly count: number }
 ) & { readonly file: string };
 
 /**
- * Yields the lines of files, one file after the other. `-` is standard input.
+ * Yields the lines of each file in turn. `-` is standard input.
  *
- * @throws {@link JsonlLogsError} `unreadable`
+ * @throws {@link JsonlLogsError} `unreadable` if a file can't be read
  */
 export async function* readLines(
   files: readonly string[],
@@ -57,8 +64,7 @@ export async function* readLines(
       throw readError(error, file);
     }
 
-    // This function does not wait for more input, so the text after the last line feed counts as a
-    // line.
+    // No more input is coming, so treat any text after the last line feed as a line.
     if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(toLine);
     const count = reader.skipped - reported;
     if (count > 0) yield { file, type: 'skipped', line: reader.line, count };

@@ -11,20 +11,15 @@ import { JsonlLogsError } from '../errors.js';
 import { LOG_EXTENSION } from '../file-names.js';
 import { JsonlLog } from '../jsonl-writer.js';
 
-/** Maximum number of files that are flushed to the disk in parallel. */
 const MAX_PARALLEL_SYNCS = 16;
 
-/**
- * A folder that another call of {@link writeLogs} left behind, because it was killed or is still
- * running.
- */
+/** A temporary folder from another {@link writeLogs} call that was killed or is still running. */
 export interface Leftover {
   /** `partial`: its unfinished logs. `old`: the logs that it was replacing. */
   readonly type: 'partial' | 'old';
   readonly path: string;
 }
 
-/** Options of {@link writeLogs}. */
 export interface WriteLogsOptions {
   /** Replaces the logs in the folder. A folder with other files is always rejected. */
   readonly replace?: boolean;
@@ -33,9 +28,12 @@ export interface WriteLogsOptions {
 }
 
 /**
- * Writes Events into a folder, in the layout of AEP-0003 §3.1, and returns the number of files. It
- * writes next to the folder and renames the result, so the folder is never left half written.
- * @throws {@link JsonlLogsError} `not-empty`, `not-replaceable`; and `JsonlWriteError`
+ * Writes Events to a folder in the layout of AEP-0003 §3.1, and returns the number of files. They
+ * go to a temporary sibling that's then renamed, so the folder is never left half written.
+ *
+ * @throws {@link JsonlLogsError} `not-empty` or `not-replaceable` if the folder can't be
+ * overwritten
+ * @throws {@link JsonlWriteError} if a write fails
  */
 export async function writeLogs(
   folder: string,
@@ -54,7 +52,7 @@ export async function writeLogs(
     for await (const batch of batches) await log.append(batch);
     await log.close();
     const files = await syncTree(draft);
-    // Files may have appeared there meanwhile.
+    // Files may have appeared in the meantime.
     await checkTarget(target, replace);
     await swapIn(target, draft, `${target}.old-${id}`);
     await syncFolder(dirname(target));
@@ -75,8 +73,8 @@ async function* findLeftovers(target: string): AsyncGenerator<Leftover> {
 }
 
 /**
- * Throws unless the target is missing, empty, or with `replace` has only AGENT/SESSION.jsonl. A
- * mistyped name must not cost you a folder.
+ * Throws unless the target is missing, empty or, with `replace`, contains only AGENT/SESSION.jsonl
+ * files. A typo must never wipe an unrelated folder.
  */
 async function checkTarget(path: string, replace: boolean): Promise<void> {
   const unusable = (reason: string): JsonlLogsError =>
@@ -99,8 +97,8 @@ async function checkTarget(path: string, replace: boolean): Promise<void> {
 }
 
 /**
- * Flushes all files, and counts them. Otherwise the folder could get its final name on the disk
- * before its content is there.
+ * Syncs all files and returns their count. Without this, the rename could reach the disk before the
+ * contents do.
  */
 async function syncTree(root: string): Promise<number> {
   let files = 0;
