@@ -1,8 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/utils';
-
 import { JsonlWriteError } from './errors.js';
 
 /** File extension of an active log. */
@@ -71,17 +69,6 @@ export function encodeName(id: string): string {
   if (DEVICE.test(id)) name = name.replace(/^./, percentEncode);
   name += createCaseMark(name);
   return name.length > MAX_NAME_LENGTH ? hashName(id) : name;
-}
-
-/**
- * Returns the id for a name from {@link encodeName}, or `undefined` for a hash or any other name.
- */
-export function decodeName(name: string): string | undefined {
-  return ignoreErrors(() => {
-    const id = decodeURIComponent(name.split(CASE_MARK)[0] ?? '');
-    // Each id has exactly one name, so reject other encodings.
-    return encodeName(id) === name ? id : undefined;
-  });
 }
 
 function percentEncode(char: string): string {

@@ -3,8 +3,7 @@ import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';
-import type { JsonlItem } from './jsonl-reader.js';
-import type { LineReaderOptions } from './line-reader.js';
+import type { JsonlItem, JsonlReaderOptions } from './jsonl-reader.js';
 
 /** Position in a followed file, as plain JSON. Pass it as `from` to resume there (AEP-0003 §7). */
 export interface JsonlPosition {
@@ -54,7 +53,7 @@ export type FollowNote =
 
 export type FollowItem = FollowedLine | FollowNote;
 
-export interface FollowOptions extends LineReaderOptions {
+export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> {
   /**
    * Where to start: at the beginning of the file (`start`), in the oldest rotated file (`oldest`),
    * after the last complete line (`end`), or at a saved position. With `end`, line numbers don't
@@ -89,11 +88,6 @@ export interface FollowOptions extends LineReaderOptions {
    * @defaultValue 16
    */
   readonly maxLateFiles?: number;
-  /**
-   * Returns whether a name in the folder belongs to a rotated file. Default: names that start with
-   * `base` and a dot or hyphen, except `.jsonl` and compressed files.
-   */
-  readonly isRotated?: (name: string, base: string) => boolean;
   /**
    * Whether to use file system notifications. With `false`, the follower only polls.
    *

@@ -1,24 +1,6 @@
-export { JsonlReader, readJsonl, LineReader } from './reader.js';
-export {
-  decodeName,
-  encodeName,
-  LOG_EXTENSION,
-  logPath,
-  JsonlLog,
-  JsonlWriter,
-  JsonlOutput,
-  JsonlWriteError,
-} from './writer.js';
+export { JsonlReader, readJsonl } from './reader.js';
+export { logPath, JsonlLog, JsonlWriter, JsonlOutput, JsonlWriteError } from './writer.js';
 export { followJsonl, JsonlFollowError } from './follow.js';
-export {
-  JsonlLogsError,
-  findLogs,
-  followLogs,
-  isLogPositions,
-  mergeByTime,
-  readLines,
-  writeLogs,
-} from './logs.js';
 
 export type {
   ByteSource,
@@ -26,14 +8,11 @@ export type {
   JsonlItem,
   JsonlLineRange,
   JsonlReaderOptions,
-  LineItem,
-  LineReaderOptions,
 } from './reader.js';
 export type {
   FsyncPolicy,
   JsonlCommonOptions,
   JsonlLogOptions,
-  JsonlRotation,
   JsonlWriterOptions,
   JsonlOutputOptions,
   Writable,
@@ -48,15 +27,3 @@ export type {
   JsonlFollowErrorCode,
   JsonlFollower,
 } from './follow.js';
-export type {
-  JsonlLogsErrorCode,
-  LogFiles,
-  FollowLogsOptions,
-  LogNote,
-  LogPositions,
-  LogPositionStore,
-  Line,
-  ReadLinesOptions,
-  Leftover,
-  WriteLogsOptions,
-} from './logs.js';

@@ -23,7 +23,7 @@ export function outgoingLines(
 }
 
 /** Returns the total size of the lines in bytes, or throws `queue-full` if they don't fit. */
-export function checkRoom(
+export function checkCapacity(
   lines: readonly OutgoingLine[],
   queuedBytes: number,
   maxQueuedBytes: number,
@@ -33,7 +33,7 @@ export function checkRoom(
   if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) {
     throw new JsonlWriteError(
       'queue-full',
-      `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls`,
+      `more than ${maxQueuedBytes} bytes are queued. Await earlier appends first`,
     );
   }
   return size;
@@ -117,7 +117,7 @@ export class JsonlOutput {
     if (this.#failure !== undefined) throw this.#failure;
     const lines = outgoingLines(events, this.#limits.maxLineBytes);
     if (lines.length === 0) return;
-    checkRoom(lines, this.#stream.writableLength ?? 0, this.#limits.maxQueuedBytes);
+    checkCapacity(lines, this.#stream.writableLength ?? 0, this.#limits.maxQueuedBytes);
     const text = lines.map(({ json }) => `${json}\n`).join('');
     await new Promise<void>((resolve, reject) => {
       this.#stream.write(text, 'utf8', (error) => {

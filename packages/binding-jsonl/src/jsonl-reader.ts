@@ -7,7 +7,7 @@ import {
 import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
 import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
-import { isBlank, type LineReaderOptions, splitLines } from './line-reader.js';
+import { splitLines } from './split-lines.js';
 
 /**
  * Why a line is not an Event: an error code of `@aepkit/envelope`, or `line-too-long` if it exceeds
@@ -58,7 +58,13 @@ export type JsonlItem = JsonlLineRange &
     | { readonly type: 'tail' }
   );
 
-export interface JsonlReaderOptions extends LineReaderOptions {
+export interface JsonlReaderOptions {
+  /**
+   * Maximum size of a line in bytes, without its line feed. `Infinity` disables the limit.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
+   */
+  readonly maxLineBytes?: number;
   /**
    * Byte offset of the first chunk within its file, which must be the start of a line. It only
    * affects the reported offsets: the reader doesn't skip any input.
@@ -77,6 +83,7 @@ export interface JsonlReaderOptions extends LineReaderOptions {
 /** How many unsupported versions are reported. Lines from any further versions are only counted. */
 const MAX_VERSIONS = 16;
 const MAX_VERSION_LENGTH = 64;
+const BLANK = /^[ \t\r]*$/;
 const CR = 0x0d;
 const BYTE_ORDER_MARK = 0xfeff;
 
@@ -181,7 +188,7 @@ export class JsonlReader {
   }
 
   #read(text: string, range: JsonlLineRange): CompleteLine {
-    if (isBlank(text)) return { type: 'blank', ...range };
+    if (BLANK.test(text)) return { type: 'blank', ...range };
     try {
       // The line is already within `maxLineBytes`. `parseEvent` is faster without options, so only
       // lift its size limit when ours is higher.

@@ -4,7 +4,7 @@ import { after, backgroundTimers, checkLimit, groupBy, serial } from '@aepkit/ut
 import { JsonlWriteError, writeError } from './errors.js';
 import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
-import { checkRoom, outgoingLines, type Writable } from './jsonl-output.js';
+import { checkCapacity, outgoingLines, type Writable } from './jsonl-output.js';
 import { LogFile, type QueuedLine } from './log-file.js';
 import {
   type JsonlLogOptions,
@@ -55,7 +55,7 @@ abstract class Appender implements AsyncDisposable {
       path: this.selectPath(event),
       call,
     }));
-    const size = checkRoom(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
+    const size = checkCapacity(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
 
     // The first call schedules a write, and later calls join it until it starts.
     if (this.#waiting.length === 0) this.#written = this.enqueue(() => this.#writeWaiting());

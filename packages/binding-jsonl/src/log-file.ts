@@ -93,7 +93,6 @@ export class LogFile {
     }
     this.#rotateAgainAt = 0;
     await this.release();
-    this.#settings.onRotate({ path: this.#path, to });
     return to;
   }
 
@@ -140,7 +139,7 @@ export class LogFile {
         reached = Math.max(reached, retried);
       }
       if (reached < bytes.length) {
-        throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', {
+        throw new JsonlWriteError('short-write', 'the lines were only partially written', {
           path: this.#path,
         });
       }

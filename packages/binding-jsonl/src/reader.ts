@@ -1,5 +1,4 @@
 export { JsonlReader, readJsonl } from './jsonl-reader.js';
-export { LineReader } from './line-reader.js';
 
 export type {
   ByteSource,
@@ -8,4 +7,3 @@ export type {
   JsonlLineRange,
   JsonlReaderOptions,
 } from './jsonl-reader.js';
-export type { LineItem, LineReaderOptions } from './line-reader.js';

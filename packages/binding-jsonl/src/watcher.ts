@@ -63,11 +63,11 @@ export class Watcher {
 
   /** Returns the rotated files, oldest first. */
   async rotatedFiles(): Promise<FoundFile[]> {
-    const { isRotated = isRotatedName, listSiblings } = this.#settings;
+    const { listSiblings } = this.#settings;
     const files = new Map<string, FoundFile>();
     for (const log of this.#paths) {
       const names = (await listSiblings?.(log)) ?? (await orMissing(readdir(dirname(log)))) ?? [];
-      for (const name of names.filter((each) => isRotated(each, basename(log))).sort()) {
+      for (const name of names.filter((each) => isRotatedName(each, basename(log))).sort()) {
         const path = join(dirname(log), name);
         const stats = await statPath(path);
         if (stats?.isFile() === true) files.set(path, { path, stats });

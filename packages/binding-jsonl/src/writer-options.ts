@@ -12,13 +12,6 @@ import { OUTPUT_LIMITS } from './jsonl-output.js';
  */
 export type FsyncPolicy = 'never' | 'always' | number;
 
-/** A renamed file. */
-export interface JsonlRotation {
-  readonly path: string;
-  /** Its new path. */
-  readonly to: string;
-}
-
 /** Options shared by {@link JsonlWriter} and {@link JsonlLog}. */
 export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
   /**
@@ -45,8 +38,6 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
    * @defaultValue 0o700
    */
   readonly directoryMode?: number;
-  /** Called after each rotation by this writer. Exceptions are ignored. */
-  readonly onRotate?: (rotation: JsonlRotation) => void;
   /** Called for errors from rotation and delayed `fsync`. Exceptions are ignored. */
   readonly onError?: (error: JsonlWriteError) => void;
 }
@@ -75,7 +66,6 @@ export function resolveWriterOptions(options: JsonlCommonOptions): WriterSetting
     rotateBytes = Infinity,
     fileMode = 0o600,
     directoryMode = 0o700,
-    onRotate,
     onError,
   } = options;
   if (fsync !== 'never' && fsync !== 'always') checkInteger('fsync', fsync, 1, MAX_TIMER_MS);
@@ -85,7 +75,6 @@ export function resolveWriterOptions(options: JsonlCommonOptions): WriterSetting
     rotateBytes: checkLimit('rotateBytes', rotateBytes),
     fileMode: checkInteger('fileMode', fileMode, 0, 0o7777),
     directoryMode: checkInteger('directoryMode', directoryMode, 0, 0o7777),
-    onRotate: (rotation) => ignoreErrors(() => onRotate?.(rotation)),
     onError: (error) => ignoreErrors(() => onError?.(error)),
   };
 }

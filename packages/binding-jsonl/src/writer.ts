@@ -1,4 +1,4 @@
-export { decodeName, encodeName, LOG_EXTENSION, logPath } from './file-names.js';
+export { LOG_EXTENSION, logPath } from './file-names.js';
 export { JsonlLog, JsonlWriter } from './jsonl-writer.js';
 export { JsonlOutput } from './jsonl-output.js';
 export { JsonlWriteError } from './errors.js';
@@ -7,7 +7,6 @@ export type {
   FsyncPolicy,
   JsonlCommonOptions,
   JsonlLogOptions,
-  JsonlRotation,
   JsonlWriterOptions,
 } from './writer-options.js';
 export type { JsonlOutputOptions, Writable } from './jsonl-output.js';

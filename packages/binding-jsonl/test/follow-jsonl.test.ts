@@ -488,22 +488,6 @@ describe('followJsonl and rotation', () => {
       expect(others(follower.items)).toEqual(['opened', 'rotated', 'opened']);
     });
   });
-
-  it('follower uses isRotated to find files with other names', async () => {
-    await at(async ({ path, poll, polled, file }) => {
-      writeFileSync(path, lines(0, 1));
-      const follower = polled({
-        isRotated: (name, base) => name.startsWith('a-') && base === 'a.jsonl',
-      });
-      await expectEvents(follower, 1);
-      renameSync(path, file('a-1.old'));
-      writeFileSync(path, lines(1, 2));
-      renameSync(path, file('a-2.old'));
-      writeFileSync(path, lines(2, 3));
-      await poll();
-      await expectEvents(follower, 3);
-    });
-  });
 });
 
 describe('followJsonl and truncation', () => {

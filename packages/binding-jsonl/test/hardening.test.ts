@@ -3,8 +3,9 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
+import { encodeName } from '../src/file-names.js';
 import { JsonlReader } from '../src/reader.js';
-import { decodeName, encodeName, JsonlWriter } from '../src/writer.js';
+import { JsonlWriter } from '../src/writer.js';
 import { ids, others, probe } from './support.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -91,8 +92,6 @@ describe('an Event that changes while it is written', () => {
 describe('hostile names', () => {
   it('encodeName takes little time for very long ids', () => {
     expect(encodeName('\u0000'.repeat(1_000_000))).toHaveLength(66);
-    expect(decodeName('%00'.repeat(100_000))).toBeUndefined();
-    expect(decodeName('%='.repeat(100_000))).toBeUndefined();
   });
 });
 

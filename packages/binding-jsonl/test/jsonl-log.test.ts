@@ -5,8 +5,8 @@ import { buildEvent, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { JsonlReader } from '../src/reader.js';
-import { decodeName, JsonlLog, type JsonlLogOptions, logPath } from '../src/writer.js';
-import { type Faults, faultyFileSystem, ids } from './support.js';
+import { JsonlLog, type JsonlLogOptions, logPath } from '../src/writer.js';
+import { decodeName, type Faults, faultyFileSystem, ids } from './support.js';
 
 interface At {
   readonly log: JsonlLog;

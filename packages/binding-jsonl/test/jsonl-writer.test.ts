@@ -336,22 +336,22 @@ describe('writer and rotation', () => {
   it('writer rotates before a write that would exceed rotateBytes, to a unique name', async () => {
     const events = buildSession(10);
     const size = Buffer.byteLength(events[0]!.json) + 1;
-    const rotated: string[] = [];
     fakeClock();
     vi.setSystemTime(Date.UTC(2026, 0, 1));
-    await withWriter(
-      { rotateBytes: size * 3 + 5, onRotate: ({ to }) => rotated.push(to) },
-      async ({ writer, path }) => {
-        for (const event of events) await writer.append(event);
-        expect(rotated).toHaveLength(3);
-        expect(new Set(rotated).size).toBe(3);
-        for (const to of rotated) expect(to).toMatch(/a\.jsonl\.20260101T000000000Z-[0-9a-f]{12}$/);
-        expect([...rotated, path].map((file) => ids(items(file)).length)).toEqual([3, 3, 3, 1]);
-        expect([...rotated, path].flatMap((file) => ids(items(file)))).toEqual(
-          events.map(({ event }) => event.id),
-        );
-      },
-    );
+    await withWriter({ rotateBytes: size * 3 + 5 }, async ({ writer, path }) => {
+      const rotated = new Set<string>();
+      for (const event of events) {
+        await writer.append(event);
+        for (const file of readdirSync(dirname(path))) rotated.add(join(dirname(path), file));
+      }
+      rotated.delete(path);
+      expect(rotated.size).toBe(3);
+      for (const to of rotated) expect(to).toMatch(/a\.jsonl\.20260101T000000000Z-[0-9a-f]{12}$/);
+      expect([...rotated, path].map((file) => ids(items(file)).length)).toEqual([3, 3, 3, 1]);
+      expect([...rotated, path].flatMap((file) => ids(items(file)))).toEqual(
+        events.map(({ event }) => event.id),
+      );
+    });
   });
 
   it('writer rotates on request, unless the file is empty or missing', async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { AGENT_LOG_NAME, decodeName, LOG_EXTENSION, logPath } from '../src/file-names.js';
+import { AGENT_LOG_NAME, encodeName, LOG_EXTENSION, logPath } from '../src/file-names.js';
 
 describe('logPath', () => {
   it('logPath returns a folder per agent and a file per session [B-015]', () => {
@@ -9,7 +9,7 @@ describe('logPath', () => {
 
   it('logPath uses a file name for Events without a session that no session can have', () => {
     expect(logPath('/r', { agent: 'claude' })).toBe('/r/claude/%agent.jsonl');
-    expect(decodeName(AGENT_LOG_NAME.slice(0, -LOG_EXTENSION.length))).toBeUndefined();
+    expect(encodeName('%agent') + LOG_EXTENSION).not.toBe(AGENT_LOG_NAME);
     expect(logPath('/r', { agent: 'claude', session: '%agent' })).toBe('/r/claude/%25agent.jsonl');
   });
 

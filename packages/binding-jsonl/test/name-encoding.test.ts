@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { AGENT_LOG_NAME, decodeName, encodeName, MAX_NAME_LENGTH } from '../src/file-names.js';
+import { AGENT_LOG_NAME, encodeName, MAX_NAME_LENGTH } from '../src/file-names.js';
+import { decodeName } from './support.js';
 
 /** Returns the name as a file system treats it that ignores case and normalizes Unicode. */
 const fold = (name: string): string => name.normalize('NFD').toLowerCase();
@@ -37,7 +38,7 @@ describe('encodeName', () => {
     ['é', '%c3%a9'],
     ['e\u0301', 'e%cc%81'],
     ['👍', '%f0%9f%91%8d'],
-  ])('encodeName turns %j into %s, and decodeName turns it back [B-207]', (id, name) => {
+  ])('encodeName turns %j into %s [B-207]', (id, name) => {
     expect(encodeName(id)).toBe(name);
     expect(decodeName(name)).toBe(id);
   });
@@ -48,7 +49,6 @@ describe('encodeName', () => {
     for (const long of [`${edge}a`, 'a'.repeat(5_000), 'A'.repeat(140), '漢'.repeat(50)]) {
       const name = encodeName(long);
       expect(name).toMatch(/^%\+[0-9a-f]{64}$/);
-      expect(decodeName(name)).toBeUndefined();
     }
     expect(encodeName('a'.repeat(5_000))).not.toBe(encodeName('a'.repeat(5_001)));
     expect(encodeName('A'.repeat(126))).toHaveLength(MAX_NAME_LENGTH);
@@ -112,30 +112,5 @@ describe('encodeName', () => {
       }),
       { numRuns: 1_000, seed: 5 },
     );
-  });
-});
-
-describe('decodeName', () => {
-  it.each([
-    ['%agent'],
-    ['%'],
-    ['%4'],
-    ['%4A'],
-    ['%61'],
-    ['A'],
-    ['A%=0'],
-    ['a%='],
-    ['a%=1'],
-    ['..'],
-    ['a b'],
-    ['%ff'],
-    ['é'],
-    [''],
-    ['a%=1%=1'],
-    ['%43ON'],
-    ['con'],
-    [`%+${'0'.repeat(64)}`],
-  ])('decodeName returns undefined for %j', (name) => {
-    expect(decodeName(name)).toBeUndefined();
   });
 });

@@ -189,3 +189,8 @@ export async function program(name: string, folder: string): Promise<string> {
   });
   return outfile;
 }
+
+/** Reverses `encodeName`, or returns `undefined` for a hashed name. */
+export function decodeName(name: string): string | undefined {
+  return name.startsWith('%+') ? undefined : decodeURIComponent(name.replace(/%=.*/, ''));
+}

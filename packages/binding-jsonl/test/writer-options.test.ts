@@ -15,13 +15,9 @@ describe('resolveWriterOptions', () => {
       onError: () => {
         throw new Error('no');
       },
-      onRotate: () => {
-        throw new Error('no');
-      },
     });
     expect(() => {
       settings.onError({} as never);
-      settings.onRotate({} as never);
     }).not.toThrow();
   });
 

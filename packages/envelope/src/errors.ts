@@ -20,8 +20,8 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `invalid-attribute`: a context attribute or `data` has an invalid value.
  * - `unsafe-integer`: `seq` or `epoch` is above 2^53−1.
  * - `invalid-name`: the name of an extension attribute is not `[a-z0-9]{1,20}`.
- * - `reserved-name`: an extension attribute has the name of a core attribute. Only from
- *   `checkExtensions`.
+ * - `reserved-name`: an extension attribute has the name of a core attribute. Only reported when
+ *   emitting.
  * - `invalid-extension`: an extension attribute is not a string, an integer or a boolean.
  */
 export type EnvelopeErrorCode = (typeof CODES)[number];
@@ -74,7 +74,9 @@ export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   override readonly name = 'EnvelopeError';
   /** The HTTP status with which to reject the Event (AEP-0003 §3.2). */
   readonly status: 400 | 413;
+  /** Where the problem is, such as `$.data.a[0]`. */
   readonly path: string;
+  /** The specification section that states the rule. */
   readonly section: string;
 
   constructor(issue: EnvelopeIssue) {

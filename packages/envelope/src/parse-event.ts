@@ -103,7 +103,7 @@ export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
   const { maxDepth } = resolveParseLimits(options);
   const issue = envelopeIssue(event) ?? dataIssue(event, maxDepth);
   if (issue !== undefined) throw new EnvelopeError(issue);
-  return parseEvent(serialise(event), options);
+  return parseEvent(serialize(event), options);
 }
 
 /**
@@ -123,7 +123,7 @@ function dataIssue({ data }: AepEvent, maxDepth: number): EnvelopeIssue | undefi
 }
 
 /** Like `JSON.stringify`, but writes a `bigint` attribute with its exact digits. */
-function serialise(event: AepEvent): string {
+function serialize(event: AepEvent): string {
   const members: string[] = [];
   for (const [name, value] of Object.entries(event)) {
     if (value === undefined) continue;

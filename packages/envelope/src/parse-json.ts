@@ -44,7 +44,7 @@ export function resolveParseLimits(options: ParseOptions | undefined): Limits {
   return options === undefined ? DEFAULTS : resolveLimits(options, DEFAULTS);
 }
 
-export interface ParseJsonOptions extends ParseOptions {
+interface ParseJsonOptions extends ParseOptions {
   /**
    * Returns integers beyond ±(2^53−1) as exact `bigint`s instead of rounding them.
    *

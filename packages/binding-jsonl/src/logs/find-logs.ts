@@ -69,7 +69,7 @@ interface WalkOptions {
   readonly onUnreadable?: (error: JsonlLogsError) => void;
 }
 
-interface Place {
+interface ResolvedPath {
   readonly path: string;
   readonly realPath: string;
 }
@@ -86,13 +86,13 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
   const seen = new Set<string>();
   const links: string[] = [];
 
-  function isNew({ realPath }: Place): boolean {
+  function isNew({ realPath }: ResolvedPath): boolean {
     if (seen.has(realPath)) return false;
     seen.add(realPath);
     return true;
   }
 
-  async function* walk(folder: Place): AsyncGenerator<Log> {
+  async function* walk(folder: ResolvedPath): AsyncGenerator<Log> {
     if (!isNew(folder)) return;
     const listing = await listFolder(folder, onLeftOut);
     yield* listing.logs.filter(isNew);
@@ -100,7 +100,7 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
     for (const subfolder of listing.folders) yield* walkSubfolder(subfolder);
   }
 
-  async function* walkSubfolder(folder: Place): AsyncGenerator<Log> {
+  async function* walkSubfolder(folder: ResolvedPath): AsyncGenerator<Log> {
     try {
       yield* walk(folder);
     } catch (error) {
@@ -127,13 +127,13 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
 }
 
 /** Partitions a folder's entries into logs, symlinks and subfolders. */
-async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
+async function listFolder(folder: ResolvedPath, onLeftOut: WalkOptions['onLeftOut']) {
   const entries = await readdir(folder.path, { withFileTypes: true }).catch((error: unknown) => {
     throw readError(error, folder.path);
   });
   entries.sort((a, b) => (a.name < b.name ? -1 : 1));
   const toPath = ({ name }: Dirent): string => join(folder.path, name);
-  const toPlace = (name: string): Place => ({
+  const resolveEntry = (name: string): ResolvedPath => ({
     path: join(folder.path, name),
     realPath: join(folder.realPath, name),
   });
@@ -147,7 +147,7 @@ async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
   for (const [name, parts] of byLog) {
     // A symlink next to rotated files is part of their log: some tools point it at the newest file.
     if (name !== undefined && (parts.length > 1 || parts[0]?.isFile() === true)) {
-      const log = toPlace(name);
+      const log = resolveEntry(name);
       logs.push({ ...log, files: sortByAge(log.path, parts.map(toPath)) });
       continue;
     }
@@ -156,7 +156,9 @@ async function listFolder(folder: Place, onLeftOut: WalkOptions['onLeftOut']) {
       else onLeftOut?.(toPath(entry));
     }
   }
-  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => toPlace(name));
+  const folders = entries
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => resolveEntry(name));
   return { logs, links, folders };
 }
 

@@ -11,7 +11,7 @@ export class FolderIndex {
   readonly #folders = new Map<string, ReadonlyMap<string, readonly string[]>>();
 
   /** Returns the names of a file's siblings that start with its name and a dot or hyphen. */
-  async findLonger(path: string): Promise<readonly string[]> {
+  async findSiblings(path: string): Promise<readonly string[]> {
     const folder = dirname(path);
     const index = this.#folders.get(folder) ?? (await indexFolder(folder));
     this.#folders.set(folder, index);

@@ -14,11 +14,12 @@ import { FolderIndex } from './folder-index.js';
 import { LogCursor, type LogPositionStore } from './log-cursor.js';
 import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './read-lines.js';
 
-const MIN_INTERVAL_MS = 500;
+const MIN_POLL_INTERVAL_MS = 500;
 /** The poll interval is at least this many times the duration of the last scan. */
-const REST_FACTOR = 10;
+const POLL_BACKOFF_FACTOR = 10;
 /** How long to keep reading the old logs after a symlink is retargeted. */
 const LINGER_MS = 60_000;
+const MIN_TRIM_BATCH = 100;
 
 /**
  * Anything in a log other than an Event. These two are each reported once:
@@ -104,7 +105,7 @@ class LogsFollower {
   /** Position keys are relative to this path. A symlinked root may be retargeted later. */
   #base = '';
   /** How long the last scan took. */
-  #searchMs = 0;
+  #scanMs = 0;
 
   constructor(root: string, cursor: LogCursor, options: FollowLogsOptions) {
     this.#root = root;
@@ -144,7 +145,11 @@ class LogsFollower {
       yield* this.#readChangedLogs();
       if (once) return;
 
-      await delay(systemTimers, Math.max(MIN_INTERVAL_MS, this.#searchMs * REST_FACTOR), signal);
+      await delay(
+        systemTimers,
+        Math.max(MIN_POLL_INTERVAL_MS, this.#scanMs * POLL_BACKOFF_FACTOR),
+        signal,
+      );
       if (signal?.aborted === true) return;
     }
   }
@@ -158,7 +163,7 @@ class LogsFollower {
     for (const { path, stats } of changed) {
       if (this.#options.signal?.aborted === true) return;
       const listSiblings: ListSiblings = async (file) =>
-        isContinued(stats, await statFile(path)) ? await index.findLonger(file) : undefined;
+        isContinued(stats, await statFile(path)) ? await index.findSiblings(file) : undefined;
       try {
         yield* this.#readLog(path, { once: true, listSiblings });
       } catch (error) {
@@ -173,7 +178,7 @@ class LogsFollower {
   /** Also forgets the logs that are gone. */
   async #findChangedLogs(): Promise<{ path: string; stats: BigIntStats | undefined }[]> {
     const began = performance.now();
-    await this.#search(began);
+    await this.#scan(began);
     const changed = [];
     for (const [path, log] of this.#logs) {
       if (this.#options.signal?.aborted === true) return [];
@@ -191,11 +196,11 @@ class LogsFollower {
     for (const name of positions.keys()) {
       if (!this.#logs.has(resolve(this.#base, name))) positions.delete(name);
     }
-    this.#searchMs = performance.now() - began;
+    this.#scanMs = performance.now() - began;
     return changed;
   }
 
-  async #search(foundAt: number): Promise<void> {
+  async #scan(foundAt: number): Promise<void> {
     const reported = this.#leftOut;
     this.#leftOut = new Set();
     const report = (path: string, note: LogNote): void => {
@@ -255,7 +260,7 @@ async function takeLast(
   for await (const wire of events) {
     kept.push(wire);
     // Trimming involves a sort, so do it in batches.
-    if (kept.length >= 2 * count + 100) kept = last();
+    if (kept.length >= 2 * count + MIN_TRIM_BATCH) kept = last();
   }
   return last();
 }

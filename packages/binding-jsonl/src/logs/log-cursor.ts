@@ -19,7 +19,7 @@ export function isLogPositions(value: unknown): value is LogPositions {
   return isObject(value) && Object.values(value).every(isPosition);
 }
 
-const SAVE_AFTER_MS = 250;
+const SAVE_DELAY_MS = 250;
 /** Saving costs more with many logs, so the delay grows by a millisecond for this many of them. */
 const LOGS_PER_MS = 10;
 
@@ -34,7 +34,7 @@ export class LogCursor {
    * Copies the position of the open log to `positions`. That is slower than reading a line, so only
    * `save` calls it.
    */
-  #takePosition: (() => void) | undefined;
+  #recordPosition: (() => void) | undefined;
 
   /** Without a store, the positions are only in memory. */
   constructor(positions: LogPositions, store: LogPositionStore | undefined) {
@@ -47,29 +47,29 @@ export class LogCursor {
    * stops iterating. Rethrows the error if a background save has failed.
    */
   async *track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
-    const takePosition = (): void => {
+    const recordPosition = (): void => {
       const position = follower.position();
       if (position !== undefined) this.positions.set(log, position);
     };
     try {
       for await (const item of follower) {
         // The follower is already past this item, so a save must not take its position yet.
-        this.#takePosition = undefined;
+        this.#recordPosition = undefined;
         yield item;
-        this.#takePosition = takePosition;
+        this.#recordPosition = recordPosition;
         if (this.#failure !== undefined) throw this.#failure;
         this.#timer ??= this.#saveLater();
       }
     } finally {
-      this.#takePosition = undefined;
-      takePosition();
+      this.#recordPosition = undefined;
+      recordPosition();
     }
   }
 
   async save(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    this.#takePosition?.();
+    this.#recordPosition?.();
 
     const store = this.#store;
     if (store === undefined || this.positions.size === 0) return;
@@ -77,7 +77,7 @@ export class LogCursor {
   }
 
   #saveLater(): NodeJS.Timeout {
-    const waitMs = SAVE_AFTER_MS + this.positions.size / LOGS_PER_MS;
+    const waitMs = SAVE_DELAY_MS + this.positions.size / LOGS_PER_MS;
     return setTimeout(() => {
       this.save().catch((error: unknown) => {
         this.#failure = error as Error;

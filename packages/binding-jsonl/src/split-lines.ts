@@ -1,8 +1,7 @@
-import { decodeUtf8, DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
-import { checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { ignoreErrors, type LineBuffer } from '@aepkit/utils';
 
 const LF = 0x0a;
-export const isBlank = (line: string): boolean => /^[ \t\r]*$/.test(line);
 
 /**
  * How many bytes are decoded at once. Each line is a slice of a decoded block, so holding on to a
@@ -57,63 +56,4 @@ function splitBlock(block: Uint8Array, onLine: OnLine): boolean {
     start += size + 1;
   }
   return true;
-}
-
-export interface LineReaderOptions {
-  /**
-   * Maximum size of a line in bytes, without its line feed. `Infinity` disables the limit.
-   *
-   * @defaultValue 1_048_576 (1 MiB)
-   */
-  readonly maxLineBytes?: number;
-}
-
-/** A complete line: its text, or why it could not be read. */
-export type LineItem =
-  | { readonly type: 'line'; readonly text: string }
-  | { readonly type: 'bad'; readonly code: 'line-too-long' | 'invalid-utf8' };
-
-/**
- * Splits bytes into lines of any format, with the rules of {@link JsonlReader}. Only LF ends a
- * line, CR LF and a byte-order mark at the start are accepted, and blank lines are omitted. Buffers
- * at most `maxLineBytes` of an incomplete line.
- *
- * @example
- * ```ts
- * const lines = new LineReader();
- * for (const item of lines.push(bytes)) if (item.type === 'line') show(item.text);
- * ```
- */
-export class LineReader {
-  readonly #maxLineBytes: number;
-  readonly #pending: LineBuffer;
-  #isFirstLine = true;
-
-  constructor(options: LineReaderOptions = {}) {
-    this.#maxLineBytes = checkLimit('maxLineBytes', options.maxLineBytes ?? DEFAULT_MAX_BYTES);
-    this.#pending = new LineBuffer(this.#maxLineBytes);
-  }
-
-  /**
-   * Reads the next bytes and returns an item for each line that they complete. `chunk` can be
-   * reused afterwards.
-   */
-  push(chunk: Uint8Array): LineItem[] {
-    const items: LineItem[] = [];
-    splitLines(
-      chunk,
-      { pending: this.#pending, maxLineBytes: this.#maxLineBytes },
-      (size, line) => {
-        const text = line?.replace(this.#isFirstLine ? /^\ufeff|\r$/g : /\r$/, '');
-        this.#isFirstLine = false;
-        if (text === undefined) {
-          const code = size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8';
-          items.push({ type: 'bad', code });
-        } else if (!isBlank(text)) {
-          items.push({ type: 'line', text });
-        }
-      },
-    );
-    return items;
-  }
 }
