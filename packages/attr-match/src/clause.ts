@@ -1,5 +1,4 @@
-// A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and
-// tests it against an Event.
+// A clause is one member of a filter, such as `"agent": ["a", "b"]`.
 import type { Severity } from '@aepkit/envelope';
 import { DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY } from '@aepkit/envelope/internal';
 
@@ -12,16 +11,15 @@ export interface SeverityRange {
   readonly lte?: Severity;
 }
 
-/** Value of one member of a filter: a scalar, several of them, or bounds on `severity`. */
+/** What an attribute must match: a scalar, one of several scalars, or a `severity` range. */
 export type FilterPredicate = FilterScalar | readonly FilterScalar[] | SeverityRange;
 
 /** A filter as data (AEP-0003 §6.1). Every member must match. `{}` matches every Event. */
 export type FilterSource = Readonly<Record<string, FilterPredicate>>;
 
 /**
- * Returns one JavaScript value for each JSON scalar, so that `===` and `Map` compare type and exact
- * value (AEP-0003 §6.2.2). Integers beyond ±(2^53−1) are bigints. Returns `undefined` for anything
- * that is not a scalar.
+ * Normalizes a JSON scalar so that `===` and `Map` compare its type and exact value (AEP-0003
+ * §6.2.2). Integers beyond ±(2^53−1) become bigints, and non-scalars become `undefined`.
  */
 export function canonicalScalar(value: unknown): FilterScalar | undefined {
   if (typeof value === 'string' || typeof value === 'boolean') return value;
@@ -43,15 +41,14 @@ export const ATTRIBUTE_DEFAULTS: ReadonlyMap<string, FilterScalar> = new Map<str
   ['epoch', DEFAULT_EPOCH],
 ]);
 
-/** Returns a property of any object, also an inherited one. */
+/** Reads a property, whether own or inherited. */
 export function readMember(event: object, key: string): unknown {
   return (event as Readonly<Record<string, unknown>>)[key];
 }
 
 /**
- * Returns the value of an attribute for matching: its own value, or the default, or `undefined`.
- * Inherited properties are not attributes, so a filter on `constructor` matches no Event
- * that lacks it.
+ * Returns an attribute's value, falling back to its default. Inherited properties don't count, so a
+ * filter on `constructor` only matches Events that really have that attribute.
  */
 export function attributeValue(event: object, key: string): FilterScalar | undefined {
   const own = Object.hasOwn(event, key) ? readMember(event, key) : undefined;
@@ -64,10 +61,7 @@ export function attributeValue(event: object, key: string): FilterScalar | undef
  */
 export interface Clause {
   readonly key: string;
-  /**
-   * The value of the member in normal form: sorted, without duplicates, a single value without an
-   * array.
-   */
+  /** The normalized predicate: sorted, deduplicated, and unwrapped if there's only one value. */
   readonly predicate: FilterPredicate;
   /** The values that match. */
   readonly values: ReadonlySet<FilterScalar>;
@@ -76,13 +70,9 @@ export interface Clause {
   readonly test: EventTest;
 }
 
-/** Returns whether an Event matches. */
 export type EventTest = (event: object) => boolean;
 
-/**
- * Returns the test of a single clause. A single string, the usual case, gets a faster test with the
- * same result.
- */
+/** Builds the test for one clause, with a fast path for the common case of a single string. */
 export function createClauseTest(
   key: string,
   values: ReadonlySet<FilterScalar>,
@@ -110,7 +100,7 @@ function createTypeTest(values: ReadonlySet<FilterScalar>, prefixes: readonly st
   };
 }
 
-/** Returns a test that is true if every clause matches, also if there is none. */
+/** Combines clauses with AND. An empty list matches everything. */
 export function everyClause(clauses: readonly Clause[]): EventTest {
   const tests = clauses.map((clause) => clause.test);
   // Most filters have one or two clauses, and are faster without the loop.

@@ -1,4 +1,3 @@
-// Validates a filter and compiles it into clauses, one for each of its members.
 import { EnvelopeError, type EventFilter, SEVERITIES, type Severity } from '@aepkit/envelope';
 import {
   CORE_ATTRIBUTES,
@@ -20,21 +19,24 @@ import {
 import { FilterError, type FilterErrorCode } from './errors.js';
 import { createFilter, type Filter } from './filter.js';
 
-/** Limits of a filter. `Infinity` turns one off. */
+/** Size limits for a filter. `Infinity` disables a limit. */
 export interface FilterLimits {
   /**
-   * Maximum size of the filter text in bytes of UTF-8. `compileFilter` counts keys, strings and
-   * bigints. Default 64 KiB. Anything larger throws `too-large`.
+   * Maximum size of the filter text in UTF-8 bytes; `compileFilter` counts keys, strings and
+   * bigints. A larger filter is rejected as `too-large`.
+   *
+   * @defaultValue 65_536 (64 KiB)
    */
   readonly maxTextBytes?: number;
   /**
-   * Maximum number of values and patterns in all members together. Default 1,000. Exceeding it
-   * throws `too-many-values`.
+   * Maximum total number of values and patterns. A filter with more is rejected as
+   * `too-many-values`.
+   *
+   * @defaultValue 1_000
    */
   readonly maxValues?: number;
 }
 
-/** A filter with more members throws `too-many-keys`. */
 const MAX_KEYS = 64;
 
 const DEFAULT_LIMITS: Required<FilterLimits> = {
@@ -53,8 +55,10 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  * Use bigints for integers beyond ±(2^53−1). Only own properties count.
  *
  * A misspelt key does not compile. Declare extension attributes with the type argument:
- * `compileFilter<'region'>({ region: 'eu' })`. Throws {@link FilterError} if any part of the filter
- * is invalid, whatever its type says.
+ * `compileFilter<'region'>({ region: 'eu' })`.
+ *
+ * @throws {@link FilterError} if any part of the filter is invalid, whatever its type says
+ *
  * @example
  * const filter = compileFilter({ type: ['error.*', 'tool.denied'], severity: { gte: 'warning' } });
  * filter.matches(event);
@@ -67,7 +71,7 @@ export function compileFilter<Extension extends string = never>(
   return compileValue(filter, limits);
 }
 
-/** {@link compileFilter} for a value of any type. */
+/** {@link compileFilter} without the static type check. */
 export function compileValue(value: unknown, limits: FilterLimits = {}): Filter {
   const budget = { ...resolveLimits(limits, DEFAULT_LIMITS), bytes: 0, values: 0 };
   // Inherited properties would be dropped silently, and the filter would match more than it should.
@@ -127,8 +131,8 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget): 
     reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
   }
   if (typeof value === 'number' && !Number.isSafeInteger(value)) {
-    // This number may have been rounded. Two different integers must not match because of that
-    // (AEP-0003 §6.2.2).
+    // The number may have been rounded, which could make two different integers match (AEP-0003
+    // §6.2.2).
     reject(
       'inexact-integer',
       path,
@@ -184,8 +188,7 @@ function readBounds(range: Record<string, unknown>, path: string): SeverityRange
 
 function compileRange(range: Record<string, unknown>, path: string): Clause {
   const { gte, lte } = readBounds(range, path);
-  // Copy the bounds in a fixed order, so that the text of the filter does not depend on how it was
-  // written.
+  // Use a fixed key order, so that equivalent filters have the same text.
   const normal: SeverityRange = defined({ gte, lte });
   // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003
   // §6).
@@ -208,8 +211,7 @@ interface Budget extends Required<FilterLimits> {
 }
 
 function countBytes(budget: Budget, text: string, path: string): void {
-  // A UTF-16 unit needs at least one byte of UTF-8. So a string with too many units need not be
-  // read.
+  // Each UTF-16 unit takes at least one byte, so an overlong string doesn't need to be scanned.
   budget.bytes += text.length > budget.maxTextBytes ? text.length : utf8Length(text);
   if (budget.bytes > budget.maxTextBytes) {
     reject('too-large', path, `more than ${budget.maxTextBytes} bytes`);
@@ -241,11 +243,10 @@ function reject(code: FilterErrorCode, path: string, detail: string): never {
 
 /**
  * Compiles an `attr-match` filter from JSON text, such as the decoded `filter` parameter of an SSE
- * request. Reads it as strictly as an Event: duplicate members are rejected, and integers stay
- * exact.
+ * request. The text is parsed as strictly as an Event: duplicate members are rejected, and integers
+ * stay exact.
  *
- * Throws {@link FilterError} like {@link compileFilter}, and with `invalid-json`, `duplicate-key`
- * or `too-large` for the text itself.
+ * @throws {@link FilterError} if the text isn't strict JSON, or the filter is invalid
  */
 export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
   const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
@@ -271,8 +272,7 @@ function readJson(text: string, maxBytes: number): unknown {
   }
 }
 
-// A valid filter has two levels. More are allowed here, so that the error can name the real
-// problem.
+// Valid filters are only two levels deep, but allowing more gives more specific errors.
 const MAX_FILTER_DEPTH = 16;
 
 // Tokens of a type, separated by dots (AEP-0001 §6), then `.*`. Vendor tokens may contain a hyphen.

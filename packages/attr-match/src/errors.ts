@@ -44,7 +44,7 @@ const LIMIT_CODES: ReadonlySet<FilterErrorCode> = new Set<FilterErrorCode>([
   'too-many-values',
 ]);
 
-/** Thrown for an invalid filter. It is rejected as a whole (AEP-0003 §6.1). */
+/** Thrown if any part of a filter is invalid (AEP-0003 §6.1). */
 export class FilterError extends CodedError<FilterErrorCode> {
   override readonly name = 'FilterError';
   /**

@@ -11,8 +11,7 @@ import {
 } from './clause.js';
 
 /**
- * A compiled `attr-match` filter (AEP-0003 §6). Immutable. Create it with `compileFilter` or
- * `parseFilter`.
+ * An immutable, compiled filter (AEP-0003 §6), as returned by `compileFilter` and `parseFilter`.
  */
 export interface Filter {
   /**
@@ -28,8 +27,8 @@ export interface Filter {
    */
   readonly sessions: ReadonlySet<string> | undefined;
   /**
-   * The normal form: sorted keys, sorted values without duplicates, a single value without an
-   * array. Frozen.
+   * The normalized, frozen filter: keys and values are sorted, duplicates removed, and single
+   * values unwrapped.
    */
   readonly source: FilterSource;
   /**
@@ -39,13 +38,9 @@ export interface Filter {
   readonly text: string;
 }
 
-/**
- * The clauses of each filter: its compiled members. They are not part of its public form, but
- * filter-index.ts needs them.
- */
+/** Keeps each filter's clauses out of its public shape, but available to `FilterIndex`. */
 const compiled = new WeakMap<Filter, readonly Clause[]>();
 
-/** Creates a filter from checked clauses. */
 export function createFilter(unordered: readonly Clause[]): Filter {
   const clauses = unordered.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const source = Object.create(null) as Record<string, FilterPredicate>;
@@ -72,8 +67,9 @@ function namedSessions(clauses: readonly Clause[]): ReadonlySet<string> | undefi
 }
 
 /**
- * Returns the clauses of a filter. Throws a `TypeError` for objects that this module did not
- * create.
+ * Returns the clauses of a filter.
+ *
+ * @throws TypeError for objects that this module did not create
  */
 export function clausesOf(filter: Filter): readonly Clause[] {
   const clauses = compiled.get(filter);
@@ -114,20 +110,20 @@ export type ClauseReason =
   | 'different-value'
   | 'out-of-range';
 
-/** Result of one member of a filter for one Event. */
+/** How one member of a filter fared against an Event. */
 export interface ClauseExplanation {
   readonly key: string;
   readonly matches: boolean;
   readonly reason: ClauseReason;
-  /** The value in the filter, in normal form. */
+  /** The filter's normalized value. */
   readonly expected: FilterPredicate;
-  /** The value of the Event, or `undefined` if it has none. */
+  /** The Event's value, or `undefined` if it has none. */
   readonly actual: FilterScalar | undefined;
   /** Whether `actual` is a default (AEP-0003 §6.2.5). */
   readonly defaulted: boolean;
 }
 
-/** Result of a filter for one Event, with all members in the order of the normal form. */
+/** Why a filter did or didn't match an Event, with one entry per member, sorted by key. */
 export interface Explanation {
   readonly matches: boolean;
   readonly clauses: readonly ClauseExplanation[];

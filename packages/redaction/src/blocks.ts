@@ -1,12 +1,11 @@
-// Readers of text that has several secrets: nested values, tables, and the lines of a key. Each
-// returns where it has stopped. The search continues there, so that the work stays linear.
+// Readers for text that can hold several secrets: nested values, tables and multi-line keys. Each
+// reports where it stopped, and the search resumes from there to keep the work linear.
 import { credentialName, hasBothCases, isNestedSecret, looksSecret } from './names.js';
 import { type Block, matchAt, type Span, writtenValue } from './rule.js';
 
-/** Decides about a value in a block. `name` is empty for an item of a list. */
+/** `name` is empty for a list item. */
 type IsSecret = (name: string, value: string) => boolean;
 
-/** Returns the start of the line that has the offset `at`. */
 function lineStart(text: string, at: number): number {
   return at === 0 ? 0 : text.lastIndexOf('\n', at - 1) + 1;
 }
@@ -18,7 +17,7 @@ function lineEnd(text: string, at: number): number {
   return text[end - 1] === '\r' ? end - 1 : end;
 }
 
-/** Returns the place of a value without the spaces and the quotes around it. */
+/** Shrinks a span to exclude surrounding whitespace and quotes. */
 function trim(text: string, { start, end }: Span): Span {
   const source = text.slice(start, end);
   const value = source.trim();
@@ -27,13 +26,13 @@ function trim(text: string, { start, end }: Span): Span {
   return { start: from + quotes, end: from + value.length - quotes };
 }
 
-/** A line of YAML that has only a name. */
+/** A YAML key with no value on its line. */
 const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]+["']?:[ \t]*$/;
-/** The start of the next line of YAML that is not empty, up to its value. */
+/** The next non-empty YAML line, up to its value. */
 const YAML_LINE =
   /(?:\r?\n){1,8}(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/y;
 
-/** Reads the lines of YAML below a name. `at` is the end of the line of that name. */
+/** Reads the YAML nested under a key. `at` is the end of the key's line. */
 export function readYamlBlock(text: string, at: number, isSecret: IsSecret): Block {
   const secrets: Span[] = [];
   const depth = YAML_PARENT.exec(text.slice(lineStart(text, at), at))?.groups?.indent?.length;
@@ -51,10 +50,10 @@ export function readYamlBlock(text: string, at: number, isSecret: IsSecret): Blo
   }
 }
 
-/** Whether a match of `YAML_LINE` belongs to the name with this indentation. */
+/** Whether a `YAML_LINE` match is nested under a key that's indented by `depth`. */
 function isBelow(line: Readonly<Record<string, string | undefined>>, depth: number): boolean {
   const { indent = '', dash, name, comment } = line;
-  // The items of a list may have the indentation of their name.
+  // List items may be at the same indentation as their key.
   if (dash !== undefined) return indent.length >= depth;
   return (name ?? comment) !== undefined && indent.length > depth;
 }
@@ -67,14 +66,14 @@ function readYamlValue(text: string, at: number): Span {
 
 /** Maximum length of a list or an object in code. */
 const MAX_LITERAL_CHARS = 8000;
-/** A bracket, or a string, a word or masked JSON with the `:` or `=` that makes it a name. */
+/** A bracket, string, word or masked JSON, plus the `:` or `=` that makes it a key. */
 const LITERAL_PART =
   /(?<open>[[{(])|(?<close>[\]})])|(?:(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n]){0,500})\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
 
-/** Reads a list or an object of a programming language. `at` is its opening bracket. */
+/** Reads an array or object literal in source code. `at` is its opening bracket. */
 export function readLiteral(text: string, at: number, isSecret: IsSecret): Block {
   const secrets: Span[] = [];
-  // For each open bracket: whether it holds data. Arguments of a call and an index do not.
+  // For each open bracket, whether it holds data rather than call arguments or an index.
   const brackets: boolean[] = [];
   let name = '';
   const source = text.slice(at, at + MAX_LITERAL_CHARS);
@@ -97,11 +96,11 @@ export function readLiteral(text: string, at: number, isSecret: IsSecret): Block
   return { secrets, end: at + source.length };
 }
 
-/** Cells of a row, by the separator of the table. The first separator that a heading has counts. */
+/** Cell patterns by separator. The first separator found in the header wins. */
 const CELLS: readonly (readonly [separator: RegExp, cell: RegExp])[] = [
   [/[|│]/, /(?<=^|[|│])[^|│]*/g],
   [/\t/, /(?<=^|\t)[^\t]*/g],
-  // With a space after it, a comma belongs to a sentence or to code.
+  // A comma followed by a space suggests prose or code rather than CSV.
   [/,(?=\S)/, /(?<=^|,)(?:"(?:[^"]|"")*"|[^,]*)/g],
   [/;(?=\S)/, /(?<=^|;)(?:"(?:[^"]|"")*"|[^;]*)/g],
   [/\S {2}/, /\S+(?: \S+)*/g],
@@ -111,7 +110,7 @@ const HEADING = /^[\w "|│,;\t.-]{1,1000}$/;
 const BORDER = /^[ |│+:=─┼├┤-]+$/;
 const NO_VALUE = /^(?:null|\\N|\*+|-+)$/i;
 
-/** Reads a table of SQL or CSV output. `at` is a place in its heading. */
+/** Reads a table in SQL or CSV output. `at` is anywhere in its header row. */
 export function readTable(text: string, at: number): Block {
   const secrets: Span[] = [];
   let end = lineEnd(text, at);
@@ -135,14 +134,14 @@ export function readTable(text: string, at: number): Block {
   return { secrets, end };
 }
 
-/** Decides about the values of a column. Undefined if it has no secrets. */
+/** Tests whether a cell is secret. Undefined for a column that holds no secrets. */
 type ColumnCheck = ((value: string) => boolean) | undefined;
 
 function checkOfColumn(heading: string): ColumnCheck {
   const name = heading.trim().replace(/^["`]|["`]$/g, '');
   const marks = credentialName(name);
   if (marks !== 'all' && marks !== 'strings') return undefined;
-  // Manuals and parsers also have tables of tokens, and Kubernetes counts its secrets.
+  // Be stricter for other names: docs and parsers list tokens, and Kubernetes counts secrets.
   return /pass/i.test(name) ? (value) => !NO_VALUE.test(value) : (value) => looksSecret(value, 6);
 }
 
@@ -179,7 +178,7 @@ function readRows(text: string, at: number, checks: readonly ColumnCheck[]): Blo
 
 const BASE64_LINE = /^[ \t]*[A-Za-z0-9+/]+={0,2}\r?\n$/;
 
-/** Reads the lines of base64 before the last line of a private key, which ends at `end`. */
+/** Reads the base64 lines before a private key's END marker, which ends at `end`. */
 export function readKeyEnd(text: string, end: number): Block {
   const marker = text.lastIndexOf('-----END', end - 1);
   // A key in YAML is indented.
@@ -196,7 +195,7 @@ export function readKeyEnd(text: string, end: number): Block {
   return { secrets: lines === 0 ? [] : [trim(text, { start, end })], end };
 }
 
-/** Returns what decides about the values below a name, such as `passwords`. */
+/** Returns the test for values nested under a name such as `passwords`. */
 export function checkBelow(parent: string): IsSecret {
   return (name, value) => isNestedSecret(parent, name, value);
 }

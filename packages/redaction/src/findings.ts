@@ -8,9 +8,7 @@ export interface Finding extends Span {
 
 const KINDS = ['secret', 'home', 'pii'] as const;
 
-/**
- * Returns the edits of a string as findings. Those of one kind are in order, and do not overlap.
- */
+/** Converts edits to findings. Within each kind, they're sorted and don't overlap. */
 export function toFindings(text: string, edits: readonly Edit[]): Finding[] {
   return KINDS.flatMap((kind) => {
     const united = uniteEdits(edits.filter((edit) => kindOf(edit) === kind));
@@ -23,7 +21,7 @@ function kindOf({ text }: Edit): Finding['kind'] {
   return text.includes(PII) ? 'pii' : 'secret';
 }
 
-/** An edit in JSON can replace a string with its quotes, and put the quotes back. */
+/** A JSON edit may span a string's quotes, but they aren't part of the finding. */
 function withoutQuotes(text: string, { start, end, text: replacement }: Edit): Span {
   const isQuoted = replacement.startsWith('"') && text[start] === '"' && text[end - 1] === '"';
   return isQuoted && end - start > 2 ? { start: start + 1, end: end - 1 } : { start, end };

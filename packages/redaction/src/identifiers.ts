@@ -1,5 +1,5 @@
-// Names in programs are made of words, and generated secrets aren't. People also make passwords out
-// of words, so the form of a value never decides alone.
+// Identifiers are made of words, and generated secrets aren't. But people also build passwords from
+// words, so a value's shape is never enough on its own.
 
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g;
 const CREDENTIAL_WORD =

@@ -1,4 +1,4 @@
-// Decides which values of a JSON object or list are secret because of their names or neighbours.
+// Decides which JSON values are secret, based on their keys and siblings.
 import { credentialName, isNestedSecret, isVagueSecret } from './names.js';
 import type { Span } from './rule.js';
 
@@ -17,7 +17,7 @@ export interface JsonPart extends Span {
 /** Members of a pair such as `{ "name": "DB_PASSWORD", "value": "…" }`. */
 const PAIR_NAME = /^(?:name|key|variable|env|id|field|header|param)$/i;
 const PAIR_VALUE = /^(?:value|val|content|default|secretValue|SecretString)$/i;
-/** Members with which a browser tool names a field of a form, and those with what it types. */
+/** The keys that browser tools use for a form field, and for the text typed into it. */
 const FIELD_NAME = /^(?:element|selector|locator|label|placeholder|target|field|name)$/i;
 const FIELD_TEXT = /^(?:text|value)$/i;
 const SECRET_FIELD = /pass(?:word|wd|code|phrase)|\bpwd\b|secret|api[-_ ]?key|\b(?:pin|otp)\b/i;
@@ -25,7 +25,7 @@ const SECRET_FIELD = /pass(?:word|wd|code|phrase)|\bpwd\b|secret|api[-_ ]?key|\b
 const WEB_KEY = /^(?:[dpqk]|d[pq]|qi|oth)$/;
 const KUBERNETES_DATA = /^(?:data|stringData)$/;
 const FLAG_OR_HEADER = /^-|^(?:proxy-)?authorization$|^(?:set-)?cookie$|^x-/i;
-/** Members with which Terraform, GitLab and others mark the `value` beside them. */
+/** Flags that Terraform, GitLab and others use to mark a sibling `value` as secret. */
 const SECRET_FLAG = /^(?:is_?)?(?:sensitive|secret|secured?|masked)$/i;
 const ENVIRONMENT = /^env(?:ironment)?$/i;
 
@@ -61,13 +61,13 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
   });
 }
 
-/** Returns the secrets in an object or a list that its name shows. */
+/** Returns the values in an object or list that its key marks as secret. */
 function secretsInside(member: JsonPart): readonly JsonPart[] {
   const { name, kind, parts } = member;
   if (parts === undefined) return [];
   if (kind !== 'object' && ENVIRONMENT.test(name)) return parts.flatMap(secretOfVariable);
   if (!holdsSecrets(name)) return [];
-  // A list of only strings is hidden whole. A number or null among them must not save the others.
+  // A list of strings is redacted whole, so a stray number or null must not exempt its strings.
   const isListOfValues = kind === 'list' && isClearName(name);
   const values = isListOfValues ? parts.filter((part) => part.kind === 'string') : [];
   return [...values.filter((part) => !isEmpty(part)), ...nestedSecrets(name, '', parts)];
@@ -85,24 +85,21 @@ function nestedSecrets(parent: string, listName: string, parts: readonly JsonPar
       const isString = part.kind === 'string' && !isEmpty(part);
       return isString && isNestedSecret(parent, name, part.text) ? part : [];
     }
-    // A member with such a name was searched when its own object was read.
+    // A member with a credential name was already searched when its parent was read.
     return holdsSecrets(part.name) ? [] : nestedSecrets(parent, name, part.parts);
   });
 }
 
-/** Returns all of `NAME=value` after the name, if that is the name of a credential. */
+/** Returns the whole value of a `NAME=value with spaces` item, if it has a credential name. */
 function secretOfVariable(item: JsonPart): JsonPart[] {
   const [, name = ''] = /^(\w+)=\S+\s/.exec(item.text) ?? [];
   if (!isClearName(name)) return [];
-  // With an escape in the string, the name may have another length in the source.
+  // Escapes make the name's length in the source uncertain.
   const hasEscapes = item.end - item.start - 2 !== item.text.length;
   return [hasEscapes ? item : { ...item, start: item.start + name.length + 1 }];
 }
 
-/**
- * Returns the items of a list that are secret because of the item before: arguments of a command,
- * and headers.
- */
+/** Returns the list items that follow a secret flag or header name. */
 export function secretItems(items: readonly JsonPart[]): readonly JsonPart[] {
   return items.filter(({ kind, text }, index) => {
     const before = items[index - 1];

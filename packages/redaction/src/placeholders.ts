@@ -1,10 +1,15 @@
-// Manuals, templates and examples write something else where a secret would be.
+// Recognizes what docs, templates and scripts put in place of a secret. `isPlaceholder` applies to
+// every rule that finds a value by its context, unless the specification requires that rule. The
+// other checks are opt-in, because what's safe to skip depends on the context: `$ecret` is a
+// variable in a shell command, but could be a real password in a URL.
 
 const { raw } = String;
 const SECRET_WORD = '(?:pass(?:w(?:or)?d|phrase|code)?|pwd?|token|secret|key)';
 const WORDS = '(?:[a-z]{1,16}[-_ ]){0,5}';
 
-/** Matched from the start of a value on, because a value without quotes loses its closing marks. */
+/**
+ * Matched against the value and what follows it, since an unquoted value loses its closing bracket.
+ */
 const PLACEHOLDER = new RegExp(
   `^(?:${[
     // Masks and ellipses.

@@ -1,33 +1,34 @@
-/** A kind of secret or of personal data: how to find it, and examples that the tests run. */
+/** How to find one kind of secret or personal data, with examples that double as tests. */
 export type Rule = RuleBase & (Matched | Followed | Nested);
 
 interface RuleBase {
   /**
-   * Examples. `⟦…⟧` marks the secret. `{a20}` stands for 20 characters of a token, so that secret
-   * scanners ignore this file.
+   * Examples that must be redacted. `⟦…⟧` marks the secret. To avoid tripping secret scanners,
+   * `{a20}` stands for 20 letters and digits, `{u20}` for uppercase ones, and `{x20}` for hex
+   * digits.
    */
   readonly secret: readonly string[];
-  /** Similar examples without a secret. They stay unchanged. */
+  /** Lookalikes that must be left unchanged. */
   readonly harmless: readonly string[];
-  /** Name of the secrets, in the plural. */
+  /** A description of what the rule finds. */
   readonly finds: string;
-  /** The rule is skipped for a string in which this pattern matches nowhere. */
+  /** A prefilter: the rule only runs on strings that match this pattern. */
   readonly needs?: RegExp;
   /**
    * A match counts only if this pattern occurs earlier in the same shell command, such as `curl`
    * before its flags.
    */
   readonly command?: RegExp;
-  /** AEP-0003 §9.4 demands the rule, so it also removes placeholders such as `<password>`. */
+  /** AEP-0003 §9.4 requires the rule, so it redacts even placeholders such as `<password>`. */
   readonly isRequired?: boolean;
   /** Its matches are remembered even if they look like words or identifiers. */
   readonly isCertain?: boolean;
-  /** Decides about a value that was found. Default: every value but a placeholder is a secret. */
+  /** Confirms a candidate. Without it, anything but a placeholder counts as a secret. */
   readonly accepts?: (value: string, context: Context) => boolean;
 }
 
 interface Matched {
-  /** Matches the secret itself. Global. */
+  /** A global pattern for the secret itself. */
   readonly match: RegExp;
   readonly before?: undefined;
   readonly read?: undefined;
@@ -35,28 +36,28 @@ interface Matched {
 
 interface Followed {
   /**
-   * Matches the text before the secret. Global or sticky. A sticky one is tried only where `needs`
-   * matches.
+   * A global or sticky pattern for the text before the secret. If sticky, it's only tried where
+   * `needs` matches.
    */
   readonly before: RegExp;
-  /** Matches the secret. Sticky. Default: a value as shells, code and settings files write it. */
+  /** A sticky pattern for the secret. Without it, the value is read with {@link writtenValue}. */
   readonly value?: RegExp;
   readonly match?: undefined;
   readonly read?: undefined;
 }
 
 interface Nested {
-  /** Matches the start of a block. Global or sticky, as for other rules. */
+  /** A global or sticky pattern for the start of the block. */
   readonly before: RegExp;
-  /** Finds the secrets of the block. `before` has matched the text `match`, which ends at `at`. */
+  /** Finds the block's secrets. `match` is the text that `before` matched, ending at `at`. */
   readonly read: (text: string, at: number, match: string) => Block;
   readonly match?: undefined;
 }
 
-/** Text that can have several secrets, such as a table. */
+/** The secrets found in a larger structure, such as a table. */
 export interface Block {
   readonly secrets: readonly Span[];
-  /** The offset up to which the text was read. */
+  /** Where reading stopped. */
   readonly end: number;
 }
 
@@ -66,13 +67,13 @@ export interface Context {
   readonly match: string;
   readonly before: string;
   readonly after: string;
-  /** The value's own line up to the value, or the last 120 characters of that. */
+  /** Up to 120 characters that precede the value on its line. */
   readonly lead: string;
   /** Whether a quotation mark comes directly before the value. */
   readonly isQuoted: boolean;
 }
 
-/** The place of a value in a string. */
+/** A range in a string. `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -83,12 +84,12 @@ interface Value extends Span {
   readonly next: number;
 }
 
-/** An opening quote, with the prefix of a string in Python or C#: `rb"`, `$@"`. */
+/** An opening quote, with an optional Python or C# string prefix: `rb"`, `$@"`. */
 const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
 /**
- * Ends a value without quotes: the next pair of a list (`&name=`), the closing quote of a
- * surrounding string, an escape such as `\n` or `^@`, or a tag.
+ * What ends an unquoted value: the next pair (`&name=`), an enclosing string's closing quote, an
+ * escape such as `\n` or `^@`, or a tag.
  */
 const STOP =
   /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\^@|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
@@ -96,7 +97,7 @@ const STOP =
 const PLAIN = /[\w.+/=~\uE000-]+/y;
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
 const CONTINUED = /\\\r?\n/y;
-/** A block of YAML: all lines indented like the first one. */
+/** A YAML block scalar. */
 const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
 /**
  * Joins a value to the next part: `"a" + "b"`. In `password: string = "b"`, the first part is the
@@ -107,8 +108,7 @@ const JOINT =
 const MAX_PARTS = 16;
 
 /**
- * Matches a sticky expression at a place, or a global one from there on. Its `lastIndex` is then
- * the end of the match.
+ * Runs a sticky or global pattern from an offset, leaving its `lastIndex` at the end of the match.
  */
 export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
@@ -116,8 +116,8 @@ export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecAr
 }
 
 /**
- * Returns the value at `at` as shells, code and settings files write it, with all parts that are
- * joined to it. Reads each character once.
+ * Reads the value at `at` in a single pass, following the quoting rules of shells, source code and
+ * config files. Returns one span for each concatenated part.
  */
 export function writtenValue(text: string, at: number): Span[] {
   const block = matchAt(BLOCK, text, at);
@@ -143,7 +143,7 @@ function partAt(text: string, at: number): Value {
   let mark = matchAt(OPENING, text, at)?.[1];
   if (mark === undefined) return wordAt(text, at, at);
   let start = OPENING.lastIndex;
-  // Three quotes start a string of several lines, as in Python and TOML.
+  // Triple quotes start a multi-line string in Python and TOML.
   if (text.startsWith(mark + mark, start)) {
     start += 2;
     mark = mark.repeat(3);
@@ -155,7 +155,7 @@ function partAt(text: string, at: number): Value {
   return continues ? wordAt(text, at, next) : { start, end, next };
 }
 
-/** Returns the start of the closing mark. Without one, the value ends with its line. */
+/** Finds the closing quote, or the end of the line if there isn't one. */
 function closingAt(text: string, from: number, mark: string): number {
   const close = CLOSING[mark] ?? mark;
   for (let at = from; at < text.length; at += 1) {
@@ -165,10 +165,7 @@ function closingAt(text: string, from: number, mark: string): number {
   return text.length;
 }
 
-/**
- * Reads a value without quotes from `from` on. `start` is earlier if the value began with a quoted
- * part.
- */
+/** Reads unquoted text at `from`. `start` is earlier if the value began with a quoted part. */
 function wordAt(text: string, start: number, from: number): Value {
   let at = from;
   while (at < text.length && !/[\s\0]/.test(text.charAt(at))) {
@@ -183,7 +180,7 @@ function wordAt(text: string, start: number, from: number): Value {
     const closing = at > from && /["'`]/.test(character) ? closingAt(text, at + 1, character) : -1;
     at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
   }
-  // Up to 8 punctuation marks at the end belong to the text around the value.
+  // Trailing punctuation belongs to the surrounding text.
   const tail = text.slice(Math.max(from + 1, at - 8), at);
   const end = at - (TRAILING.exec(tail)?.[0].length ?? 0);
   return { start, end, next: end };

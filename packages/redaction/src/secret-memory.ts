@@ -1,5 +1,5 @@
-// A secret is usually recognized by its name, and later repeated without it. So the values that the
-// rules find are remembered, and removed wherever else they appear.
+// A secret is usually recognized by its name but later repeated without it, so matched values are
+// remembered and redacted wherever else they appear.
 import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
 
 import { detach } from './cache.js';
@@ -18,7 +18,7 @@ const MAX_SESSIONS = 1000;
 const MAX_TOTAL_SECRETS = 5000;
 
 interface Remembered {
-  /** The ways to write the secret in text, and inside a JSON string. */
+  /** The secret's spellings in plain text and in a JSON string. */
   readonly text: readonly string[];
   readonly json: readonly string[];
   /** It looks like a word or an identifier, so it's left alone inside words and as a JSON key. */
@@ -43,7 +43,7 @@ export class SecretMemory {
     return this.#secrets.size + this.#secrets.evicted;
   }
 
-  /** Returns the secrets, oldest first, to hand them to another thread. Never store them. */
+  /** Returns the secrets, oldest first, for transfer to another thread. Never persist them. */
   values(): string[] {
     return [...this.#secrets.keys()];
   }
@@ -88,7 +88,7 @@ export class SessionSecrets {
   readonly #own = createSessionMap();
   readonly #ofStrangers = createSessionMap();
 
-  /** Returns the memory of a session. It takes no room until it has a secret. */
+  /** Returns a session's memory, which doesn't count toward the limits until it holds a secret. */
   of(session: string, stranger?: string): SecretMemory {
     const { sessions, prefix } = this.#select(stranger);
     const known = sessions.touch(prefix + session);
@@ -99,7 +99,7 @@ export class SessionSecrets {
     return memory;
   }
 
-  /** Returns one sender's secrets by session, to hand them to another thread. Never store them. */
+  /** Returns a sender's secrets by session, for transfer to another thread. Never persist them. */
   entries(stranger?: string): [session: string, secrets: string[]][] {
     const { sessions, prefix } = this.#select(stranger);
     return [...sessions.keys()]

@@ -24,7 +24,11 @@ const ERROR_MEMBERS = ['name', 'message', 'stack', 'cause', 'errors'];
 const DICTIONARIES = new Set(['Map', 'Headers', 'URLSearchParams', 'FormData']);
 const BOXES = new Set(['String', 'Number', 'Boolean', 'BigInt']);
 
-/** Returns a copy that `JSON.stringify` can write in full. Throws RangeError if it's too deep. */
+/**
+ * Returns a copy that `JSON.stringify` can write in full.
+ *
+ * @throws RangeError if it's too deep
+ */
 export function toJson(value: unknown, ancestors: object[] = []): unknown {
   if (typeof value === 'bigint') return String(value);
   // A function named `toJSON` must not reach the copy, where it would be called again.

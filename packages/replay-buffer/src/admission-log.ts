@@ -1,10 +1,7 @@
 /** Offsets per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
 const CHUNK = 64;
 
-/**
- * Stored Events by offset. Offsets increase by one, so the place of each Event is known and no
- * search is needed.
- */
+/** Stored Events indexed by offset. Offsets are consecutive, so lookups don't need a search. */
 export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
   size = 0;
@@ -31,7 +28,7 @@ export class AdmissionLog<T extends { readonly offset: number }> {
     if (chunk.count === 0) this.#chunks.delete(number);
   }
 
-  /** Returns the first item after an offset, up to another. */
+  /** Returns the first item in the range `(offset, upTo]`. */
   after(offset: number, upTo: number): T | undefined {
     for (let next = offset + 1; next <= upTo; next++) {
       const chunk = this.#chunks.get(Math.floor(next / CHUNK));

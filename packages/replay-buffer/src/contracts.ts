@@ -8,37 +8,51 @@ const DEFAULT_LIMITS = {
   chunk: 256,
 };
 
-/** Options of {@link ReplayBuffer}. `Infinity` turns a limit off. */
+/** Limits for a {@link ReplayBuffer}. `Infinity` disables a limit. */
 export interface ReplayBufferOptions {
   /**
-   * Maximum number of Events per `(source, session)`, and of commands about it. Announce it as
-   * `replay.buffer`. Default 10,000.
+   * Maximum number of Events per `(source, session)`. The same limit applies separately to commands
+   * addressed to the session. Advertise it as `replay.buffer`.
+   *
+   * @defaultValue 10_000
    */
   readonly perSession?: number;
-  /** Maximum number of sessions, counted per `(source, session)`. Default 1,000. */
+  /**
+   * Maximum number of sessions, counted per `(source, session)`.
+   *
+   * @defaultValue 1_000
+   */
   readonly sessions?: number;
-  /** Maximum memory for the Events and everything stored with them, in bytes. Default 256 MiB. */
+  /**
+   * Maximum memory for the Events and everything stored with them, in bytes.
+   *
+   * @defaultValue 268_435_456 (256 MiB)
+   */
   readonly bytes?: number;
-  /** Maximum number of steps ({@link Replayed}) in a chunk of a replay. Default 256. */
+  /**
+   * Maximum number of {@link Replayed} steps per chunk.
+   *
+   * @defaultValue 256
+   */
   readonly chunk?: number;
   /**
-   * Maximum number of completely evicted sessions whose last position is remembered. Default
-   * 10,000. With 0, a consumer that asks for an evicted session is treated as if the session were
-   * unknown: see `after` of {@link Replayed}.
+   * How many fully evicted sessions to remember the last position of. With 0, an evicted session is
+   * treated as unknown: see `after` in {@link Replayed}.
+   *
+   * @defaultValue 10_000
    */
   readonly evictedSessions?: number;
   /**
-   * Whether `admit` copies the text of an Event. Default true. Without a copy, a substring keeps
-   * the whole original string in memory. `false` is faster, and safe if each text was decoded
-   * separately.
+   * Whether `admit` copies each Event's text. Without a copy, a substring keeps the whole original
+   * string in memory. `false` is faster, and is safe if each text was decoded separately.
+   *
+   * @defaultValue true
    */
   readonly copy?: boolean;
 }
 
-/** {@link ReplayBufferOptions} with all defaults. */
 export type ResolvedOptions = Required<ReplayBufferOptions>;
 
-/** Fills in the defaults. Throws RangeError for an invalid limit. */
 export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
   return {
     ...resolveLimits(options, DEFAULT_LIMITS),
@@ -48,13 +62,13 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
 }
 
 /**
- * Result of storing an Event. Live consumers get the Event in any case (AEP-0003 §5).
+ * The outcome of storing an Event. Live consumers receive the Event regardless (AEP-0003 §5).
  *
- * - `admitted`: stored, and part of replays.
- * - `duplicate`: an Event with the same `(source, id)` is stored already.
- * - `late`: not after the highest evicted position of its session, or evicted immediately.
- * - `unbuffered`: belongs to no session, is a command about a session without stored Events, or is
- *   larger than the buffer.
+ * - `admitted`: it's stored, and will be included in replays.
+ * - `duplicate`: an Event with the same `(source, id)` is already stored.
+ * - `late`: it's at or below its session's highest evicted position, or was evicted immediately.
+ * - `unbuffered`: it has no session, is a command for a session with no stored Events, or is larger
+ *   than the buffer.
  */
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
@@ -68,9 +82,9 @@ export type ReplayFrom =
   | { readonly type: 'all' }
   | { readonly type: 'offset'; readonly offset: number; readonly skipEvicted?: boolean };
 
-/** Names the Events that are wanted, so that a replay can read less. */
+/** Describes which Events the consumer wants, so that a replay can skip others. */
 export interface ReplayHint {
-  /** Only Events of these sessions are wanted. */
+  /** The only sessions of interest. */
   readonly sessions?: ReadonlySet<string>;
   /**
    * Only Events whose type starts with one of these strings are wanted. A log may leave out other
@@ -83,15 +97,17 @@ export interface ReplayHint {
 /**
  * One step of a replay.
  *
- * - `event`: has the Event's `offset` in a replay from an offset.
- * - `exhausted`: Events after the requested position are missing. `epoch` and `seq` are those of
- *   the next stored Event. This step comes before the Events of its session.
- * - `session-end`: comes after the last Event of a session, also if it has none. `gap`: Events are
- *   missing, and there is no later one to name. Send a gap marker before the next live Event of the
- *   session, with that Event's position. `after`: the requested position, if the buffer knows
- *   nothing about the session. The next live Event then shows whether Events are missing. None are
- *   missing if that Event starts the session, directly follows `after`, or is not later than
- *   `after`.
+ * - `event`: a stored Event. In a replay from an offset, it includes its own `offset`.
+ * - `exhausted`: a gap marker, which precedes the session's Events if some after the requested
+ *   position are missing. `epoch` and `seq` identify the next stored Event.
+ * - `session-end`: ends each session, even one with no Events.
+ *
+ * On `session-end`, `gap` means that Events are missing but there's no later Event to point to.
+ * Send a gap marker before the session's next live Event, using that Event's position.
+ *
+ * If the buffer knows nothing about the session, `after` also holds the requested position. In that
+ * case, skip the marker if the next live Event starts the session, directly follows `after`, or is
+ * no later than `after`.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }
@@ -109,8 +125,8 @@ export type Replayed =
     };
 
 /**
- * The next Event of a running replay has been evicted (AEP-0003 §5). Disconnect the consumer as a
- * slow one. Its next resume gets the gap marker.
+ * Thrown when eviction overtakes a running replay (AEP-0003 §5). Disconnect the consumer as too
+ * slow, and it will get a gap marker when it resumes.
  */
 export class ReplayEvictedError extends CodedError<'replay-evicted'> {
   override readonly name: string = 'ReplayEvictedError';

@@ -10,16 +10,15 @@ interface EvictedSession {
 }
 
 /**
- * The highest positions of sessions that were evicted completely. A resume into such a session gets
- * a gap marker, and its late Events are not admitted (AEP-0003 §5). Bounded: the session that was
- * evicted first is forgotten first.
+ * Remembers the last positions of fully evicted sessions, so that resuming one yields a gap marker
+ * and its late Events aren't admitted (AEP-0003 §5). When full, it forgets the oldest eviction.
  */
 export class EvictedSessions {
   readonly #maxSessions: number;
   readonly #maxBytes: number;
   /**
-   * A BoundedMap only because it finds its oldest key quickly. `remember` applies the limits, since
-   * they count positions and not session names.
+   * BoundedMap is only used for its fast access to the oldest key. `remember` enforces the limits,
+   * which count positions rather than session names.
    */
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   /** Number of positions, one for each `(source, session)`. */
@@ -44,8 +43,8 @@ export class EvictedSessions {
   }
 
   /**
-   * Returns an offset that no evicted Event of the session exceeds. The session may have been
-   * dropped from this list, so `#forgottenOffset` counts too.
+   * Returns an upper bound on the offsets of a session's evicted Events, even if the session itself
+   * has been forgotten.
    */
   offset(session: string): number {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
@@ -72,10 +71,7 @@ export class EvictedSessions {
     }
   }
 
-  /**
-   * Removes and returns the position, because the session is stored again and its buffer has the
-   * position now.
-   */
+  /** Removes and returns a position, to hand it over to a session's new buffer. */
   take(session: string, source: string): SeqPosition | undefined {
     const known = this.#sessions.get(session);
     const position = known?.bySource.get(source);

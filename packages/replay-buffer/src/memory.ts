@@ -1,8 +1,6 @@
-// Memory that is needed besides the JSON text, in bytes. Rounded up from the results of
-// `bench/memory.bench.mjs`. Callers add two bytes for each character of a source or session name,
-// since a string may need that much.
+// Memory overheads on top of the JSON text, rounded up from `bench/memory.bench.mjs`. Callers add
+// two bytes per character for source and session names, which is the worst case.
 
-/** Per Event. */
 export const EVENT_OVERHEAD_BYTES = 260;
 /**
  * Per anchor. An anchor places an Event without a position, such as a command, after an Event of
@@ -16,15 +14,11 @@ export const SOURCE_OVERHEAD_BYTES = 300;
 /** Per `(source, session)` that is remembered as evicted. */
 export const EVICTED_OVERHEAD_BYTES = 400;
 
-/**
- * A JSON text in the form that needs less memory: as UTF-8 if a string would need two bytes per
- * character.
- */
+/** JSON in its most compact form: UTF-8 bytes if a string would take two bytes per character. */
 export type StoredText = string | Uint8Array;
 
-/** Bytes that a `Uint8Array` needs besides its content. */
 const ARRAY_OVERHEAD_BYTES = 200;
-/** With one such character, a string needs two bytes for each. */
+/** One such character makes the whole string take two bytes per character. */
 const WIDE = /[\u0100-\uffff]/;
 const SCRATCH_CHARS = 16 * 1024;
 
@@ -35,14 +29,13 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const scratch = new Uint8Array(3 * SCRATCH_CHARS);
 
 /**
- * Returns a copy of a string that shares no memory with another. JavaScript engines store a part of
- * a string as a reference to the whole. So a line from a batch would keep the whole batch in
- * memory.
+ * Copies a string so that it shares no memory with the original. Engines represent a substring as a
+ * reference to its parent, so one line would otherwise keep its whole batch alive.
  */
 export function detached(text: string): string {
   const bytes = text.length <= SCRATCH_CHARS ? scratch : new Uint8Array(3 * text.length);
   const copy = decoder.decode(bytes.subarray(0, encoder.encodeInto(text, bytes).written));
-  // Only lone surrogates change in UTF-8. Our parsers accept none.
+  // Only lone surrogates fail to round-trip through UTF-8, and our parsers reject those.
   return copy === text ? copy : text;
 }
 
@@ -61,22 +54,15 @@ export function storeText(
   return { text: copy ? detached(json) : json, bytes: json.length };
 }
 
-/** Returns the JSON text. */
 export function restoreText(text: StoredText): string {
   return typeof text === 'string' ? text : decoder.decode(text);
 }
 
-/**
- * Maximum number of stored type names. Usual are a few dozen. Events of further types are parsed
- * during a replay.
- */
+/** A few dozen types are typical. Events with types beyond the limit are parsed during replay. */
 const MAX_TYPES = 1000;
 const MAX_TYPE_CHARS = 256;
 
-/**
- * Types of the stored Events, each string once. They are never removed, which is why their number
- * is limited.
- */
+/** Interns Event types. Entries are never removed, so their number is capped. */
 export class TypeNames {
   readonly #names = new Map<string, string>();
 

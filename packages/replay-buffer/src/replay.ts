@@ -1,5 +1,3 @@
-// An anchor is the place of an Event without a position, such as a command. A gap marker
-// (`exhausted`) says that Events are missing.
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { compareStored } from '@aepkit/envelope/internal';
 
@@ -49,8 +47,7 @@ export class Replay {
   }
 
   /**
-   * Returns Events in the order of arrival. Admitted Events are numbered without gaps, so a missing
-   * number means an evicted Event.
+   * Yields Events in arrival order. Offsets are consecutive, so a missing one means an eviction.
    */
   *byArrival(after: number, skipEvicted = false): Generator<readonly Replayed[], void, void> {
     let last = after;
@@ -68,11 +65,10 @@ export class Replay {
   }
 
   /**
-   * Returns Events session by session, each in the order of positions. It looks for a gap in a
-   * session only when it reaches that session. So the gap marker also covers Events that were
-   * evicted while other sessions were read.
+   * Yields Events session by session, in position order. Each session is only checked for a gap
+   * when its turn comes, so the marker also covers Events evicted earlier in the replay.
    *
-   * @param starts sessions, each with the position after which it is wanted. `undefined`: all of it
+   * @param starts the position to resume after in each session, or `undefined` to replay all of it
    */
   *bySession(
     starts: ReadonlyMap<string, SeqPosition | undefined>,
@@ -136,10 +132,7 @@ export class Replay {
     return { ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } };
   }
 
-  /**
-   * Each source has its own buffer for a session. Merges them by position (AEP-0003 §5), with their
-   * anchors, which wrap an `event`.
-   */
+  /** Merges the Events and anchors from each source's buffer by position (AEP-0003 §5). */
   *#merge(runs: SortedRun[]): Generator<readonly Replayed[], void, void> {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
       this.#add('event' in run.next ? run.next.event : run.next);
@@ -149,8 +142,7 @@ export class Replay {
       // Checking the next item of each run is enough: the lowest position is evicted first, and new
       // Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
-      // The lists may have changed during the pause, so each iterator starts again after its next
-      // item.
+      // The lists may have changed during the yield, so recreate the iterators.
       runs = runs.flatMap(({ list, next }) =>
         next === undefined
           ? []
@@ -159,7 +151,7 @@ export class Replay {
     }
   }
 
-  /** Whether a wanted session has lost an Event after an offset. If in doubt, it returns true. */
+  /** Whether a requested session may have lost an Event after an offset. Errs toward true. */
   #mayHaveLost(after: number): boolean {
     const { groups, evicted } = this.#contents;
     const hasLost = (session: string): boolean =>

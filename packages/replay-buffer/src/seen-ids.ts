@@ -1,16 +1,15 @@
-// The index of stored Events by id, which finds duplicates.
 import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
 /**
- * `(source, id)` of the stored Events (AEP-0003 §5). Each source is stored once. Ids are shared
- * with `StoredEvent`, which counts their memory.
+ * Indexes stored Events by `(source, id)` to detect duplicates (AEP-0003 §5). The id strings are
+ * shared with `StoredEvent`, which accounts for their memory.
  */
 export class SeenIds {
   readonly #bySource = new Map<string, SourceIds>();
   /** Memory for the sources, in bytes. */
   bytes = 0;
-  // Events arrive in runs of one source, and comparing two strings is cheaper than hashing one.
+  // Caches the last lookup: consecutive Events usually share a source, and comparing beats hashing.
   #source = '';
   #ids: SourceIds | undefined;
 
@@ -20,7 +19,7 @@ export class SeenIds {
 
   add(source: string, id: string): void {
     if (this.#find(source) === undefined) {
-      // A copy, since the string may be a part of a whole batch and would keep that in memory.
+      // Copy the string, which may be a slice that keeps a whole batch alive.
       this.#bySource.set(detached(source), new SourceIds());
       this.bytes += sourceBytes(source);
     }
@@ -44,16 +43,15 @@ export class SeenIds {
   }
 }
 
-/** Returns the memory for a source. A character may need two bytes. */
 function sourceBytes(source: string): number {
   return SOURCE_OVERHEAD_BYTES + 2 * source.length;
 }
 
 /**
- * Ids of the stored Events of one source. Emitters usually create ids in ascending order (ULID,
- * UUIDv7, counters), and Events are evicted in the order of arrival. Such ids are in a list that
- * grows at one end and shrinks at the other. That takes a tenth of the time of a hash set and a
- * third of its memory. All other ids are in a set.
+ * The ids of one source's stored Events. Emitters usually generate ascending ids (ULIDs, UUIDv7,
+ * counters) and Events are evicted in arrival order, so a sorted list works like a queue here. It
+ * takes a tenth of the time and a third of the memory of a Set, which is the fallback for
+ * out-of-order ids.
  */
 export class SourceIds {
   readonly #rising = new SortedList<string>(compareIds);
@@ -69,7 +67,7 @@ export class SourceIds {
     return this.#others?.has(id) === true;
   }
 
-  /** Adds an id that is not in it. */
+  /** The id must not already be present. */
   add(id: string): void {
     const { last } = this.#rising;
     if (last === undefined || id > last) {
@@ -80,7 +78,6 @@ export class SourceIds {
     }
   }
 
-  /** Removes an id that is in it. */
   delete(id: string): void {
     if (this.#others?.delete(id) !== true) this.#rising.remove(id);
   }

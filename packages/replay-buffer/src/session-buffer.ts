@@ -16,7 +16,7 @@ export interface SessionGroup {
   evictedOffset: number;
 }
 
-/** The past of a session, when its buffer is created. */
+/** What's known about a session's earlier Events when its buffer is created. */
 interface History {
   /** The highest evicted position. */
   readonly evictedTo: SeqPosition | undefined;
@@ -31,7 +31,7 @@ export class SessionBuffer {
   readonly key: string;
   readonly owner: Owner;
   readonly events: SortedList<StoredEvent> = new SortedList<StoredEvent>(compareStored);
-  /** Places of the Events that have no position, such as commands. */
+  /** Where to replay the Events that have no position, such as commands. */
   readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareStored);
   /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
@@ -45,7 +45,7 @@ export class SessionBuffer {
     this.#isStartKnown = isStartKnown;
   }
 
-  /** Marks positions up to this one as evicted. The limit never decreases. */
+  /** Marks everything up to a position as evicted. The mark never moves backwards. */
   raiseEvicted(position: SeqPosition): void {
     if (this.evictedTo === undefined || comparePositions(position, this.evictedTo) > 0) {
       this.evictedTo = { epoch: position.epoch, seq: position.seq };
@@ -53,9 +53,8 @@ export class SessionBuffer {
   }
 
   /**
-   * Whether Events after a position are missing. If nothing was evicted and the start of the
-   * session is unknown, that is the case unless the position directly precedes the earliest stored
-   * Event.
+   * Whether any Events after a position are missing. If we never saw the session start, anything
+   * between the position and the earliest stored Event counts as missing too.
    */
   hasGapAfter(position: SeqPosition): boolean {
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
@@ -74,7 +73,7 @@ export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition):
   return type === 'session.started' || (epoch === 0 && seq === 0);
 }
 
-/** Memory of one `(source, session)`, in bytes. */
+/** The memory overhead of one `(source, session)`. */
 export function sessionBytes({ session, source }: Owner): number {
   return SESSION_OVERHEAD_BYTES + 2 * (session.length + source.length);
 }

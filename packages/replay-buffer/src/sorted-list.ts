@@ -1,9 +1,9 @@
 const CHUNK_ITEMS = 512;
 
 /**
- * Items in ascending order, in chunks. Appending and removing the first are O(1). Everything else
- * is a binary search and a move within one chunk. No two items may compare as equal. `has` and
- * `remove` need the very item that was added.
+ * A sorted list stored in chunks. Appending and shifting are O(1), and other operations take a
+ * binary search plus a splice within one chunk. No two items may compare equal, and `has` and
+ * `remove` match by identity.
  */
 export class SortedList<T> {
   readonly #compare: (a: T, b: T) => number;
@@ -42,7 +42,6 @@ export class SortedList<T> {
     return item;
   }
 
-  /** Removes an item that is in the list. */
   remove(item: T): void {
     if (this.first === item) {
       this.shift();
@@ -56,8 +55,8 @@ export class SortedList<T> {
   }
 
   /**
-   * Iterates from the first item for which `isBefore` is false. `isBefore` must be true for all
-   * earlier items, and false for all later ones. The list must not change meanwhile.
+   * Iterates from the first item for which `isBefore` is false. The predicate must partition the
+   * list, and the list must not change during iteration.
    */
   *from(isBefore: (item: T) => boolean): Generator<T, undefined> {
     let { number, index } = this.#locate(isBefore);
@@ -72,10 +71,7 @@ export class SortedList<T> {
     return chunk[index] === item;
   }
 
-  /**
-   * Finds the first item for which `isBefore` is false: the number of its chunk, that chunk, and
-   * its index there.
-   */
+  /** Locates the first item for which `isBefore` is false. */
   #locate(isBefore: (item: T) => boolean): { number: number; chunk: T[]; index: number } {
     const number = lowerBound(this.#chunks, (items) => isBefore(items.at(-1) as T));
     const chunk = this.#chunks[number] ?? [];
@@ -90,7 +86,7 @@ export class SortedList<T> {
     }
   }
 
-  /** Iterates in order. The list must not change meanwhile. */
+  /** The list must not change during iteration. */
   *[Symbol.iterator](): Generator<T, void, void> {
     for (const chunk of this.#chunks) yield* chunk;
   }

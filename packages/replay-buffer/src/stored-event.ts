@@ -12,7 +12,7 @@ import {
 /** Longer ids are copied, because searching the text for them takes too long. */
 const ID_CHARS_TO_SEEK = 64;
 
-/** Owner of an Event. All Events of a session share one object. */
+/** Shared by all the Events in a session. */
 export interface Owner {
   readonly session: string;
   readonly source: string;
@@ -27,20 +27,20 @@ interface Placement {
    * Whether to copy the text. Without a copy, a line of a batch keeps the whole batch in memory.
    */
   readonly copy: boolean;
-  /** Type of the Event. Without it, each replay has to parse the Event. */
+  /** The Event's type. Without it, every replay has to parse the Event. */
   readonly type?: string | undefined;
 }
 
-/** A stored Event: its text, and the attributes that are needed to find it again. */
+/** An Event's text, plus the attributes needed to look it up. */
 export class StoredEvent implements StoredPosition {
   readonly owner: Owner;
   readonly id: string;
   readonly epoch: number;
   readonly seq: number;
   readonly offset: number;
-  /** Memory that it needs, in bytes. */
+  /** Estimated memory use. */
   readonly bytes: number;
-  /** `false` after it was evicted. */
+  /** Becomes `false` on eviction. */
   isStored = true;
   #text: StoredText;
   readonly #type: string | undefined;
@@ -51,8 +51,8 @@ export class StoredEvent implements StoredPosition {
     this.epoch = position.epoch;
     this.seq = position.seq;
     this.offset = offset;
-    // Take the id as a slice of the stored text: a slice shares the memory of its string. Any match
-    // will do, even outside the `id` member.
+    // Slice the id out of the stored text so that the two share memory. Any occurrence will do,
+    // even outside the `id` member.
     const { id } = wire.event;
     const at =
       copy && typeof text === 'string' && id.length <= ID_CHARS_TO_SEEK ? text.indexOf(id) : -1;
@@ -84,10 +84,7 @@ export class StoredEvent implements StoredPosition {
   }
 }
 
-/**
- * An Event of a replay. It is parsed only when `event` is read. A consumer without a filter needs
- * just the text and the head.
- */
+/** Parses `event` lazily, since a consumer without a filter only needs the text and the head. */
 class ReplayedEvent implements WireEvent {
   readonly json: string;
   readonly head: EventHead;
@@ -105,8 +102,8 @@ class ReplayedEvent implements WireEvent {
 }
 
 /**
- * Place of a {@link ForeignEvent} in the session of one owner: after the highest position at its
- * arrival (AEP-0003 §5).
+ * Places a {@link ForeignEvent} in one owner's session, after the highest position that was stored
+ * when it arrived (AEP-0003 §5).
  */
 export interface Anchor extends StoredPosition {
   isStored: boolean;
@@ -114,15 +111,15 @@ export interface Anchor extends StoredPosition {
 }
 
 /**
- * A command or `attention.routed`. It names a session, but has the source of its author and no
- * position: its `epoch` and `seq` are placeholders. Several sources can use one session name, so
- * the Event gets an anchor in the session of each. It stays stored while any anchor does.
+ * A command or `attention.routed`. It refers to a session but has its author's source and no
+ * position, so `epoch` and `seq` are placeholders. It's anchored in every source's session with
+ * that name, and stays stored as long as any anchor does.
  */
 export class ForeignEvent extends StoredEvent {
   /** In ascending order. */
   #anchors: Anchor[] = [];
 
-  /** Creates one anchor per position, and returns them in the order of the argument. */
+  /** Creates one anchor per position, and returns them in the same order. */
   anchorAt(positions: readonly SeqPosition[]): readonly Anchor[] {
     const anchors = positions.map(({ epoch, seq }) => ({
       epoch,

@@ -1,7 +1,3 @@
-// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
-// describes all properties of a rule. `accepts` checks a found value. `isStrong` means that it
-// looks secret even without a name. `secret` and `harmless` are examples that the tests run. `⟦…⟧`
-// marks the secret, and `{a20}` stands for 20 characters of a token.
 import { looksSecret } from '../names.js';
 import type { Rule } from '../rule.js';
 import { isStrong } from './named.js';
@@ -9,16 +5,16 @@ import { isStrong } from './named.js';
 const CHAT_WEBHOOK =
   /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
 
-/** A variable or a word that stands for a password. `$ecret` is neither. */
 const VARIABLE =
   /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY))$/;
 
-/** Secrets in addresses and connection strings. */
+/** Secrets in URLs and connection strings. {@link Rule} explains the notation. */
 export const ADDRESSES: readonly Rule[] = [
   {
     finds: 'passwords in addresses',
-    // People do not escape what they paste, so the user may have `@`, and the password anything.
-    // It lasts up to the last `@` before a host. Digits or a variable before a path are a port.
+    // Pasted credentials are often unescaped, so the user may contain `@` and the password
+    // anything, up to the last `@` before the host. Digits or a variable followed by a path are a
+    // port.
     before:
       /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#])/g,
     value: /[^\s"'`<>]{1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
@@ -117,8 +113,8 @@ export const ADDRESSES: readonly Rule[] = [
   },
   {
     finds: 'passwords in password files of PostgreSQL',
-    // A line is `host:port:database:user:password`. Only the usual ports of PostgreSQL and
-    // PgBouncer tell it from other lines with colons.
+    // The format is `host:port:database:user:password`. Only the standard PostgreSQL and PgBouncer
+    // ports distinguish it from other colon-separated lines.
     needs: /:(?:54\d\d|6432|\*):/,
     before:
       /(?<![^\s"'`])(?:[\w.-]{1,128}|\*):(?:54\d\d|6432|\*):[\w.*-]{1,64}:[\w.*@-]{1,64}:(?=\S)/g,

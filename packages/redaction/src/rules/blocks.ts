@@ -1,6 +1,3 @@
-// `before` matches the start of a block, and `read` finds the secrets in it. ../rule.ts describes
-// all properties of a rule. `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks
-// the secret, and `{a20}` stands for 20 characters of a token.
 import {
   checkBelow,
   readInsert,
@@ -16,7 +13,7 @@ import { afterName } from './named.js';
 const { raw } = String;
 const nameOf = (match: string): string => /^[\w-]*/.exec(match)?.[0] ?? '';
 
-/** Secrets that are known by the block around them. */
+/** Secrets identified by their enclosing block. {@link Rule} explains the notation. */
 export const BLOCKS: readonly Rule[] = [
   {
     finds: 'values of YAML below such a name',
@@ -93,7 +90,7 @@ export const BLOCKS: readonly Rule[] = [
   },
   {
     finds: 'middles of private keys',
-    // The lines of PEM have 64 characters, and those of OpenSSH 70.
+    // PEM wraps lines at 64 characters, and OpenSSH at 70.
     match: /^(?:[A-Za-z0-9+/]{64}(?:[A-Za-z0-9+/]{6})?\r?\n){2,2000}[A-Za-z0-9+/=]{1,70}$/gm,
     accepts: hasBothCases,
     secret: ['$ sed -n 2,4p key\n⟦{a64}\n{a64}\n{a64}⟧'],

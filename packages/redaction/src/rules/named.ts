@@ -1,7 +1,3 @@
-// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
-// describes all properties of a rule. `secret` and `harmless` are examples that the tests run.
-// `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the
-// name of a credential, such as `password`. ../names.ts lists them.
 import { isCode } from '../code.js';
 import { isWordyIdentifier, namesCredential } from '../identifiers.js';
 import {
@@ -18,19 +14,19 @@ import { type Block, type Context, type Rule, writtenValue } from '../rule.js';
 
 const { raw } = String;
 const QUOTE = '["\'`“”’»]';
-/** Marks after a name: quotes, the end of an index, emphasis. */
+/** What can close a name: quotes, a bracket, or emphasis markup. */
 const MARKS = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
 /**
- * An assignment or comparison in any language. Markup, the `string(2)` of PHP, or a continued line
- * may follow.
+ * An assignment or comparison in any language, optionally followed by markup, PHP's `string(2)` or
+ * a line continuation.
  */
 const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
 /** The text between a flag and its argument, in shells and in lists of strings. */
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 const NAMED = new RegExp(CREDENTIAL, 'gi');
 /**
- * The names after which the specification removes every value (AEP-0003 §9.4a), and the same names
- * in quotes before a string. The operand of `token === x` or `token := x` isn't such a value.
+ * The names whose values must always be redacted (AEP-0003 §9.4a), including quoted names followed
+ * by a string. This doesn't cover the operand in `token === x` or `token := x`.
  */
 const FLOOR = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
@@ -39,15 +35,14 @@ const PROGRAM =
 const WORDS = /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]*(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]*){1,30}$/my;
 
 /**
- * Returns the patterns of a rule for values after the name of a credential. `start` and `end` match
+ * Builds the patterns for a rule that finds values after a credential name. `start` and `end` match
  * the text around the name.
  */
 export function afterName(
   start: string,
   end: string,
 ): { readonly needs: RegExp; readonly before: RegExp } {
-  // A pattern that starts with the name is sticky (`y`): it is only tried where the shared search
-  // `NAMED` has found a name.
+  // A pattern that starts with the name can be sticky, so it's only tried where `NAMED` matched.
   return {
     needs: NAMED,
     before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi'),
@@ -58,7 +53,7 @@ const COMMON_WORD =
   'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|requires?|needs?|sets?|here';
 const FLAG_WORD =
   'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
-/** Prose about a flag, and the names that manuals write in place of a value. */
+/** Words that follow a flag in prose, and the metavariables used in help text. */
 const PROSE = new RegExp(
   raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|TEXT|ID|PATH|FILE|URL))[\])>,.;]?$`,
 );
@@ -69,7 +64,7 @@ const ALGORITHM =
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 
 const isShellVariable = (value: string): boolean => /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
-/** Whether an argument is a value, and no variable, flag or prose. */
+/** Whether an argument is a literal value rather than a variable, a flag or prose. */
 export const isLiteral = (value: string): boolean => !NOT_A_VALUE.test(value) && !PROSE.test(value);
 /** Whether a word in a sentence looks like a secret, and not like an algorithm or a commit. */
 const isSecretInProse = (value: string): boolean =>
@@ -81,7 +76,7 @@ export const isStrong = (value: string): boolean =>
   /\d/.test(value) &&
   (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
 
-/** Returns a whole name. The match has only its end, so its start is in the text before. */
+/** Returns the full name, since the match only covers its last word. */
 function findName({ match, before }: Context): string {
   const start = /[\w.-]{0,64}$/.exec(before.slice(-64))?.[0] ?? '';
   return start + (/^\w+/.exec(match)?.[0] ?? '');
@@ -91,24 +86,27 @@ function findName({ match, before }: Context): string {
 const isInEnvironment = ({ before, after }: Context): boolean =>
   /^\r?\n(?:export )?\w+=/.test(after) || /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/.test(before);
 
-/** Whether a manual explains a name, as in "`token`: the …" or "privateKey: Required. The …". */
+/** Whether this is documentation, as in "`token`: the …" or "privateKey: Required. The …". */
 function isExplanation(value: string, { match, after, isQuoted }: Context): boolean {
   if (match.endsWith('`: ') && PROSE.test(value)) return true;
   const isSentence = !isQuoted && match.endsWith(': ') && /^\.? [A-Za-z]/.test(after);
   return isSentence && /^(?:The|An?|If|Required|Optional|Input|Output|Immutable)$/.test(value);
 }
 
-/** Whether a match is the verdict of a test runner, such as Go's `--- PASS: TestCart`. */
+/** Whether a match is test runner output, such as Go's `--- PASS: TestCart`. */
 function isTestResult(value: string, { lead }: Context): boolean {
   if (!/(?<!\w)PASS: +$/.test(lead)) return false;
   return lead.includes('--- PASS') || /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/.test(value);
 }
 
-/** Whether a sentence about tokens mentions a name in a program. Passwords can be words. */
+/**
+ * Whether the word after "token" is just an identifier. This doesn't apply to passwords, which can
+ * be made of words.
+ */
 const isMention = (value: string, { match }: Context): boolean =>
   /^token/i.test(match) && /\d/.test(value) && isWordyIdentifier(value);
 
-/** Whether the word after a flag is its argument, and not the rest of a sentence or of a call. */
+/** Whether the word after a flag is its argument, rather than prose or source code. */
 function isArgument(value: string, { match, after, isQuoted }: Context): boolean {
   if (!isLiteral(value)) return false;
   if (isQuoted) return true;
@@ -129,7 +127,10 @@ function isAuthorization(value: string, context: Context): boolean {
   return !(mayBeCode && isCode(value, context));
 }
 
-/** Reads the value that the specification removes. Parts after a space are left to other rules. */
+/**
+ * Reads the value that the specification requires us to redact, leaving any parts after a space to
+ * other rules.
+ */
 function readRequiredValue(text: string, at: number): Block {
   const secrets = writtenValue(text, at).filter(
     ({ start }, index) => index === 0 || !/\s/.test(text.slice(at, start)),
@@ -138,11 +139,11 @@ function readRequiredValue(text: string, at: number): Block {
   return { secrets, end: (secrets.at(-1)?.end ?? at) - 'password'.length };
 }
 
-/** Secrets that are known by a name before them. */
+/** Secrets assigned to a credential name. {@link Rule} explains the notation. */
 export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of password, secret, api_key and token',
-    // The specification removes every such value, even code or a type such as `string`.
+    // The specification makes no exceptions, even for code or a type such as `string`.
     isRequired: true,
     needs: NAMED,
     before: new RegExp(`${FLOOR}${MARKS}${ASSIGNS}`, 'yi'),
@@ -206,7 +207,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of the same names in the plural that look like a secret',
     ...afterName('', `s${MARKS}${ASSIGNS}`),
-    // U+E000 stands for JSON, of which `[]` and `{}` are empty.
+    // U+E000 masks JSON, and anything longer than `[]` or `{}` has content.
     accepts: (value, context) =>
       value.startsWith('\uE000'.repeat(3))
         ? !/^tokens/i.test(context.match)
@@ -400,7 +401,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'credentials in Authorization headers',
     before:
       /authorization["'”]?\s*(?::|=>?)\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
-    // Only `Bearer` is required.
+    // The specification only requires `Bearer`, so `accepts` skips placeholders for the rest.
     isRequired: true,
     accepts: isAuthorization,
     secret: [
@@ -437,8 +438,8 @@ export const NAMED_VALUES: readonly Rule[] = [
     isRequired: true,
     before: /bearer[ +]+(?=\S)/gi,
     value: /[^\s"'`<>,;)}\]\\|]+(?<![.:!?])/y,
-    // `bearer` is also an everyday word. So it must be a whole word, and the value must start with
-    // 8 characters of a token.
+    // Lowercase `bearer` is also an ordinary word, so it must stand alone and be followed by at
+    // least eight token characters.
     accepts: (value, { match, before }) =>
       !isShellVariable(value) &&
       (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),

@@ -1,10 +1,8 @@
-// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}`
-// stands for 20 characters of a token. ../rule.ts describes all properties of a rule.
 import type { Rule } from '../rule.js';
 
 /**
- * Secrets that aepkit creates or asks for, and that no other rule finds. Its tokens and keys have
- * a prefix, and are in ./tokens.ts.
+ * aepkit's own secrets, apart from its prefixed tokens and keys, which are in ./tokens.ts.
+ * {@link Rule} explains the notation.
  */
 export const OWN_SECRETS: readonly Rule[] = [
   {
@@ -31,7 +29,7 @@ export const OWN_SECRETS: readonly Rule[] = [
   },
   {
     finds: 'lines of the token file of aepkit',
-    // The hash of a token is a secret too: it is the key with which hook commands prove the token.
+    // A token's hash is secret too, because hook commands authenticate with it.
     before: /\S[ \t]+(?:all|(?:(?:emit|observe|control|metrics),?){1,4})[ \t]+(?=\S{16})/g,
     needs: /\b(?:emit|observe|control|metrics|all)[ \t]+\S{16}/,
     value: /(?:sha256:)?[\w.~+/=-]{16,}(?=\s|$)/y,

@@ -1,18 +1,14 @@
-// Each rule ends with examples that the tests run: first secrets, then harmless strings. `⟦…⟧`
-// marks a secret that is only a part of its example. `{a20}` stands for 20 letters and digits.
-// `{x20}` is hexadecimal, and `{u20}` has capitals and digits. ../rule.ts describes all properties
-// of a rule.
 import type { Rule } from '../rule.js';
 
 /**
- * Prefixes of tokens that share one rule: at least 20 more characters, with a digit to tell them
- * from ordinary names.
+ * Prefixes that share one rule: they must be followed by at least 20 characters, including a digit
+ * to rule out ordinary names.
  */
 const OTHER_PREFIX =
   'dckr_[po]at_|sb_secret_|figd_|PMAK-|pul-|bkua_|CCIP(?:AT|RJ)_|nfp_|HRKU-|rnd_|tskey-|ntn_|napi_|shippo_(?:live|test)_|shptka_|sgp_|CFPAT-|rdme_|sq[pua]_|AKCp' +
   '|sq0[ac][ts]p-|EAAA[El]|pscale_(?:tkn|pw|oauth)_|ATATT3|ATCTT3|ATBB|vcp_|duffel_(?:live|test)_|ops_ey|cf[ua]t_|NR(?:AK|AL|IQ|II|JS)-|gl(?:sa|c)_|sntry[su]_|ph[xs]_|lin_(?:api|oauth)_|dt0[cs]01\\.';
 
-/** Tokens with a known prefix. They are joined to one expression, see `tokenRule`. */
+/** Tokens with a known prefix. {@link Rule} explains the notation. */
 export const TOKENS: readonly Rule[] = [
   token(
     'tokens of GitHub',
@@ -129,7 +125,7 @@ export const TOKENS: readonly Rule[] = [
   ),
 ];
 
-/** Returns one rule for many tokens, so that a string is read once. */
+/** Combines token patterns into one rule, so that the text is only scanned once. */
 export function tokenRule(sources: readonly string[]): Rule {
   return {
     finds: 'tokens',
@@ -154,13 +150,13 @@ function token(
 }
 
 /**
- * The base64 lines of a PEM block that was cut. Quotes, comment marks or line numbers may come
- * before each.
+ * The base64 lines of a truncated PEM block, each optionally prefixed with quotes, comment markers
+ * or a line number.
  */
 const PEM_LINES =
   /(?:[\s"'`,|>#*\\]{0,20}(?:\d{1,6}(?:→|\t|: ?))?[A-Za-z0-9+/=]{16,})*(?:\s{1,20}[A-Za-z0-9+/=]{1,15}(?=\s|$))?/;
 
-/** Secrets that are known by their form. */
+/** Secrets with a recognizable format. */
 export const FORMS: readonly Rule[] = [
   {
     finds: 'PEM blocks, also without an end',

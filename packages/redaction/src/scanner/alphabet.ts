@@ -4,10 +4,10 @@
 
 export const SYMBOL_COUNT = 64;
 const UNIT_COUNT = 0x10000;
-/** A class with more symbols than this rules out too little to be part of a prefix. */
+/** A character class with more symbols than this isn't selective enough to extend a prefix. */
 const MAX_CHOICES = 8;
 
-/** Characters that count as another one. */
+/** Characters that share another character's symbol. */
 const ALIASES: readonly (readonly [characters: RegExp, alias: string])[] = [
   [/\d/g, '0'],
   [/['`“”’»]/g, '"'],
@@ -51,7 +51,7 @@ export class Alphabet {
   }
 }
 
-/** ASCII is folded to upper case. Other units take the symbols that 1 to 9 leave free. */
+/** ASCII is folded to uppercase. Non-ASCII units reuse the symbols for 1 to 9, which alias to 0. */
 function toSymbol(unit: number): number {
   if (unit >= 0x80) return toSymbol('1'.charCodeAt(0)) + (unit % 9);
   return unit - (unit < 0x60 ? 0x20 : 0x40);

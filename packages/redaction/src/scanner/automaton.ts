@@ -47,11 +47,11 @@ export class Automaton {
     return candidates;
   }
 
-  /** The only loop that sees every character. With anything else in it, it takes twice as long. */
+  /** The hot loop, which sees every character. Adding anything to it doubles its run time. */
   #moveToNextEnd(text: string, cursor: { at: number; row: number }): boolean {
     const table = this.#table;
     const symbols = this.#symbols;
-    // V8 has many kinds of strings, and would look up `length` and `charCodeAt` each time.
+    // Avoid megamorphic lookups of `length` and `charCodeAt` across V8's string representations.
     for (let { at, row } = cursor, end = text.length; at < end; at += 1) {
       row = table[row + (symbols[String.prototype.charCodeAt.call(text, at)] ?? 0)] ?? 0;
       if (row >= 0) continue;

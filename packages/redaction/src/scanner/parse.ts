@@ -1,4 +1,4 @@
-/** A regular expression, reduced to what decides how its matches begin. */
+/** A regex syntax tree with just enough detail to work out how its matches begin. */
 export type Node =
   | { readonly kind: 'atom'; readonly source: string }
   | { readonly kind: 'assertion' }
@@ -25,7 +25,7 @@ const IS_ASSERTION = /^(?:[$^]|\\[bB]|\(\?<?[=!])$/;
 /** Backreferences, octal and control escapes, and unknown kinds of groups, such as `(?i:…)`. */
 const IS_UNSUPPORTED = /^(?:\\[\dck]|\(\?)$/;
 
-/** Parses a pattern. Returns undefined if it has a flag or any syntax that isn't known here. */
+/** Parses a pattern, or returns `undefined` if it uses an unsupported flag or syntax. */
 export function parse({ source, flags }: RegExp): Node | undefined {
   const tokens: string[] = source.match(TOKEN) ?? [];
   if (/[^dgimsy]/.test(flags) || tokens.some((token) => IS_UNSUPPORTED.test(token))) {

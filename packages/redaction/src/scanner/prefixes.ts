@@ -1,5 +1,5 @@
-// Works out how the matches of a pattern can begin: those of `gh[ps]_\w+` with `ghp_` or `ghs_`.
-// Ending a prefix early or ignoring an assertion adds candidates, but never loses a match.
+// Derives the prefixes of a pattern's matches, such as `ghp_` and `ghs_` for `gh[ps]_\w+`. Ending a
+// prefix early or ignoring an assertion adds candidates, but never loses a match.
 import type { Alphabet } from './alphabet.js';
 import { type Node, parse, type Repeat } from './parse.js';
 
@@ -19,7 +19,7 @@ export function findPrefixes(pattern: RegExp, alphabet: Alphabet): string[] | un
   if (root === undefined) return undefined;
   const ended: string[] = [];
 
-  /** Extends prefixes by a node, and returns those that can still grow. The others are ended. */
+  /** Extends prefixes by a node, and returns those that can still grow. The rest go to `ended`. */
   function extend(open: readonly string[], node: Node): readonly string[] {
     if (open.length === 0) return open;
     switch (node.kind) {
