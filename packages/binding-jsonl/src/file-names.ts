@@ -62,7 +62,7 @@ export function encodeName(id: string): string {
     throw new JsonlWriteError('invalid-name', 'the id is empty, so it has no file name');
   }
   if (!id.isWellFormed()) {
-    throw new JsonlWriteError('invalid-name', 'the id contains half of a surrogate pair');
+    throw new JsonlWriteError('invalid-name', 'the id contains a lone surrogate');
   }
   if (id.length > MAX_NAME_LENGTH) return hashName(id);
   let name = id.replace(/[^\w.-]|^[.-]|\.$/gu, percentEncode);

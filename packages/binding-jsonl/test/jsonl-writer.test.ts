@@ -10,7 +10,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';

@@ -60,7 +60,7 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
         'reserved-name',
         memberPath(name),
         'AEP-0001 §5.4',
-        'a core attribute has this name',
+        'the name is reserved for a core attribute',
       );
     }
     const issue = extensionIssue(name, value);
@@ -70,7 +70,7 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
         'lone-surrogate',
         memberPath(name),
         'AEP-0001 §5',
-        'the string contains half of a surrogate pair',
+        'the string contains a lone surrogate',
       );
     }
   }
@@ -84,7 +84,7 @@ export function extensionIssue(name: string, value: unknown): EnvelopeIssue | un
       'invalid-name',
       memberPath(name),
       'AEP-0001 §5.4',
-      'names of extension attributes have 1 to 20 characters of a-z and 0-9',
+      'an extension name must be 1 to 20 lowercase letters or digits',
     );
   }
   if (

@@ -95,7 +95,7 @@ class IssueFinder {
     this.#path.push(segment);
     if (typeof segment === 'number') return this.#enter(value);
     if (!segment.isWellFormed()) {
-      return this.#issue('lone-surrogate', 'the name contains half of a surrogate pair');
+      return this.#issue('lone-surrogate', 'the name contains a lone surrogate');
     }
     // JSON.stringify omits an undefined member, but would turn an undefined element into null.
     return value === undefined ? undefined : this.#enter(value);
@@ -104,7 +104,7 @@ class IssueFinder {
   #enter(value: unknown): EnvelopeIssue | undefined {
     if (typeof value === 'string') {
       if (value.isWellFormed()) return undefined;
-      return this.#issue('lone-surrogate', 'the string contains half of a surrogate pair');
+      return this.#issue('lone-surrogate', 'the string contains a lone surrogate');
     }
     if (typeof value === 'object' && value !== null) return this.#enterContainer(value);
     if (!this.#isBuilt || isJsonScalar(value)) return undefined;

@@ -61,12 +61,7 @@ function encode(name: string, part: string): string {
   }
   if (!part.isWellFormed()) {
     throw new EnvelopeError(
-      issueAt(
-        'lone-surrogate',
-        '$.source',
-        'AEP-0001 §5',
-        `the ${name} contains half of a surrogate pair`,
-      ),
+      issueAt('lone-surrogate', '$.source', 'AEP-0001 §5', `the ${name} contains a lone surrogate`),
     );
   }
   return encodeURIComponent(part);

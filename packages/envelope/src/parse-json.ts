@@ -122,7 +122,7 @@ const BYTE_ORDER_MARK = 0xfeff;
 const MESSAGES: Readonly<Record<TextFinding['code'], string>> = {
   'duplicate-member': 'the member occurs twice',
   'too-deep': 'too many levels of arrays and objects',
-  'lone-surrogate': 'the string contains half of a surrogate pair',
+  'lone-surrogate': 'the string contains a lone surrogate',
 };
 
 /** Calls `JSON.parse`. Throws `byte-order-mark`, `too-large`, `too-deep` or `invalid-json`. */

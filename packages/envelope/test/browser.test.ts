@@ -44,7 +44,6 @@ describe('the root entry', () => {
       out.position = JSON.stringify(envelope.positionOf(wire.event));
       out.again = envelope.wireEvent(wire.event).json;
       out.issue = envelope.validateEvent({ aep: '0.1' }).code;
-      out.canonical = envelope.canonicalJson({ b: 1, a: 2 });
       try { envelope.parseEvent('{"a":1,"a":2}') } catch (error) { out.code = error.code }`,
       context,
     );
@@ -53,7 +52,6 @@ describe('the root entry', () => {
       position: '{"session":"s","epoch":3,"seq":1}',
       again: JSON.stringify(full),
       issue: 'missing-attribute',
-      canonical: '{"a":2,"b":1}',
       code: 'duplicate-member',
     });
   });

@@ -1,7 +1,8 @@
 // Readers for text that can hold several secrets: nested values, tables and multi-line keys. Each
 // reports where it stopped, and the search resumes from there to keep the work linear.
-import { credentialName, hasBothCases, isNestedSecret, looksSecret } from './names.js';
-import { type Block, matchAt, type Span, writtenValue } from './rule.js';
+import { credentialName, isNestedSecret } from './names.js';
+import { type Block, matchAt, readValue, type Span } from './rule.js';
+import { hasBothCases, looksSecret } from './values.js';
 
 /** `name` is empty for a list item. */
 type IsSecret = (name: string, value: string) => boolean;
@@ -60,7 +61,7 @@ function isBelow(line: Readonly<Record<string, string | undefined>>, depth: numb
 
 function readYamlValue(text: string, at: number): Span {
   const hasLines = text[at] === '|' || text[at] === '>';
-  const [lines] = hasLines ? writtenValue(text, at) : [];
+  const [lines] = hasLines ? readValue(text, at) : [];
   return lines ?? trim(text, { start: at, end: lineEnd(text, at) });
 }
 
@@ -118,7 +119,7 @@ export function readTable(text: string, at: number): Block {
   const cell = HEADING.test(heading) ? CELLS.find(([mark]) => mark.test(heading))?.[1] : undefined;
   if (cell === undefined) return { secrets, end };
 
-  const checks = (heading.match(cell) ?? []).map(checkOfColumn);
+  const checks = (heading.match(cell) ?? []).map(columnCheck);
   while (end < text.length && checks.some((check) => check !== undefined)) {
     const start = text.indexOf('\n', end) + 1;
     const row = text.slice(start, lineEnd(text, start));
@@ -137,7 +138,7 @@ export function readTable(text: string, at: number): Block {
 /** Tests whether a cell is secret. Undefined for a column that holds no secrets. */
 type ColumnCheck = ((value: string) => boolean) | undefined;
 
-function checkOfColumn(heading: string): ColumnCheck {
+function columnCheck(heading: string): ColumnCheck {
   const name = heading.trim().replace(/^["`]|["`]$/g, '');
   const marks = credentialName(name);
   if (marks !== 'all' && marks !== 'strings') return undefined;
@@ -150,7 +151,7 @@ const ROW_PART = /\s*(?:'(?<string>(?:''|\\.|[^'\\]){0,4000})'|(?<mark>[(),])|[^
 
 /** Reads the columns and rows of an INSERT statement. `at` is the start of its first column. */
 export function readInsert(text: string, at: number): Block {
-  const checks = matchAt(COLUMNS, text, at)?.groups?.names?.split(',').map(checkOfColumn);
+  const checks = matchAt(COLUMNS, text, at)?.groups?.names?.split(',').map(columnCheck);
   return checks === undefined
     ? { secrets: [], end: at }
     : readRows(text, COLUMNS.lastIndex, checks);
@@ -196,6 +197,6 @@ export function readKeyEnd(text: string, end: number): Block {
 }
 
 /** Returns the test for values nested under a name such as `passwords`. */
-export function checkBelow(parent: string): IsSecret {
+export function nestedCheck(parent: string): IsSecret {
   return (name, value) => isNestedSecret(parent, name, value);
 }

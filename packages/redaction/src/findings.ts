@@ -1,4 +1,4 @@
-import { type Edit, HOME, PII, uniteEdits } from './edit.js';
+import { type Edit, HOME, PII, mergeEdits } from './edit.js';
 import type { Span } from './rule.js';
 
 /** A part of a string that redaction replaces. Offsets count UTF-16 units. */
@@ -11,8 +11,8 @@ const KINDS = ['secret', 'home', 'pii'] as const;
 /** Converts edits to findings. Within each kind, they're sorted and don't overlap. */
 export function toFindings(text: string, edits: readonly Edit[]): Finding[] {
   return KINDS.flatMap((kind) => {
-    const united = uniteEdits(edits.filter((edit) => kindOf(edit) === kind));
-    return united.map((edit) => ({ kind, ...withoutQuotes(text, edit) }));
+    const merged = mergeEdits(edits.filter((edit) => kindOf(edit) === kind));
+    return merged.map((edit) => ({ kind, ...withoutQuotes(text, edit) }));
   });
 }
 

@@ -65,7 +65,7 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
 function secretsInside(member: JsonPart): readonly JsonPart[] {
   const { name, kind, parts } = member;
   if (parts === undefined) return [];
-  if (kind !== 'object' && ENVIRONMENT.test(name)) return parts.flatMap(secretOfVariable);
+  if (kind !== 'object' && ENVIRONMENT.test(name)) return parts.flatMap(variableSecret);
   if (!holdsSecrets(name)) return [];
   // A list of strings is redacted whole, so a stray number or null must not exempt its strings.
   const isListOfValues = kind === 'list' && isClearName(name);
@@ -91,7 +91,7 @@ function nestedSecrets(parent: string, listName: string, parts: readonly JsonPar
 }
 
 /** Returns the whole value of a `NAME=value with spaces` item, if it has a credential name. */
-function secretOfVariable(item: JsonPart): JsonPart[] {
+function variableSecret(item: JsonPart): JsonPart[] {
   const [, name = ''] = /^(\w+)=\S+\s/.exec(item.text) ?? [];
   if (!isClearName(name)) return [];
   // Escapes make the name's length in the source uncertain.

@@ -32,3 +32,47 @@ export function isPlaceholder(value: string, after = ''): boolean {
   const placeholder = PLACEHOLDER.exec(value + after)?.[0] ?? '';
   return placeholder.length >= value.length || PUNCTUATION.test(value);
 }
+
+const COMMON_WORD =
+  'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|requires?|needs?|sets?|here';
+
+const FLAG_WORD =
+  'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
+
+/** Words that follow a flag in prose, and the metavariables used in help text. */
+export const PROSE: RegExp = new RegExp(
+  raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|TEXT|ID|PATH|FILE|URL))[\])>,.;]?$`,
+);
+
+/** The start of a variable, a placeholder such as `<key>` or `***`, or a flag. */
+const NOT_A_VALUE = /^(?:\$[\w{(]|%\w+%$|<|\{\{|\*{3}|\.{3}|…|-)/;
+
+/** Whether an argument is a literal value rather than a variable, a flag or prose. */
+export const isLiteral = (value: string): boolean => !NOT_A_VALUE.test(value) && !PROSE.test(value);
+
+/** Whether a value is a shell variable or a command substitution. */
+export const isShellVariable = (value: string): boolean =>
+  /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
+
+/** Whether a value is a shell or template variable with no default, which could be a secret. */
+export function isBareVariable(value: string): boolean {
+  return /^\$(?:[A-Z][A-Z_]*|\{[A-Za-z_][\w.]*\}?|\{\{)$/.test(value);
+}
+
+const URL_PLACEHOLDER =
+  /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY))$/;
+
+/** Whether a URL's password is a variable or a name such as `DB_PASSWORD`. */
+export function isUrlPlaceholder(value: string): boolean {
+  return URL_PLACEHOLDER.test(value);
+}
+
+/** Whether a value starts like a path, URL or variable. Use it where a secret is unlikely. */
+export function mayBeReference(value: string): boolean {
+  return /^(?:[~./\\$<{%]|[A-Za-z]:[\\/]|[a-z][a-z0-9+.-]*:\/\/)/.test(value);
+}
+
+/** Whether a value is clearly a path or variable. Use it where a secret is likely. */
+export function isReference(value: string): boolean {
+  return /^(?:[~.]{0,2}\/|\$\{|\{\{|[A-Z_]*\$[A-Z_]+$)/.test(value);
+}

@@ -40,7 +40,7 @@ interface Followed {
    * `needs` matches.
    */
   readonly before: RegExp;
-  /** A sticky pattern for the secret. Without it, the value is read with {@link writtenValue}. */
+  /** A sticky pattern for the secret. Without it, the value is read with {@link readValue}. */
   readonly value?: RegExp;
   readonly match?: undefined;
   readonly read?: undefined;
@@ -96,6 +96,7 @@ const STOP =
 /** Characters that never end a value. U+E000 stands for JSON that find-edits.ts has masked. */
 const PLAIN = /[\w.+/=~\uE000-]+/y;
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
+const MAX_TRAILING_CHARS = 8;
 const CONTINUED = /\\\r?\n/y;
 /** A YAML block scalar. */
 const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
@@ -103,7 +104,7 @@ const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n
  * Joins a value to the next part: `"a" + "b"`. In `password: string = "b"`, the first part is the
  * type, and `=` joins the real value.
  */
-const JOINT =
+const CONCATENATION =
   /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
 const MAX_PARTS = 16;
 
@@ -119,7 +120,7 @@ export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecAr
  * Reads the value at `at` in a single pass, following the quoting rules of shells, source code and
  * config files. Returns one span for each concatenated part.
  */
-export function writtenValue(text: string, at: number): Span[] {
+export function readValue(text: string, at: number): Span[] {
   const block = matchAt(BLOCK, text, at);
   if (block !== null) {
     const indent = block[1] ?? '';
@@ -131,9 +132,9 @@ export function writtenValue(text: string, at: number): Span[] {
   while (
     parts.length < MAX_PARTS &&
     part.next > part.start &&
-    matchAt(JOINT, text, part.next) !== null
+    matchAt(CONCATENATION, text, part.next) !== null
   ) {
-    part = partAt(text, JOINT.lastIndex);
+    part = partAt(text, CONCATENATION.lastIndex);
     parts.push(part);
   }
   return parts;
@@ -181,7 +182,7 @@ function wordAt(text: string, start: number, from: number): Value {
     at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
   }
   // Trailing punctuation belongs to the surrounding text.
-  const tail = text.slice(Math.max(from + 1, at - 8), at);
+  const tail = text.slice(Math.max(from + 1, at - MAX_TRAILING_CHARS), at);
   const end = at - (TRAILING.exec(tail)?.[0].length ?? 0);
   return { start, end, next: end };
 }

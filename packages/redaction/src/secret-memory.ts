@@ -86,7 +86,7 @@ export class SecretMemory {
  */
 export class SessionSecrets {
   readonly #own = createSessionMap();
-  readonly #ofStrangers = createSessionMap();
+  readonly #strangers = createSessionMap();
 
   /** Returns a session's memory, which doesn't count toward the limits until it holds a secret. */
   of(session: string, stranger?: string): SecretMemory {
@@ -121,7 +121,7 @@ export class SessionSecrets {
   #select(stranger: string | undefined) {
     return stranger === undefined
       ? { sessions: this.#own, prefix: '' }
-      : { sessions: this.#ofStrangers, prefix: JSON.stringify(stranger) };
+      : { sessions: this.#strangers, prefix: JSON.stringify(stranger) };
   }
 }
 

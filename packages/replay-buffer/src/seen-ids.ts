@@ -54,24 +54,24 @@ function sourceBytes(source: string): number {
  * out-of-order ids.
  */
 export class SourceIds {
-  readonly #rising = new SortedList<string>(compareIds);
+  readonly #ascending = new SortedList<string>(compareIds);
   #others: Set<string> | undefined;
 
   get size(): number {
-    return this.#rising.size + (this.#others?.size ?? 0);
+    return this.#ascending.size + (this.#others?.size ?? 0);
   }
 
   has(id: string): boolean {
-    const { last } = this.#rising;
-    if (last !== undefined && id <= last && this.#rising.has(id)) return true;
+    const { last } = this.#ascending;
+    if (last !== undefined && id <= last && this.#ascending.has(id)) return true;
     return this.#others?.has(id) === true;
   }
 
   /** The id must not already be present. */
   add(id: string): void {
-    const { last } = this.#rising;
+    const { last } = this.#ascending;
     if (last === undefined || id > last) {
-      this.#rising.add(id);
+      this.#ascending.add(id);
     } else {
       this.#others ??= new Set();
       this.#others.add(id);
@@ -79,7 +79,7 @@ export class SourceIds {
   }
 
   delete(id: string): void {
-    if (this.#others?.delete(id) !== true) this.#rising.remove(id);
+    if (this.#others?.delete(id) !== true) this.#ascending.remove(id);
   }
 }
 

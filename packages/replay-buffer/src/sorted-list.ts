@@ -47,11 +47,11 @@ export class SortedList<T> {
       this.shift();
       return;
     }
-    const { number, chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
+    const { chunkIndex, chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
     if (chunk[index] !== item) return;
     this.size -= 1;
     chunk.splice(index, 1);
-    if (chunk.length === 0) this.#chunks.splice(number, 1);
+    if (chunk.length === 0) this.#chunks.splice(chunkIndex, 1);
   }
 
   /**
@@ -59,8 +59,12 @@ export class SortedList<T> {
    * list, and the list must not change during iteration.
    */
   *from(isBefore: (item: T) => boolean): Generator<T, undefined> {
-    let { number, index } = this.#locate(isBefore);
-    for (let chunk = this.#chunks[number]; chunk !== undefined; chunk = this.#chunks[++number]) {
+    let { chunkIndex, index } = this.#locate(isBefore);
+    for (
+      let chunk = this.#chunks[chunkIndex];
+      chunk !== undefined;
+      chunk = this.#chunks[++chunkIndex]
+    ) {
       while (index < chunk.length) yield chunk[index++] as T;
       index = 0;
     }
@@ -72,17 +76,17 @@ export class SortedList<T> {
   }
 
   /** Locates the first item for which `isBefore` is false. */
-  #locate(isBefore: (item: T) => boolean): { number: number; chunk: T[]; index: number } {
-    const number = lowerBound(this.#chunks, (items) => isBefore(items.at(-1) as T));
-    const chunk = this.#chunks[number] ?? [];
-    return { number, chunk, index: lowerBound(chunk, isBefore) };
+  #locate(isBefore: (item: T) => boolean): { chunkIndex: number; chunk: T[]; index: number } {
+    const chunkIndex = lowerBound(this.#chunks, (items) => isBefore(items.at(-1) as T));
+    const chunk = this.#chunks[chunkIndex] ?? [];
+    return { chunkIndex, chunk, index: lowerBound(chunk, isBefore) };
   }
 
   #insert(item: T): void {
-    const { number, chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
+    const { chunkIndex, chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
     chunk.splice(index, 0, item);
     if (chunk.length > CHUNK_ITEMS) {
-      this.#chunks.splice(number + 1, 0, chunk.splice(CHUNK_ITEMS / 2));
+      this.#chunks.splice(chunkIndex + 1, 0, chunk.splice(CHUNK_ITEMS / 2));
     }
   }
 

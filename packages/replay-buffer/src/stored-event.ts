@@ -10,7 +10,7 @@ import {
 } from './memory.js';
 
 /** Longer ids are copied, because searching the text for them takes too long. */
-const ID_CHARS_TO_SEEK = 64;
+const MAX_SLICED_ID_CHARS = 64;
 
 /** Shared by all the Events in a session. */
 export interface Owner {
@@ -55,7 +55,7 @@ export class StoredEvent implements StoredPosition {
     // even outside the `id` member.
     const { id } = wire.event;
     const at =
-      copy && typeof text === 'string' && id.length <= ID_CHARS_TO_SEEK ? text.indexOf(id) : -1;
+      copy && typeof text === 'string' && id.length <= MAX_SLICED_ID_CHARS ? text.indexOf(id) : -1;
     if (at >= 0) this.id = restoreText(text).slice(at, at + id.length);
     else this.id = copy ? detached(id) : id;
     this.bytes = bytes + EVENT_OVERHEAD_BYTES + (copy && at < 0 ? 2 * id.length : 0);

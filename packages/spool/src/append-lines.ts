@@ -78,7 +78,7 @@ function checkLine(text: unknown, maxLineBytes: number): void {
   if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) {
     throw new SpoolError(
       'invalid-line',
-      'a line must be a string that is not empty and has no line breaks',
+      'a line must be a non-empty string and has no line breaks',
     );
   }
   if (Buffer.byteLength(text) > maxLineBytes) {

@@ -1,17 +1,14 @@
-import { looksSecret } from '../names.js';
+import { isUrlPlaceholder } from '../placeholders.js';
 import type { Rule } from '../rule.js';
-import { isStrong } from './named.js';
+import { isStrong, looksSecret } from '../values.js';
 
 const CHAT_WEBHOOK =
   /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
 
-const VARIABLE =
-  /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY))$/;
-
 /** Secrets in URLs and connection strings. {@link Rule} explains the notation. */
 export const ADDRESSES: readonly Rule[] = [
   {
-    finds: 'passwords in addresses',
+    finds: 'passwords in URLs',
     // Pasted credentials are often unescaped, so the user may contain `@` and the password
     // anything, up to the last `@` before the host. Digits or a variable followed by a path are a
     // port.
@@ -19,7 +16,7 @@ export const ADDRESSES: readonly Rule[] = [
       /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#])/g,
     value: /[^\s"'`<>]{1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
     isCertain: true,
-    accepts: (value) => !VARIABLE.test(value),
+    accepts: (value) => !isUrlPlaceholder(value),
     // The second example matches because the rules also run on the decoded text (../find-edits.ts).
     secret: [
       'https://me:⟦pw⟧@h/x',
@@ -45,7 +42,7 @@ export const ADDRESSES: readonly Rule[] = [
     ],
   },
   {
-    finds: 'keys in the path of an address',
+    finds: 'keys in URL paths',
     needs: /:\/\//,
     before:
       /(?<=\/)(?:v\d|api|(?:api[-_]?)?keys?|tokens?|secrets?|(?:web)?hooks?)\/(?<=:\/\/[^\s"'`<>]{1,200})/g,
@@ -64,7 +61,7 @@ export const ADDRESSES: readonly Rule[] = [
     ],
   },
   {
-    finds: 'tokens before the host of an address',
+    finds: 'tokens before the host in a URL',
     before: /:\/\/(?=[\w.~%-]{16,400}(?::x-oauth-basic|:)?@)/g,
     value: /[\w.~%-]+/y,
     accepts: (value) => /\d/.test(value),
@@ -72,7 +69,7 @@ export const ADDRESSES: readonly Rule[] = [
     harmless: ['https://continuous-integration@h/x'],
   },
   {
-    finds: 'passwords in data sources of Go and Oracle',
+    finds: 'passwords in Go and Oracle DSNs',
     needs: /@(?:tcp6?|unix)\(|:thin:/,
     match:
       /(?<=[\w.-]{1,64}:)[^\s:"'`]{1,128}(?=@(?:tcp6?|unix)\()|(?<=:thin:[\w.-]{1,64}\/)[^\s@"']{1,128}(?=@)/g,
@@ -81,7 +78,7 @@ export const ADDRESSES: readonly Rule[] = [
     harmless: ['@tcp(db:3306)/x'],
   },
   {
-    finds: 'webhook addresses',
+    finds: 'webhook URLs',
     before: new RegExp(
       String.raw`(?:${CHAT_WEBHOOK.source}|outlook\.office(?:365)?\.com/webhook|hooks\.zapier\.com/hooks/catch|maker\.ifttt\.com/trigger|hc-ping\.com|\.quiknode\.pro|/api/webhook)/`,
       'g',
@@ -103,7 +100,7 @@ export const ADDRESSES: readonly Rule[] = [
     harmless: ['?key=name', '?code=404'],
   },
   {
-    finds: 'keys in queries of curl and wget',
+    finds: 'keys in curl and wget query strings',
     command: /\b(?:curl|wget)\b/,
     before: /[?&]key=/g,
     value: /[^\s&"'`]+/y,
@@ -112,7 +109,7 @@ export const ADDRESSES: readonly Rule[] = [
     harmless: ["curl 'https://x/y?key=name'", 'https://x/y?key=user42'],
   },
   {
-    finds: 'passwords in password files of PostgreSQL',
+    finds: 'passwords in .pgpass files',
     // The format is `host:port:database:user:password`. Only the standard PostgreSQL and PgBouncer
     // ports distinguish it from other colon-separated lines.
     needs: /:(?:54\d\d|6432|\*):/,

@@ -1,14 +1,14 @@
 import {
-  checkBelow,
+  nestedCheck,
   readInsert,
   readKeyEnd,
   readLiteral,
   readTable,
   readYamlBlock,
 } from '../blocks.js';
-import { hasBothCases } from '../names.js';
 import type { Rule } from '../rule.js';
-import { afterName } from './named.js';
+import { hasBothCases } from '../values.js';
+import { afterName } from './syntax.js';
 
 const { raw } = String;
 const nameOf = (match: string): string => /^[\w-]*/.exec(match)?.[0] ?? '';
@@ -16,10 +16,10 @@ const nameOf = (match: string): string => /^[\w-]*/.exec(match)?.[0] ?? '';
 /** Secrets identified by their enclosing block. {@link Rule} explains the notation. */
 export const BLOCKS: readonly Rule[] = [
   {
-    finds: 'values of YAML below such a name',
+    finds: 'YAML values under a credential name',
     ...afterName('', raw`s?["']?:[ \t]*(?=\r?\n)`),
     read: (text: string, at: number, match: string) =>
-      readYamlBlock(text, at, checkBelow(nameOf(match))),
+      readYamlBlock(text, at, nestedCheck(nameOf(match))),
     secret: [
       'passwords:\n  admin: ⟦swordfish⟧\n  # the others\n  guests:\n    - "⟦a b⟧"\nport: x',
       'api_keys:\n- ⟦{a12}⟧\n- ⟦{x12}⟧',
@@ -34,10 +34,10 @@ export const BLOCKS: readonly Rule[] = [
     ],
   },
   {
-    finds: 'strings in a list or an object under such a name',
+    finds: 'strings in a list or an object under a credential name',
     ...afterName('', raw`s?["']?\]?[ \t]*(?::|=>?)\s{0,64}(?=[[{])`),
     read: (text: string, at: number, match: string) =>
-      readLiteral(text, at, checkBelow(nameOf(match))),
+      readLiteral(text, at, nestedCheck(nameOf(match))),
     secret: [
       "passwords = {'admin': '⟦swordfish⟧', 'guests': ['⟦a⟧', '⟦b⟧']}; x = 'y'",
       "apiKeys: { type: 'live', maps: '⟦abc⟧' }",
@@ -56,7 +56,7 @@ export const BLOCKS: readonly Rule[] = [
     harmless: ['stringData:\ntype: Opaque'],
   },
   {
-    finds: 'columns with such a name in SQL and CSV output',
+    finds: 'columns with a credential name in SQL and CSV output',
     ...afterName('', raw`(?="?(?: ?[|│,;\t]|  | ?\r?\n))`),
     read: readTable,
     secret: [
@@ -73,7 +73,7 @@ export const BLOCKS: readonly Rule[] = [
     ],
   },
   {
-    finds: 'columns with such a name in INSERT statements',
+    finds: 'columns with a credential name in INSERT statements',
     before: /insert into [\w."`]{1,128}\s{0,8}\(/gi,
     read: readInsert,
     secret: [

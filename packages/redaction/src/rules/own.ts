@@ -6,7 +6,7 @@ import type { Rule } from '../rule.js';
  */
 export const OWN_SECRETS: readonly Rule[] = [
   {
-    finds: 'settings of aepkit whose URL is a secret',
+    finds: 'aepkit settings whose URL is a secret',
     before: /notify[-_](?:ntfy|webhook|slack|discord)["']?[ \t]*[=: ][ \t]*["']?(?=https?:)/gi,
     value: /[^\s"'`]+/y,
     secret: ['notify-ntfy = "⟦https://push.example/a⟧"', 'AEP_NOTIFY_WEBHOOK=⟦http://h/x⟧ aep'],
@@ -20,7 +20,7 @@ export const OWN_SECRETS: readonly Rule[] = [
     harmless: ['otlp-headers-file = "headers"'],
   },
   {
-    finds: 'topics of ntfy',
+    finds: 'ntfy topics',
     before: /\bntfy(?:\.[\w-]{1,63}){1,6}(?::\d{1,5})?\//g,
     value: /[\w-]+/y,
     accepts: (value) => !/^(?:docs|app|install|publish|subscribe|config|TOPIC)$/.test(value),
@@ -28,7 +28,7 @@ export const OWN_SECRETS: readonly Rule[] = [
     harmless: ['https://ntfy.sh/docs', 'https://ntfy.sh/TOPIC'],
   },
   {
-    finds: 'lines of the token file of aepkit',
+    finds: 'entries in an aepkit token file',
     // A token's hash is secret too, because hook commands authenticate with it.
     before: /\S[ \t]+(?:all|(?:(?:emit|observe|control|metrics),?){1,4})[ \t]+(?=\S{16})/g,
     needs: /\b(?:emit|observe|control|metrics|all)[ \t]+\S{16}/,

@@ -1,0 +1,72 @@
+import { isCode } from '../code.js';
+import { namesCredential } from '../identifiers.js';
+import { isPlaceholder, isShellVariable } from '../placeholders.js';
+import type { Context, Rule } from '../rule.js';
+
+function isAuthorization(value: string, context: Context): boolean {
+  if (isShellVariable(value)) return false;
+  if (context.match.includes('Bearer ')) return true;
+  if (isPlaceholder(value, context.after)) return false;
+  // After a quote or a scheme, it can't be code.
+  const mayBeCode =
+    /[:=>]\s*$/.test(context.match) && (namesCredential(value) || /[.(]/.test(value));
+  return !(mayBeCode && isCode(value, context));
+}
+
+/** Secrets in HTTP headers. {@link Rule} explains the notation. */
+export const HEADERS: readonly Rule[] = [
+  {
+    finds: 'credentials in Authorization headers',
+    before:
+      /authorization["'”]?\s*(?::|=>?)\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
+    // The specification only requires `Bearer`, so `accepts` skips placeholders for the rest.
+    isRequired: true,
+    accepts: isAuthorization,
+    secret: [
+      'Authorization: Basic ⟦dXNlcjpw⟧',
+      'authorization: ⟦x⟧',
+      "'Authorization' => 'Basic ⟦dXNlcjpw⟧'",
+    ],
+    harmless: ['authorization is needed', "{ authorization: '' }"],
+  },
+  {
+    finds: 'lists of credentials in Authorization headers',
+    before:
+      /authorization["']?\s*[:=]\s*["'`]?(?:digest|oauth|hawk|hmac|signature|sharedkey(?:lite)?|aws4|aws|vapid|mac)(?:-\w{1,9}){0,3} /gi,
+    value: /(?:\w{1,30}="[^"\n]{0,2000}"|[^"'`\n])+/y,
+    secret: [
+      '-H \'Authorization: Digest ⟦username="a", nonce="b"⟧\' x',
+      'Authorization: AWS4-HMAC-SHA256 ⟦Credential=x, Signature=y⟧',
+    ],
+    harmless: ['an authorization header with a digest'],
+  },
+  {
+    finds: 'cookies in headers',
+    before: /cookie2?["']?\s{0,4}:\s{0,4}["'`]?(?=[\w!#$%&*+.^|-]{1,128}=)/gi,
+    value: /[^"'`\n]+/y,
+    secret: [
+      'Cookie: ⟦sid=a; theme=b⟧',
+      'Set-Cookie: ⟦sid=a; Path=/; HttpOnly⟧',
+      "-H 'Cookie: ⟦a=b⟧' -v",
+    ],
+    harmless: ['cookie: the small one', 'cookies: 3'],
+  },
+  {
+    finds: 'tokens after `Bearer`, and longer ones after `bearer`',
+    isRequired: true,
+    before: /bearer[ +]+(?=\S)/gi,
+    value: /[^\s"'`<>,;)}\]\\|]+(?<![.:!?])/y,
+    // Lowercase `bearer` is also an ordinary word, so it must stand alone and be followed by at
+    // least eight token characters.
+    accepts: (value, { match, before }) =>
+      !isShellVariable(value) &&
+      (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
+    secret: ['Bearer ⟦x⟧', '-H "authorization: bearer ⟦abcdefgh1⟧"', 'Bearer%20⟦{a20}⟧'],
+    harmless: [
+      'Authorization: Bearer $TOKEN',
+      'the bearer of news',
+      'a bearer token',
+      'forbearer abcdefghijk',
+    ],
+  },
+];
