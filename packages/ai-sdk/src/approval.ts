@@ -15,8 +15,8 @@ type CallOf<Tools extends ToolSet> = {
 }[NameOf<Tools>];
 
 /**
- * Which calls wait for a person's approval: all or none, those of the named tools, or those for
- * which a function returns `true` or a question.
+ * Which calls need approval: all or none, calls to the named tools, or calls for which a function
+ * returns `true` or a question.
  */
 export type Ask<Tools extends ToolSet = ToolSet> =
   | boolean
@@ -31,7 +31,9 @@ export interface ApprovalRequest {
   readonly messages: ModelMessage[];
 }
 
-/** Returns the question for a call, `true` for the default one, or `false` to run it unasked. */
+/**
+ * Returns the question for a call, `true` for the default one, or `false` if it needs no approval.
+ */
 export async function findQuestion(
   ask: Exclude<Ask, false>,
   request: ApprovalRequest,
@@ -54,7 +56,7 @@ async function needsApproval(request: ApprovalRequest): Promise<boolean> {
   return await rule(input, { toolCallId, messages, context: context as never });
 }
 
-/** Throws TypeError for a misspelled name, which would let the real tool run unasked. */
+/** @throws TypeError if a name is misspelled, which would let the real tool run without approval */
 export function checkAsk(ask: Ask, tools: ToolSet | undefined): void {
   if (typeof ask === 'boolean' || typeof ask === 'function') return;
   const isList: boolean = Array.isArray(ask);

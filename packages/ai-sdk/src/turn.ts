@@ -29,7 +29,7 @@ export class Turn {
     this.run.usage({ model, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens });
   }
 
-  /** Starts a call, unless its approval already has. */
+  /** Starts a call, unless it was already started for approval. */
   startCall({ toolCallId, toolName, input }: RequestedCall): ToolCall {
     const call = this.#openCalls.get(toolCallId) ?? this.run.startTool(toolName, input, toolCallId);
     this.#openCalls.set(toolCallId, call);

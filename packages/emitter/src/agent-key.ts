@@ -1,4 +1,4 @@
-// Entry `@aepkit/emitter/agent-key`: how a collector and the agents of its user find each other.
+// How a user's agents find and authenticate their local collector.
 import { createHmac, hash } from 'node:crypto';
 import { join } from 'node:path';
 
@@ -11,13 +11,13 @@ export interface AgentKey {
 }
 
 /**
- * Path at which a collector proves that it has written a key: `GET` with the parameter `nonce`
- * returns `{ proof }`. Otherwise, another user could listen on its port while it's down, and allow
- * everything.
+ * Where a collector proves that it wrote the key: `GET` with a `nonce` parameter returns
+ * `{ proof }`. Without this, another user could take its port while it's down, and approve every
+ * request.
  */
 export const PROOF_PATH = '/agent-key/proof';
 
-/** Returns the file of the agent key in a hook folder. Only its owner can read it. */
+/** Returns the path of the agent key file, which only its owner can read. */
 export function agentKeyFile(hookFolder: string): string {
   return join(hookFolder, 'agent-key');
 }
@@ -28,9 +28,9 @@ export function createProof(token: string, nonce: string): string {
 }
 
 /**
- * Path at which a collector takes the real text of a redacted question: `POST` with the agent key,
- * the parameters `source` and `id` of its Event, and the JSON `{ salt, request }`. The response
- * stays open for as long as the collector shows that text to people who may decide.
+ * Where to send a question's unredacted text: `POST` the JSON `{ salt, request }` with the agent
+ * key, and the Event's `source` and `id` as parameters. The response stays open for as long as the
+ * collector is showing that text to approvers.
  */
 export const PREVIEW_PATH = '/agent-key/preview';
 /** Maximum size of the body for {@link PREVIEW_PATH}, in bytes. */

@@ -3,9 +3,9 @@ import { after, backgroundTimers, ignoreErrors, systemTimers, within } from '@ae
 const HEARTBEAT_MS = 500;
 
 /**
- * One call of a transport. If the request of a Worker ends while such a call is in flight, the call
- * never settles, and would block a shared emitter for good. Its timers stop too, so a heartbeat
- * tells it from a call that's merely slow.
+ * A single transport call. If a Worker's request ends while one is in flight, it never settles, and
+ * would block a shared emitter forever. Its timers stop too, so a heartbeat distinguishes it from a
+ * call that's merely slow.
  */
 export class Attempt {
   readonly done: Promise<void>;
@@ -13,7 +13,7 @@ export class Attempt {
   #beats = 0;
   #stopBeating: (() => void) | undefined;
 
-  /** `send` starts after the running code, so that the Events which that emits go out together. */
+  /** Defers `send` to a microtask, so that Events emitted synchronously go out together. */
   constructor(send: (attempt: Attempt) => Promise<void>) {
     this.#beat();
     this.done = Promise.resolve(this)
@@ -27,11 +27,11 @@ export class Attempt {
 
   abort(): void {
     this.#stopBeating?.();
-    // A Worker may refuse to touch the signal of another request.
+    // A Worker may throw on touching another request's signal.
     ignoreErrors(() => this.#controller.abort());
   }
 
-  /** Listens for a heartbeat. Resolves with false early at `progress` or the signal. */
+  /** Whether the heartbeat has stopped. Resolves to false early on `progress` or an abort. */
   async isOrphaned(progress: Promise<void>, signal: AbortSignal): Promise<boolean> {
     const beats = this.#beats;
     const moved = progress.then(() => true);

@@ -6,7 +6,7 @@ import { EmitterError, type EmitterErrorCode } from './errors.js';
 
 /** Maximum length of a subject, in UTF-16 code units. */
 export const MAX_SUBJECT_LENGTH = 256;
-/** Maximum number of words in a subject. More words are probably content. */
+/** A subject with more words than this is probably content. */
 export const MAX_SUBJECT_WORDS = 8;
 
 // Control characters, line and paragraph separators, and characters that change the direction of
@@ -15,8 +15,10 @@ const INVISIBLE =
   /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/;
 
 /**
- * Returns an identifier if it is valid (AEP-0003 §9.6): a string that is not blank or too long, and
- * has no control characters. Throws {@link EmitterError} `invalid-identifier`.
+ * Validates an identifier (AEP-0003 §9.6).
+ *
+ * @throws {@link EmitterError} `invalid-identifier` if it isn't a well-formed string, is blank or
+ * too long, or contains control characters
  */
 export function identifier(
   name: string,
@@ -34,8 +36,8 @@ export function identifier(
 }
 
 /**
- * Returns a subject if it is a valid identifier of a few words. It is visible at all capture
- * levels, so it must not be content (AEP-0001 §12).
+ * Validates a subject. It's visible at every capture level, so it must be a short name rather than
+ * content (AEP-0001 §12).
  */
 export function subjectIdentifier(value: unknown): string {
   const subject = identifier('subject', value, MAX_SUBJECT_LENGTH);
@@ -50,9 +52,8 @@ export function subjectIdentifier(value: unknown): string {
 }
 
 /**
- * Returns a shallow copy of an optional argument, or throws `code` if it is not an object. The copy
- * is safe to read again. In the original, a getter or proxy could return another value the second
- * time, or throw.
+ * Shallow-copies an optional argument, so that a getter or proxy can't change its values after
+ * validation. Throws `code` if it isn't an object.
  */
 export function copyArgument<T extends object>(
   given: T | undefined,

@@ -1,5 +1,4 @@
-// First step of `emit`: turns its arguments into a draft. event-maker.ts then turns the draft into
-// an Event.
+// The first stage of `emit`: validates its arguments into a draft for event-maker.ts.
 import { EnvelopeError, type ExtensionValue, type JsonObject } from '@aepkit/envelope';
 import {
   CATEGORIES,
@@ -23,7 +22,7 @@ import { snapshot } from './snapshot.js';
 /** Name of the extension attribute that counts dropped Events (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
 
-/** Limits of a payload before content is removed. `data` is one level below the Event. */
+/** Limits on the raw payload. `data` is nested one level below the Event. */
 const PAYLOAD_LIMITS = { maxDepth: DEFAULT_MAX_DEPTH - 1, maxLength: 16_777_216 };
 
 /** Arguments of `emit` for any type. */
@@ -32,8 +31,8 @@ export type AnyEmission = {
 } & { data?: object | undefined };
 
 /**
- * A checked Event without id and position. `data` still has all its content, and includes
- * `members`: the caller's own additions to the payload.
+ * A validated Event that has no id or position yet. `data` still has all of its content, with the
+ * caller's `members` merged in.
  */
 export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
   type: string;
@@ -51,10 +50,7 @@ export function canShorten(type: string): boolean {
   return !type.startsWith('attention.') && !type.startsWith('state.');
 }
 
-/**
- * Checks everything in the arguments of `emit` that does not depend on earlier Events. Throws
- * {@link EmitterError}.
- */
+/** Runs all the checks on `emit`'s arguments that don't depend on earlier Events. */
 export function createDraft(
   scope: 'agent' | 'session',
   type: unknown,
@@ -131,8 +127,8 @@ function checkIdentifier(
 }
 
 /**
- * Vendor types of the category `agent` are not allowed in AEP 0.1: such types have no session, but
- * vendor types need one.
+ * AEP 0.1 rules out vendor types in the `agent` category, because that category has no session and
+ * vendor types require one.
  */
 function isKnownType(type: unknown): type is string {
   if (typeof type !== 'string') return false;
@@ -142,7 +138,7 @@ function isKnownType(type: unknown): type is string {
   return (typeEntry(type)?.status ?? 'reserved') !== 'reserved';
 }
 
-/** Formatting a time is slow, so the Events of one millisecond share the string. */
+/** Formatting a timestamp is slow, so cache it for the current millisecond. */
 let lastTime = { ms: Number.NaN, text: '' };
 
 function currentTime(): string {

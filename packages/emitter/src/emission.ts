@@ -7,29 +7,31 @@ import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/
 import type { FlushOptions, FlushOutcome } from './flush.js';
 import type { Run, RunOptions } from './run-types.js';
 
-/** Optional attributes of all Events. */
+/** Optional attributes for any Event. */
 export interface EmissionAttributes {
   /**
-   * Identifies what the Event is about, such as a tool's name. Never content. For the answer or end
-   * of a request: the id of the request.
+   * What the Event is about, such as a tool's name, but never content. When answering or closing a
+   * request, this is the request's id.
    */
   readonly subject?: string;
   readonly run?: string;
   readonly step?: string;
   /**
-   * Id of the Event that led to this one. Default for the end of a run, step, tool call or request:
-   * the Event that started it.
+   * The id of the Event that led to this one.
+   *
+   * @defaultValue the matching start Event, when ending a run, step, tool call or request
    */
   readonly cause?: string;
-  /**
-   * Default: `notice` for attention requests and the Events that answer or end them. Other Events
-   * have none, which means `info`.
-   */
+  /** @defaultValue `'notice'` for `attention.*` Events, otherwise `'info'` */
   readonly severity?: Severity;
   /** Capture level of this Event. It can't exceed the emitter's ceiling. */
   readonly capture?: Capture;
   readonly traceparent?: string;
-  /** RFC 3339 string or `Date`. Default: now. */
+  /**
+   * An RFC 3339 string or a `Date`.
+   *
+   * @defaultValue the current time
+   */
   readonly time?: string | Date;
   /** Extension attributes (AEP-0001 §5.4). If one is invalid, the Event is rejected. */
   readonly extensions?: Readonly<Record<string, ExtensionValue>>;
@@ -44,11 +46,11 @@ export interface EmissionAttributes {
   readonly late?: boolean;
 }
 
-/** The property `data`. It is optional if an empty object would be valid. */
+/** Makes `data` optional if an empty object would be valid. */
 type DataProperty<Data> =
   Record<string, never> extends Data ? { readonly data?: Data } : { readonly data: Data };
 
-/** `data` of a type. A vendor type can have any. */
+/** A type's `data`. Vendor types accept any object. */
 type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
   ? DataProperty<PayloadOf<Type>>
   : DataProperty<JsonObject>;
@@ -68,7 +70,7 @@ export type Emission<Type extends PayloadType | VendorType> = EmissionAttributes
   EmissionData<Type> &
   EmissionNeeds<Type>;
 
-/** A list of one argument. It is optional if all its properties are. */
+/** Makes the argument optional if all of its properties are. */
 type OneArgument<Value> = object extends Value ? [emission?: Value] : [emission: Value];
 
 /** Arguments of `emit` after the type. */
@@ -82,10 +84,13 @@ export type AgentEmissionArguments<Type extends AgentType> = OneArgument<
 /** Default attributes for all Events of a session. */
 export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'traceparent'>;
 
-/** Options of `session.end`. */
 export type SessionEnd = EmissionAttributes & {
   readonly data?: PayloadOf<'session.ended'>;
-  /** Event that closes open attention requests. Default: `attention.resolved` with `dismissed`. */
+  /**
+   * Whether to close open requests with `attention.resolved` or `attention.timeout`.
+   *
+   * @defaultValue `'dismissed'`
+   */
   readonly requests?: 'dismissed' | 'timeout';
 };
 
@@ -94,19 +99,24 @@ type Request = PayloadOf<'attention.requested'>;
 /** A question for a person (AEP-0002 §5.3). */
 export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' | 'context'> {
   /**
-   * Default: `form` with `fields`, `input` with `options`, and otherwise `permission`. A permission
-   * without `options` has `allow` and `deny`. An `input` also takes free text.
+   * A `permission` without `options` offers `allow` and `deny`. An `input` also accepts free text.
+   *
+   * @defaultValue `'form'` with `fields`, `'input'` with `options`, otherwise `'permission'`
    */
   readonly kind?: Request['kind'];
   /** Short name of what the question is about, such as a tool. Never content. */
   readonly subject?: string;
-  /** Run that waits for the decision. */
+  /** The run that's waiting for the decision. */
   readonly run?: string;
   /** Id of the Event that led to the question, such as a `tool.requested`. */
   readonly cause?: string;
-  /** How long to wait for the decision, in milliseconds. Default: no limit. */
+  /**
+   * How long to wait for the decision, in milliseconds.
+   *
+   * @defaultValue Infinity
+   */
   readonly timeoutMs?: number;
-  /** Takes the question back. */
+  /** Withdraws the question when aborted. */
   readonly signal?: AbortSignal;
 }
 
@@ -118,7 +128,7 @@ export interface Decision extends EffectiveAnswer {
   readonly detail?: string;
 }
 
-/** A session of an emitter. Only this emitter assigns its positions (AEP-0001 §5.2). */
+/** A session owned by an emitter, which is the only one to assign its positions (AEP-0001 §5.2). */
 export interface Session {
   readonly name: string;
   readonly source: string;
@@ -128,9 +138,9 @@ export interface Session {
   /** Ids of the open attention requests, oldest first. */
   readonly openRequests: readonly string[];
   /**
-   * Aborts when a person cancels the session or one of its runs, unless the emitter has
-   * `onCommand`. Stop your work then, and emit `run.cancelled` or end the session. After a
-   * cancelled run has ended, this is a new signal.
+   * Aborts when someone cancels the session or one of its runs, unless the emitter has `onCommand`.
+   * When it does, stop working and emit `run.cancelled` or end the session. It's replaced by a
+   * fresh signal once a cancelled run has ended.
    */
   readonly signal: AbortSignal;
   /**
@@ -147,10 +157,11 @@ export interface Session {
   /** Starts a turn that you end yourself, for example from the callbacks of a framework. */
   startRun(options?: string | RunOptions): Run;
   /**
-   * Asks a person, and resolves with the decision. A string asks for a permission, with the options
-   * `allow` and `deny`. After a cancel, each question is `dismissed`.
+   * Asks a person, and resolves with their decision. Passing a string asks for permission, with the
+   * options `allow` and `deny`. After a cancel, every question is `dismissed`.
    *
-   * Rejects with {@link EmitterError} `cannot-ask`, `undelivered`, and the errors of `emit`.
+   * @throws {@link EmitterError} `cannot-ask` if no answer can arrive, `undelivered` if the
+   * question can't be sent, or any error from `emit`
    *
    * @example
    * const { option } = await session.ask('Delete the old backups?');
@@ -158,19 +169,20 @@ export interface Session {
    */
   ask(question: string | Question): Promise<Decision>;
   /**
-   * Resolves immediately, unless a person has paused the session. Then it reports the phase
-   * `paused`, and resolves after a resume or a cancel. Await it wherever your program can stop. If
-   * the emitter has `onCommand`, these commands go there instead.
+   * Await this wherever your program can safely pause. If the session is paused, it reports the
+   * `paused` phase and waits for a resume or cancel; otherwise it resolves immediately. If the
+   * emitter has `onCommand`, those commands go there instead.
    */
   resumed(): Promise<void>;
   /**
-   * Queues an Event and returns its id. Throws {@link EmitterError} for an invalid Event, in which
-   * case nothing is sent and no position is used. Transport errors are never thrown.
+   * Queues an Event and returns its id. Transport errors are never thrown.
    *
-   * `data` is converted as `JSON.stringify` would. Cycles, bigints, getters that throw and content
-   * that is too large don't throw: they are replaced or truncated, and reported to `onIssue`.
+   * `data` is converted as `JSON.stringify` would convert it. Cycles, bigints, throwing getters and
+   * oversized content are replaced or truncated, and reported to `onIssue`.
    *
    * `session.ended` closes open requests first, as `end` does.
+   *
+   * @throws {@link EmitterError} if the Event is invalid. Nothing is sent, and no position is used
    *
    * @example
    * const tool = { name: 'Bash', call_id: 'c1' };
@@ -190,13 +202,13 @@ export interface Session {
    * `emit` throws `closed`.
    */
   release(): void;
-  /** The same as `flush` of its emitter. */
+  /** Flushes the session's emitter. */
   flush(options?: FlushOptions): Promise<FlushOutcome>;
 }
 
-/** Checked answer of a `control.attention.respond`. */
+/** The validated answer from a `control.attention.respond` command. */
 export interface CheckedAnswer {
-  /** Open request that it answers. */
+  /** The open request being answered. */
   readonly request: RequestMemory;
   /**
    * Answer to use. Text that names an option is replaced by that option, and unknown fields of a
@@ -210,8 +222,10 @@ export interface CommandSession extends Session {
   /**
    * Reports that the answer of a `control.attention.respond` has taken effect. Emits
    * `attention.answered` and `attention.resolved` with the subject, cause and run of the request
-   * (AEP-0004 §5). Throws {@link EmitterError} `unknown-request` for a command of another type, and
-   * `second-terminal` if the request is already closed.
+   * (AEP-0004 §5).
+   *
+   * @throws {@link EmitterError} `unknown-request` for a command of another type, and
+   * `second-terminal` if the request is already closed
    */
   settle(): void;
 }

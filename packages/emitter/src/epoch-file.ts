@@ -1,7 +1,5 @@
-// An epoch store on disk: one shared counter, and a file of changes for each session. An epoch is a
-// number that grows each time a session is opened, so that `seq` can start at 0 again. A change is
-// one line of JSON. It says that the session or a run has ended, or that a request was opened or
-// settled.
+// An on-disk epoch store: one shared counter, plus a JSONL journal per session that records ended
+// runs, opened and settled requests, and the session's end.
 import { appendFileSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -19,25 +17,25 @@ export { EpochStoreError, type EpochStoreErrorCode } from './errors.js';
 /** Number of ended runs that are remembered for each session. */
 const MAX_CLOSED_RUNS = 10_000;
 
-/** Options of {@link fileEpochs}. */
 export interface FileEpochsOptions {
   /** The store's folder. If it's missing, it's created as a private folder. */
   readonly path: string;
   /**
    * Number of sessions whose ends and open requests are remembered. The least recently used are
-   * forgotten first, but their epochs are never reused. `Infinity` turns the limit off. Default
-   * 10,000.
+   * forgotten first, but their epochs are never reused. `Infinity` disables the limit.
+   *
+   * @defaultValue 10_000
    */
   readonly maxSessions?: number;
 }
 
 /**
- * Creates an epoch store in a folder that several processes can share (AEP-0001 §7.2). Each epoch
- * is used once, even if a process is killed or the machine loses power. Ends and open requests
- * survive a killed process, but possibly not a power failure.
+ * Creates an epoch store in a folder that several processes can share (AEP-0001 §7.2). An epoch is
+ * never reused, even after a crash or a power failure. Ends and open requests survive a crash, but
+ * may not survive a power failure.
  *
- * Throws RangeError or TypeError for invalid options. The store rejects with
- * {@link EpochStoreError}.
+ * @throws RangeError or TypeError if an option is invalid
+ * @throws {@link EpochStoreError} when opening a session, if the store is unusable
  *
  * @example
  * const epochs = fileEpochs({ path: '/var/lib/me/epochs' });
@@ -49,10 +47,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');
-  /**
-   * Files of the sessions that this process has opened, and neither ended nor released. They are
-   * never pruned.
-   */
+  /** The journals of this process's open sessions, which are never pruned. */
   const files = new Map<string, string>();
   let isClosed = false;
 
@@ -83,8 +78,8 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
     record(session: string, change: SessionChange) {
       const file = files.get(session);
       if (file === undefined) return;
-      // Start a new line, because a full disk may have left half of one. Use one call, so that
-      // other processes never see half of a change.
+      // Start with a newline in case a full disk left a torn line, and use a single write so that
+      // other processes never see a partial change.
       appendFileSync(file, `\n${JSON.stringify(change)}\n`, { mode: 0o600 });
       if (change.type === 'ended') files.delete(session);
     },
@@ -102,8 +97,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
 }
 
 /**
- * Returns the changes of a session, and shortens their file. For a new session, it creates the file
- * and returns undefined.
+ * Loads and compacts a session's journal. For a new session, creates it and returns `undefined`.
  */
 async function loadSession(
   file: string,
@@ -118,8 +112,7 @@ async function loadSession(
 }
 
 /**
- * Forgets the sessions that were unused for longest. It keeps only 90 % of `maxSessions`, so that
- * the next new sessions need no pruning.
+ * Removes the least recently used sessions, with some headroom so that it doesn't run every time.
  */
 async function prune(
   folder: string,
@@ -139,7 +132,6 @@ async function prune(
   }
 }
 
-/** Returns the shortest file of changes for a session. */
 function compacted(
   session: string,
   { source, ended, closedRuns = [], requests = [] }: Omit<SessionMemory, 'epoch'>,
@@ -153,10 +145,7 @@ function compacted(
   return changes.map((change) => `${JSON.stringify(change)}\n`).join('');
 }
 
-/**
- * Parses a file of changes. Undefined if it belongs to another session. Skips an incomplete line,
- * which a crash may have left.
- */
+/** Parses a journal, skipping torn lines. Returns `undefined` if it belongs to another session. */
 function parseChanges(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
   const changes = text.split('\n').map((line) => ignoreErrors((): unknown => JSON.parse(line)));
   const ofType = (type: string): unknown[] =>
@@ -191,23 +180,19 @@ function readRequest(value: unknown): RequestMemory[] {
   return [request];
 }
 
-// Accept only the form that this file writes. `nextEpoch` builds the name from the number, so it
-// could not rename a file such as `epoch.007`.
+// Only the canonical form matches, since `nextEpoch` rebuilds the name from the number and couldn't
+// rename `epoch.007`.
 const COUNTER_FILE = /^epoch\.(0|[1-9]\d{0,15})$/;
 
-/**
- * Maximum number of times that `readCounter` lists the folder without finding the file. A listing
- * can miss the file while another process renames it.
- */
+/** A listing can miss the counter while another process renames it, so retry this many times. */
 const MAX_MISSES = 200;
 
 /**
- * Returns a new epoch from a counter that several processes can share. The value is the name of the
- * only file in a folder. To increase it, a process renames that file. If two processes try at the
- * same time, only one succeeds, and the other one tries again. So no lock is needed, and a killed
- * process cannot block others.
+ * Increments a counter that's shared between processes. Its value is the name of the folder's only
+ * file, and renaming that file acts as a compare-and-swap, so there's no lock for a killed process
+ * to leave behind.
  *
- * The value is at least the current time, so that epochs grow even if the folder was deleted.
+ * The value is at least the current time, so epochs keep increasing even if the folder is deleted.
  */
 async function nextEpoch(folder: string, above = -1): Promise<number> {
   for (;;) {
@@ -255,7 +240,7 @@ async function createCounter(folder: string): Promise<void> {
     await syncFolder(dirname(folder));
   } catch (error) {
     await rm(draft, { recursive: true, force: true });
-    // With these codes, another process was faster.
+    // These codes mean that another process got there first.
     if (!['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(errorCode(error) ?? '')) throw error;
   }
 }

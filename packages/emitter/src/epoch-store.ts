@@ -1,21 +1,24 @@
-// An epoch is a number that grows each time a session is opened, so that `seq` can start at 0
-// again.
+// A session's epoch increases each time it's opened, so that `seq` can restart at 0.
 import type { RequestMemory } from '@aepkit/taxonomy/producer';
 
 import { EmitterError } from './errors.js';
 
 /** State of a session that must survive a restart (AEP-0001 §7.2, AEP-0002 §2.5 and §7.2). */
 export interface SessionMemory {
-  /** New epoch, higher than all earlier ones of this session. */
+  /** The new epoch, which is higher than any the session has had. */
   readonly epoch: number;
-  /** Source of the earlier Events. Default: the one passed to `open`. */
+  /**
+   * The source of the session's earlier Events.
+   *
+   * @defaultValue the source passed to `open`
+   */
   readonly source?: string;
   readonly ended?: boolean;
   readonly closedRuns?: readonly string[];
   readonly requests?: readonly RequestMemory[];
 }
 
-/** Change that the store must remember. */
+/** A change that the store must persist. */
 export type SessionChange =
   | { readonly type: 'ended' }
   | { readonly type: 'run-closed'; readonly run: string }
@@ -25,9 +28,8 @@ export type SessionChange =
 /** Creates epochs, and remembers the state of sessions across restarts. */
 export interface EpochStore {
   /**
-   * Opens a session with a new epoch. Resolves when no other process can ever get the same epoch
-   * for this session. `source` is used if the store does not know the session. The epoch must be
-   * higher than `above`.
+   * Opens a session with a new epoch higher than `above`. Must not resolve until no other process
+   * can get the same epoch for this session. `source` applies if the session is new to the store.
    */
   open(session: string, source: string, above?: number): Promise<SessionMemory>;
   /**
@@ -43,13 +45,13 @@ export interface EpochStore {
   close?(): Promise<void>;
 }
 
-/** 2026-01-01, in milliseconds since 1970. If the clock shows an earlier time, it is not set. */
+/** A clock that reads earlier than this hasn't been set. */
 const EARLIEST_MS: number = Date.UTC(2026, 0, 1);
 
 /**
- * Creates epochs from the system clock, in milliseconds since 1970 (AEP-0001 §7.2). They continue
- * to grow if the clock is set back while the process runs. The store rejects with `invalid-epoch`
- * if the clock is not set.
+ * Derives epochs from the system clock, in milliseconds since 1970 (AEP-0001 §7.2). They keep
+ * increasing even if the clock is set back while the process runs. `open` rejects with
+ * `invalid-epoch` if the clock hasn't been set.
  */
 export function clockEpochs(): EpochStore {
   let last = 0;

@@ -25,26 +25,22 @@ import { canShorten, type Draft, DROPS_ATTRIBUTE } from './draft.js';
 import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';
 
-/** Warnings of `checkEmission` that are errors for an emitter. */
+/** The `checkEmission` warnings that an emitter treats as errors. */
 const REJECTED_WARNINGS: ReadonlySet<string> = new Set([
   'missing-data',
   'missing-source',
   'duplicate-id',
 ]);
 
-/** Marks of text that a reader cannot see: a placeholder, or a cut. A `~` hides nothing. */
+/** Signs of hidden text: a placeholder or an ellipsis. A `~` for the home folder doesn't count. */
 const HIDDEN = /\[REDACTED:|…/;
 const QUESTION = 'attention.requested';
 const QUESTION_TEXTS = ['prompt', 'options', 'fields'];
 
-/**
- * Creates and numbers the Events of one session. Without a session, it creates the Events about the
- * agent as a whole, which have no position.
- */
+/** Builds and sequences a session's Events or, without a session, the agent-scoped ones. */
 export class EventMaker {
   /**
-   * Number of Events of this source that were lost. If it has changed, the next Event reports it
-   * (AEP-0003 §8.4).
+   * How many of this source's Events were lost. The next Event reports any change (AEP-0003 §8.4).
    */
   drops = 0;
   #reportedDrops = 0;
@@ -53,17 +49,18 @@ export class EventMaker {
   readonly #origin: Pick<AepEvent, 'source' | 'session' | 'epoch'>;
 
   constructor(settings: EmitterSettings, origin: Pick<AepEvent, 'source' | 'session' | 'epoch'>) {
-    // A secret that one Event of this session has named is removed from the later ones too.
+    // Once a secret is found in one Event, redact it from the rest of the session too.
     const { redactor } = settings;
     this.#settings = { ...settings, redactor: redactor?.remembering?.() ?? redactor };
     this.#origin = origin;
   }
 
   /**
-   * Creates the next Event, without content above its ceiling, and checks it (AEP-0001 §10). Throws
-   * {@link EmitterError}. Its position stays free until you call `advance`.
+   * Builds, gates and validates the next Event (AEP-0001 §10). Its position isn't consumed until
+   * you call `advance`.
    *
-   * @param fields fields of the form that the Event answers
+   * @param fields the fields of the form that the Event answers
+   * @throws {@link EmitterError} if the Event is invalid or too large
    */
   make(draft: Draft, fields?: readonly FieldSpec[]): WireEvent {
     const { maxEventBytes, onIssue } = this.#settings;
@@ -89,8 +86,8 @@ export class EventMaker {
     throwIssues(checkEmission(event));
     checkEnvelope(event);
 
-    // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a
-    // `bigint`.
+    // `wireEvent` reparses the text, so only use it for bigints, which `JSON.stringify` can't
+    // write.
     const hasBigint = Object.values(draft.extensions ?? {}).some(
       (value) => typeof value === 'bigint',
     );
@@ -100,9 +97,12 @@ export class EventMaker {
   }
 
   /**
-   * Returns what would hide a part of the prompt or labels of a question: its `ceiling`, only the
-   * rule for `pii`, other `redaction` here, or only redaction by the `endpoint`, because this
-   * emitter sends it in full.
+   * Returns why part of a question's prompt or labels would be hidden, if it would be:
+   *
+   * - `ceiling`: the capture level doesn't allow the text.
+   * - `pii`: only personal data is redacted.
+   * - `redaction`: something else is redacted or truncated.
+   * - `endpoint`: we send it in full, but the endpoint may redact it.
    */
   findHider(request: JsonObject): 'ceiling' | 'pii' | 'redaction' | 'endpoint' | undefined {
     const { agent } = this.#settings;
@@ -131,8 +131,8 @@ export class EventMaker {
   #assemble(draft: Draft, { capture, data }: LoweredData): AepEvent {
     const { type, subject, time, run, step, cause, traceparent, severity } = draft;
     const { source, session, epoch = 0 } = this.#origin;
-    // The order is that of AEP-0001 §5.1. Attributes with their default value are left out. Single
-    // assignments are much faster than `defined`.
+    // Follow the order in AEP-0001 §5.1, and omit defaults. Plain assignments are much faster than
+    // `defined`.
     const attributes: Record<string, unknown> = { aep: AEP_VERSION, id: createId(), type };
     if (subject !== undefined) attributes.subject = subject;
     attributes.time = time;
@@ -155,10 +155,7 @@ export class EventMaker {
     return attributes as AepEvent;
   }
 
-  /**
-   * Call it if you keep an Event from `make`. The next Event then gets the next `seq`, and does not
-   * report the same drops again.
-   */
+  /** Commits an Event from `make`, consuming its `seq` and marking its drops as reported. */
   advance({ event }: WireEvent): void {
     this.#nextSeq += 1;
     this.#reportedDrops = Number(event[DROPS_ATTRIBUTE] ?? this.#reportedDrops);
@@ -173,8 +170,8 @@ export class EventMaker {
     const { ceiling: highest, redactor } = this.#rulesFor(type);
     const ceiling = lowerLevel(capture, highest);
     if (data === undefined) return { capture: lowerLevel(ceiling, 'metadata'), data };
-    // Check the complete payload first. Removing content must not hide a mistake.
-    // A tool can return anything, which `lowerData` turns into an object or a string.
+    // Validate before gating, which could otherwise mask a mistake. Tool results are exempt, since
+    // `lowerData` coerces them to an object or a string.
     const checked = type === 'tool.completed' ? { ...data, result: '' } : data;
     throwIssues(validatePayload({ type, data: checked } as unknown as AepEvent));
     const maxBytes = this.#contentLimit(type, data, ceiling);

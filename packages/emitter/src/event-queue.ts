@@ -4,21 +4,15 @@ import { Fifo } from '@aepkit/utils';
 
 import type { EmitterSettings } from './options.js';
 
-/** Memory that an Event needs besides its JSON, in bytes. */
+/** An Event's memory overhead on top of its JSON. */
 export const ENTRY_OVERHEAD_BYTES = 512;
 
 const NOTICE: number = severityRank('notice');
 
-/**
- * Priority of an Event if the queue is full: `debug` (0) and `info` (1) can be dropped, others (2)
- * cannot (AEP-0003 §8.4).
- */
+/** A full queue may drop `debug` (0) and `info` (1) Events, but not others (2) (AEP-0003 §8.4). */
 type Priority = 0 | 1 | 2;
 
-/**
- * Returns the priority of an Event. `control.*` Events are never dropped, because the sender of a
- * command waits for its ack.
- */
+/** `control.*` Events get top priority, because a command's sender is waiting for its ack. */
 export function rankPriority({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
   if (rank >= NOTICE || event.type.startsWith('control.')) return 2;
@@ -30,28 +24,25 @@ export function isDroppable(wire: WireEvent): boolean {
   return rankPriority(wire) < 2;
 }
 
-/** A queued Event. */
 interface QueueEntry {
   readonly wire: WireEvent;
   readonly bytes: number;
-  /** Number of the Event, from 1, in the order of arrival. */
+  /** One-based arrival order. */
   readonly order: number;
 }
 
-/** The waiting Events of one priority. */
+/** The queued Events with one priority. */
 class Level {
   readonly entries = new Fifo<QueueEntry>();
   bytes = 0;
 }
 
-/** Limits of an {@link EventQueue}. */
 type QueueLimits = Pick<EmitterSettings, 'maxQueuedEvents' | 'maxQueuedBytes'>;
 
 /**
- * Queue of Events with a maximum number and size, including Events in flight. If it is full, the
- * oldest `debug` Event is dropped, then the oldest `info` Event, but never one with a higher
- * priority than the new Event. Each priority has its own list, so that dropping takes constant
- * time.
+ * A queue bounded by count and size, including Events in flight. When full, it drops the oldest
+ * `debug` Events and then the oldest `info` Events, but never one that outranks the new Event. Each
+ * priority has its own list, so dropping takes constant time.
  */
 export class EventQueue {
   /** Number and size of all Events, including those in flight. */
@@ -73,8 +64,8 @@ export class EventQueue {
   }
 
   /**
-   * Adds an Event. Returns the Events that were dropped for it. Returns undefined and changes
-   * nothing if there is not enough room.
+   * Adds an Event, and returns any that were dropped to make room. If it can't fit, returns
+   * `undefined` and changes nothing.
    */
   offer(wire: WireEvent, size: number): readonly QueueEntry[] | undefined {
     const priority = rankPriority(wire);
@@ -90,8 +81,8 @@ export class EventQueue {
   }
 
   /**
-   * Returns the next batch. Its Events are then in flight, and are not dropped. Call it only if no
-   * Event is in flight.
+   * Marks the next batch as in flight, which protects it from being dropped. The previous batch
+   * must have settled.
    */
   take(maxEvents: number, maxBytes: number): readonly QueueEntry[] {
     const batch: QueueEntry[] = [];
@@ -124,10 +115,7 @@ export class EventQueue {
     return this.settle(() => true);
   }
 
-  /**
-   * Returns whether the queue can grow by this much. The numbers are negative if more is dropped
-   * than added.
-   */
+  /** Whether the queue can grow by these amounts, which may be negative. */
   #hasRoom(count: number, bytes: number): boolean {
     return (
       this.count + count <= this.#limits.maxQueuedEvents &&
@@ -135,7 +123,7 @@ export class EventQueue {
     );
   }
 
-  /** Drops Events until a new one fits. Drops none if it would still not fit. */
+  /** Drops Events until a new one fits, or drops none if that's impossible. */
   #makeRoom(bytes: number, priority: Priority): QueueEntry[] | undefined {
     const [debug, info] = this.#levels;
     const levels = priority === 0 ? [debug] : [debug, info];

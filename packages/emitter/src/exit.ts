@@ -11,7 +11,7 @@ let isWatching = false;
 export function watchExit(): void {
   if (isWatching) return;
   isWatching = true;
-  // Browsers have no `process`, and that of an edge runtime may throw.
+  // Browsers have no `process`, and an edge runtime's stub may throw.
   ignoreErrors(() =>
     globalThis.process.once('exit', () => exitReports.forEach((report) => report())),
   );

@@ -1,17 +1,17 @@
 import type { TransportIssue } from './transport.js';
 
-/** Options of `flush` and `close`. */
 export interface FlushOptions {
-  /** Maximum wait in milliseconds. `Infinity` turns it off. Default 5,000. */
+  /**
+   * How long to wait in milliseconds, or `Infinity`.
+   *
+   * @defaultValue 5_000
+   */
   readonly timeoutMs?: number;
 }
 
 /** Result of `flush` and `close`. */
 export interface FlushOutcome {
-  /**
-   * Whether no Event is left in memory. All were delivered, stored in a spool (`spooled`) or lost
-   * (`lost`).
-   */
+  /** Whether every Event has left memory, by being delivered, spooled or lost. */
   readonly done: boolean;
   /** Number of Events that are still in memory. After `close`, they are lost. */
   readonly left: number;

@@ -27,7 +27,7 @@ export type JsonlTransportOptions =
  * Creates a transport that writes Events as JSON lines (AEP-0003 §3.1). If the disk is full or a
  * file cannot be opened, the Events stay queued.
  *
- * Throws RangeError or TypeError for invalid options.
+ * @throws RangeError or TypeError if an option is invalid
  *
  * @example
  * const transport = jsonlTransport({ root: 'logs', fsync: 'always' });
@@ -48,9 +48,8 @@ export function jsonlTransport(options: JsonlTransportOptions): Transport {
 function throwForTransport(error: unknown): never {
   if (!(error instanceof JsonlWriteError)) throw error;
   const { code, message, failed } = error;
-  // `failed` has indexes into the batch. After `sync-failed`, written lines may not be on the disk,
-  // so none counts as accepted. A retry starts at the first failed Event. So a later Event that was
-  // written to another file is written twice, with the same id.
+  // After `sync-failed`, nothing is known to be on disk. Otherwise, retry from the first failed
+  // Event. Later ones that went to other files are then written twice, with the same id.
   const accepted = code === 'sync-failed' ? 0 : (failed?.[0] ?? 0);
   throw new TransportError(message, {
     retryable: !['too-large', 'invalid-name', 'not-one-line'].includes(code),

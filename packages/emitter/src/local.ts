@@ -1,4 +1,4 @@
-// Entry `@aepkit/emitter/local`: an emitter for the collector of this user. It needs Node.
+// An emitter for the current user's collector. Node only.
 import { randomUUID } from 'node:crypto';
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -24,39 +24,48 @@ import { type EmitterOptions, SESSION_COMMANDS } from './options.js';
 import type { QuestionPreview, Transport } from './transport.js';
 import { webSocketTransport, type WebSocketTransportOptions } from './websocket.js';
 
-/** Options of {@link createLocalEmitter}. */
 export interface LocalEmitterOptions
   extends Omit<EmitterOptions, 'transport'>, Pick<WebSocketTransportOptions, 'lazy'> {
-  /** Base URL of the endpoint. Default: `AEP_URL`, or else this user's collector. */
+  /**
+   * The endpoint's base URL.
+   *
+   * @defaultValue `AEP_URL`, or else this user's collector
+   */
   readonly url?: string | undefined;
-  /** The token for that URL. Default: `AEP_TOKEN`, unless `url` is set. */
+  /**
+   * The token for that URL.
+   *
+   * @defaultValue `AEP_TOKEN`, unless `url` is set
+   */
   readonly token?: string | undefined;
   /**
-   * Lets the process exit while the emitter is open, even during a question. Default: `false`.
+   * Lets the process exit while the emitter is open, even during a question.
+   *
+   * @defaultValue false
    */
   readonly unref?: boolean;
 }
 
 const MAX_KEY_BYTES = 4096;
-/** Longest wait for the proof of the collector, in milliseconds. */
 const PROOF_TIMEOUT_MS = 5000;
-/** Longest delay before the next look for the collector, in milliseconds. A look costs little. */
+/** Checking for a local collector is cheap, so keep the backoff short. */
 const MAX_BACKOFF_MS = 2000;
-/** Delay before a preview is sent again, in milliseconds. */
 const PREVIEW_RETRY_MS = 500;
 
 /**
- * Creates an emitter that finds this user's collector, even after it restarts. It signs in with the
- * agent key, which can send Events and ask, but neither read nor answer. Its sessions obey answers,
- * cancel, pause and resume: see `ask`, `signal` and `resumed` of a session.
+ * Creates an emitter that finds this user's collector, even after it restarts, and queues Events in
+ * memory while it's down. It authenticates with the agent key, which can send Events and ask
+ * questions, but can't read or answer. Its sessions handle answers, cancel, pause and resume
+ * through `ask`, `signal` and `resumed`.
  *
  * Questions are stored redacted, but whoever may answer one sees its real text.
  *
- * `AEP_DATA` names another data folder. With `url`, or `AEP_URL` and `AEP_TOKEN`, it uses that
- * endpoint instead, and posts if there's no WebSocket. An open socket keeps your program running
- * until you close the emitter.
+ * Set `AEP_DATA` to use another data folder. With `url`, or `AEP_URL` and `AEP_TOKEN`, it uses that
+ * endpoint instead, falling back to POST if there's no WebSocket. An open socket keeps your program
+ * running until you close the emitter.
  *
- * Throws like `createEmitter`. While no collector is running, Events are queued in memory.
+ * @throws RangeError, TypeError or {@link EmitterError} if an option is invalid
+ *
  * @example
  * const emitter = createLocalEmitter({ agent: 'night-shift' });
  * const session = await emitter.session();
@@ -70,7 +79,8 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
       maxBackoffMs: MAX_BACKOFF_MS,
       ...defined({ unref, lazy }),
     }),
-    // Real text goes only to a collector that has proved the agent key, never to one with a token.
+    // Only send unredacted text to a collector that proves the agent key, never to a configured
+    // URL.
     preview: (request) => (findConfigured(url, token) === undefined ? preview(request) : undefined),
   };
   // Deno needs a permission for the host name.
@@ -103,7 +113,7 @@ function preview(request: JsonObject): QuestionPreview | undefined {
       return isShown;
     },
     async show(event, signal) {
-      // A collector that restarts has forgotten the text.
+      // Keep resending, since a collector loses the text when it restarts.
       do {
         await post(new URLSearchParams(event), signal).catch(() => undefined);
         isShown = false;
@@ -119,7 +129,7 @@ function findConfigured(url: string | undefined, token: string | undefined): Add
   return address.url !== '' && address.token !== '' ? address : undefined;
 }
 
-/** Rejects with an error for people. Its message has no secret. */
+/** Errors from here are shown to users, so they must not contain secrets. */
 async function findOwnCollector(): Promise<AgentKey> {
   const { AEP_URL: url = '' } = process.env;
   const key = await readKey();
@@ -139,7 +149,7 @@ async function findOwnCollector(): Promise<AgentKey> {
 /** Returns undefined if no collector has left a key. */
 async function readKey(): Promise<AgentKey | undefined> {
   const { AEP_DATA = '' } = process.env;
-  // The same as `hookFolder` of `@aepkit/config`, which this package does not install.
+  // Mirrors `hookFolder` in `@aepkit/config`, which this package doesn't depend on.
   const data = AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
   const file = agentKeyFile(join(data, 'hook'));
   const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {

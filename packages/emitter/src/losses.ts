@@ -3,15 +3,15 @@ import { defined } from '@aepkit/utils';
 
 import { notify } from './warnings.js';
 
-/** Maximum number of Events in a {@link Loss}. Its `count` includes all. */
+/** How many Events a {@link Loss} lists individually. */
 const MAX_NAMED_LOSSES = 100;
 
 /**
- * Reasons why an Event was lost.
+ * Why an Event was lost.
  *
  * - `queue-full`: the queue was full. AEP-0003 §8.4 says which Events are dropped first.
- * - `rejected`: the endpoint rejects the Event for good.
- * - `gave-up`: all `maxAttempts` have failed.
+ * - `rejected`: the endpoint rejected it permanently.
+ * - `gave-up`: all `maxAttempts` failed.
  * - `closed`: the emitter was closed, or the process exited, before it could be delivered.
  */
 export type LossReason = 'queue-full' | 'rejected' | 'gave-up' | 'closed';
@@ -28,16 +28,13 @@ export interface Loss {
    * `debug` or `info` Event.
    */
   readonly events: readonly LostEvent[];
-  /** With `rejected` and `gave-up`: the last error of the transport. */
+  /** The last transport error, for `rejected` and `gave-up`. */
   readonly error?: unknown;
 }
 
 const isMinor = ({ severity }: LostEvent): boolean => severity === 'debug' || severity === 'info';
 
-/**
- * Counts losses. Collects them and reports them in a microtask, so that many losses cause few
- * calls.
- */
+/** Counts lost Events, and batches the calls to `onLoss` in a microtask. */
 export class Losses {
   total = 0;
   readonly byReason: Record<LossReason, number> = {

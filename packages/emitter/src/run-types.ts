@@ -1,25 +1,31 @@
-// Public types of `session.run`.
 import type { PayloadOf } from '@aepkit/taxonomy';
 
-/** Options of `session.run` and `session.startRun`. A string is short for `{ prompt }`. */
+/** Describes a turn. Passing a string instead is short for `{ prompt }`. */
 export interface RunOptions {
   /** What the agent was asked to do. */
   readonly prompt?: string | undefined;
-  /** What started the turn. Default `user`. */
+  /**
+   * What started the turn.
+   *
+   * @defaultValue `'user'`
+   */
   readonly trigger?: PayloadOf<'run.started'>['trigger'];
 }
 
 /** The question to ask before a tool runs. A string is short for `{ prompt }`. */
 export interface ToolQuestion {
-  /** Default: the name of the tool and all of its arguments. */
+  /** @defaultValue the tool's name and all of its arguments */
   readonly prompt?: string;
-  /** How long to wait before the call counts as denied, in milliseconds. Default: no limit. */
+  /**
+   * How long to wait before the call counts as denied, in milliseconds.
+   *
+   * @defaultValue Infinity
+   */
   readonly timeoutMs?: number;
   /** Withdraws the question, which denies the call. */
   readonly signal?: AbortSignal;
 }
 
-/** Options of `run.tool`. */
 export interface ToolOptions {
   /** Runs the tool only if a person allows it. `true` shows them its name and arguments. */
   readonly ask?: boolean | string | ToolQuestion | undefined;
@@ -27,9 +33,9 @@ export interface ToolOptions {
   readonly callId?: string | undefined;
 }
 
-/** What one response of a model used. Counts default to 0. */
+/** The token usage of one model response. Omitted counts are treated as 0. */
 export interface Usage {
-  /** The provider's id of the model, which the monitor uses to look up its price. */
+  /** The provider's model id, which the monitor uses to look up its price. */
   readonly model?: string | undefined;
   /** All input tokens, including those read from or written to the cache. */
   readonly inputTokens?: number | undefined;
@@ -68,7 +74,7 @@ export interface Run {
   ): Promise<Awaited<Result>>;
   /** Reports the start of a call that a framework runs for you. Otherwise, use {@link tool}. */
   startTool(name: string, args: unknown, callId?: string): ToolCall;
-  /** Waits while the session is paused, then rejects with the reason of `signal` after a stop. */
+  /** Waits while the session is paused, and rejects with `signal.reason` if it has been stopped. */
   checkpoint(): Promise<void>;
   /**
    * Reports the tokens of one response as `x.aepkit.run.usage`, so its cost shows at once.
@@ -86,12 +92,14 @@ export interface Run {
   cancel(): void;
 }
 
-/** A tool call in progress. Only its first end counts. */
+/** A tool call in progress. Only the first outcome you report counts. */
 export interface ToolCall {
   /**
-   * Resolves if a person allows the call. Otherwise it ends the call, and rejects with
-   * {@link EmitterError} `denied`, with an error of `session.ask`, or with the reason of
-   * `run.signal` after a stop.
+   * Resolves if a person allows the call. Otherwise, it ends the call and rejects. After a stop,
+   * the rejection is `run.signal.reason`.
+   *
+   * @throws {@link EmitterError} `denied` if the call isn't allowed, or any error from
+   * `session.ask`
    */
   ask(question?: string | ToolQuestion): Promise<void>;
   /** Ends the call as blocked by a rule of your program. */

@@ -14,15 +14,12 @@ import type { Draft } from './draft.js';
 import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 
-/**
- * A session remembers at most this many of each: runs, tool calls, closed requests, acks and keys
- * of `state.*` Events.
- */
+/** The limit for each of runs, tool calls, closed requests, acks and `state.*` keys. */
 const MAX_REMEMBERED = 10_000;
-/** Maximum length of the options and fields of all open requests, as JSON. */
+/** Maximum total JSON length of the open requests' options and fields. */
 const MAX_REQUESTS_LENGTH = 4_194_304;
 
-/** The state of a program's session. It rejects Events that contradict earlier ones. */
+/** Session state that also rejects Events that contradict earlier ones. */
 export class SessionRules extends SessionState {
   readonly #closedRequests = new BoundedMap<true>(MAX_REMEMBERED);
   readonly #ackedCommands = new BoundedMap<true>(MAX_REMEMBERED);
@@ -33,16 +30,13 @@ export class SessionRules extends SessionState {
   readonly #revisions = new BoundedMap<number>(MAX_REMEMBERED);
   readonly #isNew: boolean;
 
-  /** `isNew`: the session starts in this process, so all its Events are known. */
+  /** @param isNew whether the session starts in this process, so that all its Events are known */
   constructor(isNew: boolean) {
     super(MAX_REMEMBERED);
     this.#isNew = isNew;
   }
 
-  /**
-   * Adds what an epoch store remembers. A request stays closed if an Event in the option `history`
-   * of the session has closed it.
-   */
+  /** Merges in the epoch store's state, without reopening requests that `history` has closed. */
   remember({ ended = false, closedRuns = [], requests = [] }: SessionMemory): void {
     this.ended ||= ended;
     // The store does not know how a run ended. Any end has the same effect here.
@@ -59,12 +53,12 @@ export class SessionRules extends SessionState {
     return this.hasEnded(run) || (this.#isNew && this.runs.evicted === 0 && !this.runs.has(run));
   }
 
-  /** Returns whether a tool call of this session has used an id. */
+  /** Whether a tool call id has already been used in this session. */
   hasCall(id: string): boolean {
     return this.findUnit({ type: 'tool.requested', data: { tool: { call_id: id } } }) !== undefined;
   }
 
-  /** Throws {@link EmitterError} if the Event would break a rule of the session. */
+  /** @throws {@link EmitterError} if the Event would break a rule of the session */
   check(event: Draft): void {
     const { type, cause = '' } = event;
     this.#checkEnds(event);
@@ -97,8 +91,6 @@ export class SessionRules extends SessionState {
         { path: '$.session' },
       );
     }
-    // `isFinal`: the Event ends a run or a tool call. `findUnit` returns the previous Event of that
-    // run or call.
     if (isFinal(event) && isFinal(this.findUnit(event))) {
       throw RUN_ENDS.has(type)
         ? secondEnd('run', '$.run')
@@ -124,8 +116,8 @@ export class SessionRules extends SessionState {
   }
 
   /**
-   * A change must follow a snapshot of its key (AEP-0002 §5.4). The patch is not applied, because
-   * that would need a copy of the state.
+   * A delta must follow a snapshot with the same key (AEP-0002 §5.4). We don't apply the patch,
+   * since that would mean keeping a copy of the state.
    */
   #checkDelta(event: EventInfo): void {
     const delta = own(event.data, 'delta');
@@ -158,9 +150,7 @@ function secondEnd(unit: string, path: string): EmitterError {
   );
 }
 
-/**
- * Returns `key` and `rev` of a `state.*` Event. All Events without a `key` describe the same state.
- */
+/** Reads a `state.*` Event's `key` and `rev`. Events without a `key` all share one state. */
 function parseStateKey({ data }: EventInfo): {
   readonly key: string;
   readonly revision: number | undefined;
@@ -173,8 +163,7 @@ function parseStateKey({ data }: EventInfo): {
 }
 
 function isOperation(operation: unknown): boolean {
-  // A JSON Pointer (RFC 6901). An empty string is a valid one, so a missing member needs another
-  // default.
+  // The empty string is a valid JSON Pointer (RFC 6901), so it can't stand in for a missing one.
   const hasPointer = (name: string): boolean =>
     /^(?:\/(?:[^~/]|~[01])*)*$/.test(ownString(operation, name) ?? 'missing');
   const op = own(operation, 'op');

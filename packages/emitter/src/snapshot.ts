@@ -4,7 +4,7 @@ import { formatPath, isObject } from '@aepkit/utils';
 
 import { EmitterError } from './errors.js';
 
-/** What each value adds to the length of a payload, so `maxLength` also limits their number. */
+/** A fixed cost per value, so that `maxLength` also limits how many there are. */
 const VALUE_LENGTH = 16;
 const OVERFLOW = new RangeError('the payload is too large');
 
@@ -27,9 +27,8 @@ interface Snapshot {
  * Where `JSON.stringify` would throw, the copy has a placeholder. A member of `root` that exceeds
  * `maxLength` is left out whole, because a cut could hide a secret from redaction.
  *
- * Throws {@link EmitterError} `invalid-payload` only if `root` itself isn't an object.
- *
  * @param name start of the path in errors
+ * @throws {@link EmitterError} `invalid-payload` only if `root` itself isn't an object
  */
 export function snapshot(root: unknown, name: string, limits: SnapshotLimits): Snapshot {
   const copier = new Copier(limits);

@@ -1,6 +1,6 @@
-// Turns cancel, pause and resume into a signal and a promise (AEP-0004 §5). Only the program can
-// stop its work. So a command first gives the phase `cancelling` or `pausing`, and the result is
-// reported when the program gets there.
+// Turns cancel, pause and resume into a signal and a promise (AEP-0004 §5). Stopping is
+// cooperative, so a command first reports `cancelling` or `pausing`, and the outcome follows once
+// the program complies.
 import type { AepEvent } from '@aepkit/envelope';
 import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/producer';
 import { ownString, type Resolvers, withResolvers } from '@aepkit/utils';
@@ -8,12 +8,11 @@ import { ownString, type Resolvers, withResolvers } from '@aepkit/utils';
 import type { Session } from './emission.js';
 import type { Questions } from './questions.js';
 
-/** Whether a session is cancelled or paused. */
 export class Steering {
   readonly #session: Pick<Session, 'emit'>;
   readonly #questions: Questions;
   #controller = new AbortController();
-  /** The command that has aborted the signal. Without `run`, it is for the whole session. */
+  /** The command that aborted the signal. Without `run`, it applies to the whole session. */
   #cancel: { readonly id: string; readonly run: string | undefined } | undefined;
   #pause: { readonly id: string; readonly end: Resolvers<undefined> } | undefined;
   #hasReportedPause = false;
@@ -59,14 +58,14 @@ export class Steering {
     this.#hasReportedPause = false;
   }
 
-  /** Returns the id of the cancel whose result an Event is (AEP-0004 §6). */
+  /** Returns the id of the cancel command that led to an Event, if any (AEP-0004 §6). */
   findCause({ type, run }: EventInfo): string | undefined {
     const cancel = this.#cancel;
     if (cancel?.run !== undefined && cancel.run !== run) return undefined;
     return type === 'run.cancelled' || type === 'session.ended' ? cancel?.id : undefined;
   }
 
-  /** Call it for each Event of the session. */
+  /** Must be called with each of the session's Events. */
   observe({ type, run }: EventInfo): void {
     if (type === 'session.ended') this.endPause();
     // The session continues after a cancelled run.
@@ -78,14 +77,14 @@ export class Steering {
 
   #obeyCancel({ id, run, data }: AepEvent): void {
     const cancelledRun = ownString(data, 'scope') === 'run' ? run : undefined;
-    // The cancel of a run must not replace that of the session.
+    // A run-level cancel must not override a session-level one.
     if (this.#cancel === undefined || cancelledRun === undefined) {
       this.#cancel = { id, run: cancelledRun };
     }
     this.#report('cancelling', id);
     this.#questions.dismiss(cancelledRun);
     this.endPause();
-    // Last, because a listener may end the session.
+    // Abort last, because a listener may end the session.
     const reason = ownString(data, 'reason') ?? 'a person has cancelled this';
     this.#controller.abort(new DOMException(reason, 'AbortError'));
   }

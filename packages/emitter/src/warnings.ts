@@ -21,7 +21,7 @@ export function oncePerCause(report: (message: string) => unknown): Warn {
 // eslint-disable-next-line no-console
 export const warnOnConsole: Warn = oncePerCause((message) => console.warn(`aepkit: ${message}`));
 
-/** Calls one of the program's handlers, and ignores it if that throws or rejects. */
+/** Calls a user-supplied handler, ignoring any exception or rejection. */
 export function notify<Args extends unknown[]>(
   handler: ((...args: Args) => unknown) | undefined,
   ...args: Args
@@ -31,10 +31,9 @@ export function notify<Args extends unknown[]>(
 }
 
 /**
- * Causes that an emitter has recovered from. Their warning turned out harmless, so it doesn't cover
- * a later loss.
+ * Causes that an emitter has recovered from. A later loss with the same cause needs a new warning.
  */
 export const passedCauses: BoundedMap<true> = new BoundedMap<true>(MAX_CAUSES);
 
-/** Has a function for each emitter with undelivered Events, which reports them as lost. */
+/** Exit callbacks that report each emitter's undelivered Events as lost. */
 export const exitReports: Set<() => void> = new Set<() => void>();

@@ -19,15 +19,19 @@ const ENTRY_LINES = 1000;
 
 /** A line to store. */
 export interface SpoolLine {
-  /** Must not be empty or contain line breaks. */
+  /** The line's content, which must not be empty or contain line breaks. */
   readonly text: string;
-  /** Whether the line is dropped first when the spool is full. Default false. */
+  /**
+   * Whether the line is dropped first when the spool is full.
+   *
+   * @defaultValue false
+   */
   readonly expendable?: boolean;
 }
 
 /** Result of {@link Spool.append}. */
 export interface AppendOutcome {
-  /** Number of stored lines of this call. */
+  /** Number of lines that this call stored. */
   readonly stored: number;
   /**
    * Number of lines dropped by this call: stored expendable ones, and new lines that didn't fit.
@@ -36,17 +40,16 @@ export interface AppendOutcome {
 }
 
 /**
- * Appends lines. Each group of lines is written to a temporary file and gets its place in the queue
- * by one `rename`. So a process that dies leaves whole groups or none, and no append waits for
- * another.
+ * Appends lines without locking. Each group is written to a temporary file and enqueued with one
+ * `rename`, so a crash never leaves a partial group.
  *
- * A new file gets the highest number in the folder plus one. That keeps the order, because the
- * files of a finished append are either in the folder or already delivered. Concurrent appends may
- * get the same number, and any order is right for them. Each of them counts the free space alone,
- * so together they can exceed `maxBytes`.
+ * A new file takes the highest sequence number in the folder plus one. This preserves order,
+ * because a finished append's files are either still there or already delivered. Concurrent appends
+ * may get the same number, in which case either order is fine. They also measure free space
+ * independently, so together they can exceed `maxBytes`.
  *
- * @param label becomes a part of the file names, so that `Spool.linesByLabel` can count without
- *   reading
+ * @param label goes into the file names, so that `Spool.linesByLabel` doesn't have to read the
+ * files
  */
 export async function appendLines(
   folder: Folder,
@@ -74,7 +77,7 @@ export async function appendLines(
 }
 
 function checkLine(text: unknown, maxLineBytes: number): void {
-  // A line must not be empty or contain a line break, because it would be read as none or as two.
+  // These would be read back as no line, or as two.
   if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) {
     throw new SpoolError(
       'invalid-line',
@@ -89,7 +92,7 @@ function checkLine(text: unknown, maxLineBytes: number): void {
   }
 }
 
-/** One call of {@link appendLines}, with the room that it has counted. */
+/** Tracks the free space during one {@link appendLines} call. */
 class Append {
   readonly outcome = { stored: 0, dropped: 0 };
   readonly #folder: Folder;
@@ -136,9 +139,9 @@ class Append {
   }
 
   #room(expendable: boolean): number {
-    // Lines that are not expendable may also take the room of stored expendable ones.
+    // Essential lines can also displace stored expendable ones.
     const bytes = this.#freeBytes + (expendable ? 0 : totalOf(this.#expendables).bytes);
-    // A file takes whole blocks on disk, so a part of a block is no room.
+    // Files take up whole blocks, so round down.
     return Math.floor(bytes / BLOCK_BYTES) * BLOCK_BYTES;
   }
 
@@ -149,16 +152,14 @@ class Append {
       const oldest = this.#expendables.shift();
       if (oldest === undefined) return;
       this.#freeBytes += diskBytes(oldest.bytes);
-      // If the file is gone, another process has delivered or counted its lines. Its room is free
-      // in both cases.
+      // If the file is gone, another process has already delivered or counted its lines. Either
+      // way, the space is free.
       if (await this.#folder.remove(oldest.name)) this.outcome.dropped += totalOf([oldest]).lines;
     }
   }
 }
 
-/**
- * Splits lines into groups for one file each. The lines of a group are all expendable, or none is.
- */
+/** Splits lines into one group per file, never mixing expendable lines with others. */
 function* splitIntoGroups(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
   for (let start = 0; start < lines.length;) {
     const next = lines.slice(start, start + ENTRY_LINES);

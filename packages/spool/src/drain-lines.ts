@@ -1,6 +1,4 @@
-// A drain delivers the lines of a spool, and removes them. An entry is one file of lines, and a
-// draft is an entry that is being written. The name of an entry states its numbers of lines and
-// bytes. `Entry.skipped` is the number of its lines that were already delivered.
+// Draining delivers a spool's lines and then removes them. folder.ts describes the files.
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
@@ -10,14 +8,11 @@ import { errorCode } from '@aepkit/utils/files';
 
 import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
 
-/**
- * Number of files that are read in parallel. A read mostly waits for the thread pool of Node, not
- * for the disk.
- */
+/** Reads mostly wait for Node's thread pool rather than the disk, so several run at once. */
 const PARALLEL = 16;
-/** Age after which the writer of a draft counts as dead, in milliseconds. */
+/** A draft this old is assumed to have been left by a dead process. */
 const ABANDONED_MS = 86_400_000;
-/** Maximum length of a string in Node, in bytes of ASCII. */
+/** Node's maximum string length. */
 const MAX_STRING_BYTES = 536_870_888;
 /** Codes for a link, a socket, a device, or a file that only another user can read. */
 const FOREIGN_FILE_CODES = new Set([
@@ -31,11 +26,18 @@ const FOREIGN_FILE_CODES = new Set([
   'EISDIR',
 ]);
 
-/** Options of {@link Spool.drain}. */
 export interface DrainOptions {
-  /** Maximum number of lines in a batch. Default 500. */
+  /**
+   * Maximum number of lines in a batch.
+   *
+   * @defaultValue 500
+   */
   readonly maxLines?: number;
-  /** Maximum size of a batch in bytes. A single line may be larger. Default 1 MiB. */
+  /**
+   * Maximum size of a batch in bytes. A single line may be larger.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
+   */
   readonly maxBytes?: number;
   /** Ends the drain after the current delivery. */
   readonly signal?: AbortSignal;
@@ -43,18 +45,17 @@ export interface DrainOptions {
 
 /** Result of {@link Spool.drain}. */
 export interface DrainOutcome {
-  /** Number of lines that were delivered and removed. */
+  /** Number of lines delivered and removed. */
   readonly delivered: number;
-  /** Whether there are more lines. */
+  /** Whether any lines remain. */
   readonly left: boolean;
-  /** Another process is reading the spool, so nothing was done. */
+  /** Whether nothing was done because another drain is in progress. */
   readonly busy: boolean;
 }
 
-/** Limits of one drain. */
 type Bounds = Required<Omit<DrainOptions, 'signal'>> & { readonly isStopped: () => boolean };
 
-/** The undelivered lines of an entry, and the number of lines that the disk has lost. */
+/** An entry's undelivered lines, and how many were lost to corruption. */
 interface EntryContent {
   readonly entry: Entry;
   readonly lines: readonly string[];
@@ -62,7 +63,7 @@ interface EntryContent {
 }
 
 /**
- * Delivers batch by batch while `lock` is the newest lock file. A newer one means that another
+ * Delivers batches for as long as `lock` is the newest lock file. A newer one means that another
  * process has taken over.
  */
 export async function drainLines(
@@ -97,7 +98,7 @@ function entriesForBatch(entries: readonly Entry[], { maxLines, maxBytes }: Boun
   return entries.slice(0, withinBoth.length + 1);
 }
 
-/** Returns the first lines within both limits. The first line may exceed `maxBytes` alone. */
+/** Takes as many lines as fit both limits, but always at least one. */
 function cutBatch(files: readonly EntryContent[], { maxLines, maxBytes }: Bounds): string[] {
   const lines = files.flatMap((file) => file.lines).slice(0, maxLines);
   const fitting = firstThatFit(lines, maxBytes, (line) => Buffer.byteLength(line) + 1);
@@ -112,14 +113,14 @@ async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> 
     const unterminated = all.pop();
     const isIntact =
       unterminated === '' && content.length === entry.bytes && all.length === entry.lines;
-    // An entry differs from the numbers in its name only after a power cut. Blocks that never
-    // reached the disk read as zeros.
+    // Only a power failure makes an entry disagree with its name. Blocks that never reached the
+    // disk read as zeros.
     const lines = isIntact ? all : all.filter((line) => line !== '' && !line.includes('\0'));
     const lost = Math.max(0, entry.lines - lines.length);
     return [{ entry, lines: lines.slice(entry.skipped), lost }];
   } catch (error) {
-    // A file that we cannot read would block the spool for ever. It may belong to another user, so
-    // we only rename it. No drain reads `odd-…` files.
+    // An unreadable file would block the spool forever. It may be another user's, so set it aside
+    // as `odd-…` instead of deleting it.
     if (FOREIGN_FILE_CODES.has(errorCode(error) ?? '')) {
       await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
     } else if (errorCode(error) !== 'ENOENT') {
@@ -130,12 +131,11 @@ async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> 
 }
 
 /**
- * Reads a regular file of this user. It reads only as many bytes as the name states, so that a
- * wrong file cannot take more memory.
+ * Reads a regular file owned by this user, but no more bytes than its name declares, so that a
+ * bogus file can't exhaust memory.
  */
 async function readOwnFile(path: string, bytes: number): Promise<Buffer> {
-  // Do not follow links, and do not wait for the other end of a pipe. On Windows both flags are
-  // undefined, which counts as 0.
+  // Don't follow symlinks or block on a pipe. On Windows, both flags are undefined and act as 0.
   const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const stats = await file.stat();
@@ -158,8 +158,8 @@ async function removeLines(
   count: number,
 ): Promise<void> {
   const complete = firstThatFit(files, count, ({ lines }) => lines.length);
-  // If a file is gone, an append that needed room has dropped it during its delivery, and counted
-  // its lines. Those lines have arrived after all, so a negative number takes that count back.
+  // If a file is gone, an append evicted it mid-delivery and counted its lines as dropped. They did
+  // arrive, so subtract them again.
   await inParallel(complete, async ({ entry, lines, lost }) => {
     const wasThere = await folder.remove(entry.name);
     await folder.countDropped(wasThere ? lost : -lines.length);
@@ -167,14 +167,13 @@ async function removeLines(
 
   const rest = count - complete.flatMap(({ lines }) => lines).length;
   const partial = files[complete.length]?.entry;
-  // Entries are never rewritten. The name of an empty file records how many of their lines were
-  // delivered.
+  // Entries are never rewritten, so a marker file records how many lines have been delivered.
   if (partial !== undefined && rest > 0) {
     await folder.create(`skip-${partial.skipped + rest}-${partial.name}`);
   }
 }
 
-/** Removes outdated counts of delivered lines, and drafts of dead processes. */
+/** Removes stale skip markers and abandoned drafts. */
 async function clean(folder: Folder, { entries, skips, drafts }: Listing): Promise<void> {
   for (const { name, subject, number } of skips) {
     if (entries.find((entry) => entry.name === subject)?.skipped !== number) {

@@ -1,4 +1,4 @@
-// The lock that lets only one process at a time deliver the lines of a spool.
+// Ensures that only one process drains a spool at a time.
 import { hostname } from 'node:os';
 
 import { ignoreErrors } from '@aepkit/utils';
@@ -8,8 +8,7 @@ import { readBootId, readPidNamespace, readProcessStat } from '@aepkit/utils/pro
 import { type Folder, nonce, type StateFile } from './folder.js';
 
 /**
- * Time without a sign of life after which the holder of the lock counts as dead if we cannot check
- * its process, in milliseconds.
+ * If we can't check the holder's process, its lock goes stale after this long without a heartbeat.
  */
 const LOCK_TIMEOUT_MS = 60_000;
 
@@ -17,22 +16,20 @@ const LOCK_TIMEOUT_MS = 60_000;
 const unreleased = new Set<string>();
 
 /**
- * Runs a task with the lock, or returns undefined if another process has the lock. The task gets
- * the name of its lock file. If a newer lock file appears, another process has taken over, and the
- * task must stop.
+ * Runs a task while holding the lock, or returns `undefined` if another process holds it. The task
+ * receives its lock file's name, and must stop if a newer lock file appears.
  *
- * The state of the lock is the name of a file: `lock-{number}-{subject}`. The subject is the holder
- * or `free`. Taking and releasing each add 1 to the number. Every change is a `rename` of the name
- * that was read, and only one process can succeed. So the lock of a dead process can be taken over
- * safely: a slower process finds that the name no longer exists.
+ * The lock's state is a file name, `lock-{number}-{holder or free}`, whose number increases with
+ * every acquire and release. Each change renames the name that was last read, which acts as a
+ * compare-and-swap. That makes it safe to take over a dead process's lock, since only one
+ * contender's rename can succeed.
  */
 export async function withDrainLock<T>(
   folder: Folder,
   task: (lock: string) => Promise<T>,
 ): Promise<T | undefined> {
   const lock = await findLock(folder);
-  // A listing can miss a file while another process renames it. Then that process is using the
-  // lock.
+  // A listing can miss a file that's being renamed, which also means that the lock is in use.
   if (lock === undefined || (await isHeld(folder, lock))) return undefined;
 
   const holder = holderName();
@@ -51,16 +48,13 @@ export async function withDrainLock<T>(
     return newest?.name === mine ? await task(mine) : undefined;
   } finally {
     clearInterval(heartbeat);
-    // If the release fails, the lock still names a living process. Remember it, so that this
-    // process can take it again.
+    // A failed release leaves the lock in this live process's name, so remember that we can retake
+    // it.
     await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => unreleased.add(holder));
   }
 }
 
-/**
- * Returns the newest lock file. If there is none, because it was removed or is being renamed, it
- * creates one.
- */
+/** Returns the newest lock file, creating one if it has been removed or is being renamed. */
 async function findLock(folder: Folder): Promise<StateFile | undefined> {
   const [lock] = (await folder.list()).locks;
   if (lock !== undefined) return lock;
@@ -71,13 +65,13 @@ async function findLock(folder: Folder): Promise<StateFile | undefined> {
 
 async function isHeld(folder: Folder, { name, subject: holder }: StateFile): Promise<boolean> {
   if (holder === 'free' || unreleased.has(holder)) return false;
-  // If its process cannot be checked, the age of the lock decides.
+  // Fall back to the lock's age if the process can't be checked.
   return isAlive(holder) ?? !(await folder.isOlder(name, LOCK_TIMEOUT_MS));
 }
 
 /**
- * Returns a name that no other process has, on any machine and at any time: machine and boot,
- * process id, start time and random digits. Process ids alone are used again.
+ * Returns a globally unique holder name. Pids get reused, so it also includes the machine, boot,
+ * start time and a nonce.
  */
 function holderName(): string {
   return `${machineName()}.${process.pid}.${readStartTime(process.pid) ?? 'unknown'}.${nonce()}`;
@@ -94,7 +88,7 @@ function isAlive(holder: string): boolean | undefined {
   } catch (error) {
     if (errorCode(error) === 'ESRCH') return false;
   }
-  // A process with this id exists, but it may be another one.
+  // The pid exists, but it may have been reused.
   return undefined;
 }
 
@@ -111,8 +105,8 @@ function machineName(): string {
 }
 
 /**
- * Returns the start time of a process in ticks since the boot, or undefined if it has ended or the
- * system does not say.
+ * Returns a process's start time in ticks since boot, or `undefined` if it has exited or the time
+ * is unavailable.
  */
 function readStartTime(pid: number): string | undefined {
   const status = ignoreErrors(() => readProcessStat(pid));

@@ -8,26 +8,34 @@ import { errorCode, isPrivate, makeFolder } from '@aepkit/utils/files';
 
 import { SpoolError } from './errors.js';
 
-/** Options of {@link openSpool}. */
 export interface SpoolOptions {
   /** The spool's folder. If necessary, it's created along with its parents, as a private folder. */
   readonly path: string;
   /**
-   * Maximum size on disk, in bytes. Each append takes whole blocks of 4,096 bytes. Concurrent
-   * appends may overshoot the limit. Default 64 MiB. `Infinity` turns it off.
+   * Maximum size on disk in bytes, or `Infinity`. Each append takes up whole 4,096-byte blocks, and
+   * concurrent appends may overshoot the limit.
+   *
+   * @defaultValue 67_108_864 (64 MiB)
    */
   readonly maxBytes?: number;
-  /** Maximum size of a line, in bytes. Default 1 MiB. `Infinity` turns it off. */
+  /**
+   * Maximum size of a line in bytes, or `Infinity`.
+   *
+   * @defaultValue 1_048_576 (1 MiB)
+   */
   readonly maxLineBytes?: number;
-  /** Whether an append waits for the disk, so that its lines survive a power cut. Default false. */
+  /**
+   * Whether an append waits for the disk, so that its lines survive a power cut.
+   *
+   * @defaultValue false
+   */
   readonly fsync?: boolean;
 }
 
 /**
- * One append as a file. Its name contains everything that a listing needs, so there is no index
- * that could be wrong.
- * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`. `x` means expendable, `k` means keep, and
- * the label is optional.
+ * A file of lines. Its name holds all of its metadata, so there's no index to get out of sync:
+ * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`, where `k` means keep, `x` means expendable,
+ * and the label is optional.
  */
 export interface Entry {
   readonly name: string;
@@ -36,15 +44,17 @@ export interface Entry {
   readonly lines: number;
   readonly bytes: number;
   readonly label: string;
-  /** Number of lines that were delivered before, because a batch may end within an entry. */
+  /** How many lines have already been delivered, since a batch can end partway through an entry. */
   readonly skipped: number;
 }
 
 const ENTRY_NAME = /^(\d{13})-[0-9a-f]{12}-([kx])-(\d{1,9})-(\d{1,13})(?:-([\w-]+))?\.lines$/;
 
 /**
- * Returns a new name for an entry. Throws {@link SpoolError} `unavailable` if no listing would
- * recognise it: its lines would be lost silently.
+ * Returns a new name for an entry.
+ *
+ * @throws {@link SpoolError} `unavailable` if no listing would recognize it: its lines would be
+ * lost silently
  */
 export function entryName({
   seq,
@@ -88,10 +98,10 @@ function listNames(path: string): readonly string[] {
   }
 }
 
-/** Name of the file that keeps room for a full disk. See `reserve.ts`. */
+/** The file that reserves space for when the disk is full (reserve.ts). */
 export const RESERVE = 'reserve';
 
-/** Size of a block on disk in bytes. We assume this usual size, and do not ask the file system. */
+/** We assume the usual block size rather than asking the file system. */
 export const BLOCK_BYTES = 4096;
 
 /** Returns the disk space for a number of bytes, in whole blocks. */
@@ -100,8 +110,8 @@ export function diskBytes(bytes: number): number {
 }
 
 /**
- * Returns twelve random hexadecimal digits. They are not secret, and `node:crypto` takes too long
- * to load for a hook command.
+ * Returns twelve random hex digits. They needn't be secure, and `node:crypto` loads too slowly for
+ * a hook command.
  */
 export function nonce(): string {
   return Math.floor(Math.random() * 2 ** 48)
@@ -116,7 +126,6 @@ export interface StateFile {
   readonly subject: string;
 }
 
-/** Content of a spool folder. */
 export interface Listing {
   /** Sorted by `seq`, their place in the queue. */
   readonly entries: readonly Entry[];
@@ -135,8 +144,8 @@ export interface Listing {
 }
 
 /**
- * The files of a spool. Several processes change them, so every change expects that a file has just
- * been renamed or removed.
+ * A spool's files. Other processes change them concurrently, so every operation must cope with a
+ * file having just been renamed or removed.
  */
 export class Folder {
   readonly options: Required<SpoolOptions>;
@@ -157,8 +166,7 @@ export class Folder {
     }
     const { uid, mode } = await stat(path);
     const { locks, counters, hasOtherFiles } = await this.list();
-    // Every spool has a lock file. With one, stray files are harmless. Without one, this folder has
-    // another purpose.
+    // Every spool has a lock file. Unknown files without one mean that this folder isn't a spool.
     if (locks.length === 0 && hasOtherFiles) {
       throw new SpoolError('not-a-spool', `${path} contains other files. Choose an empty folder`);
     }
@@ -176,8 +184,7 @@ export class Folder {
   }
 
   async list(): Promise<Listing> {
-    // Appends at the same time can get the same `seq`. Their order does not matter, as long as it
-    // stays the same.
+    // Concurrent appends can share a `seq`. Any order will do for them, as long as it's stable.
     const names = (await readdir(this.options.path)).filter((name) => name !== RESERVE).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
     const entries = findMatches(names, ENTRY_NAME).map((match) => toEntry(match, skips));
@@ -200,24 +207,23 @@ export class Folder {
     );
   }
 
-  /** Returns false if another process was faster. Only one can win. */
+  /** Returns false if another process got there first. */
   rename(from: string, to: string): Promise<boolean> {
     return succeeds(rename(this.pathOf(from), this.pathOf(to)));
   }
 
-  /** Returns false if another process was faster. */
+  /** Returns false if another process got there first. */
   remove(name: string): Promise<boolean> {
     return succeeds(unlink(this.pathOf(name)));
   }
 
-  /** Sets the time of a file to now. */
   touch(name: string): Promise<boolean> {
     return succeeds(utimes(this.pathOf(name), new Date(), new Date()));
   }
 
   /**
-   * Returns whether a file exists and is older than `ms` milliseconds. A time in the future counts
-   * as well: the clock was set back.
+   * Whether a file exists and is more than `ms` old. A timestamp that far in the future counts too,
+   * since the clock must have been set back.
    */
   isOlder(name: string, ms: number): Promise<boolean> {
     return stat(this.pathOf(name)).then(
@@ -303,7 +309,7 @@ export function totalOf(entries: readonly Entry[]): {
   };
 }
 
-/** Returns the first items, as many as fit into the room together. */
+/** Returns the longest prefix of `items` whose total size is within `room`. */
 export function firstThatFit<T>(
   items: readonly T[],
   room: number,

@@ -1,27 +1,25 @@
-// The reserve is a file without meaning that takes up room. If the disk is full, appends shorten it
-// and use that room.
+// The reserve is a filler file. When the disk is full, appends shrink it and use the freed space.
 import { appendFile, stat, truncate } from 'node:fs/promises';
 
 import { errorCode, orMissing } from '@aepkit/utils/files';
 
 import { BLOCK_BYTES, diskBytes, type Folder, RESERVE } from './folder.js';
 
-/** Another program can take the room first, so an append tries this often. */
+/** Another program may grab the freed space first. */
 const MAX_TRIES = 5;
-/** Length of the pattern in the file. A file system could compress a shorter one. */
+/** The filler pattern must be long enough that the file system can't compress it. */
 const PATTERN_BYTES = 131_072;
 
-/** Enlarges the reserve to this size. */
 export async function fillReserve(folder: Folder, bytes: number): Promise<void> {
   const path = folder.pathOf(RESERVE);
   const missing = bytes - (await readSize(path));
   if (missing <= 0) return;
-  // The bytes are above ASCII, so that a search for a word never finds one here.
+  // Use non-ASCII bytes, so that text searches never match the filler.
   const pattern = Buffer.alloc(PATTERN_BYTES).map(() => 128 + Math.random() * 128);
   await appendFile(path, Buffer.alloc(missing, pattern), { mode: 0o600 });
 }
 
-/** Runs a write of this many bytes. If the disk is full, it frees room and runs it again. */
+/** Runs a write. If the disk is full, frees `bytes` from the reserve and retries. */
 export async function writeWithReserve(
   folder: Folder,
   bytes: number,
@@ -36,7 +34,7 @@ export async function writeWithReserve(
       const isFull = errorCode(error) === 'ENOSPC' || errorCode(error) === 'EDQUOT';
       const size = isFull && tries < MAX_TRIES ? await readSize(path) : 0;
       if (size === 0) throw error;
-      // Each further try frees a block more, because the folder itself may have to grow.
+      // Free an extra block on each retry, because the folder itself may need to grow.
       await truncate(path, Math.max(0, size - diskBytes(bytes) - (tries - 1) * BLOCK_BYTES));
     }
   }

@@ -10,7 +10,7 @@ import { fillReserve } from './reserve.js';
 
 /** Current size of a spool. */
 export interface SpoolStats {
-  /** Number of lines that wait. */
+  /** Number of queued lines. */
   readonly lines: number;
   /** Their size on disk in bytes, in whole blocks of 4,096. */
   readonly bytes: number;
@@ -18,11 +18,11 @@ export interface SpoolStats {
   readonly dropped: number;
 }
 
-/** Stores lines in a folder. Several processes can append, and one at a time can read. */
+/** A queue of lines on disk. Any number of processes can append, and one at a time can drain. */
 export class Spool {
   readonly #folder: Folder;
   #isClosed = false;
-  /** Appends of one process run in the order of the calls. */
+  /** Serializes this process's appends. */
   #appends: Promise<unknown> = Promise.resolve();
   #draining: Promise<DrainOutcome | undefined> | undefined;
 
@@ -31,16 +31,18 @@ export class Spool {
   }
 
   /**
-   * Adds lines at the end. After the promise resolves, they survive the death of any process, and
-   * with `fsync` a power cut. If one append resolves before another starts, its lines are delivered
+   * Appends lines to the queue. Once the promise resolves, they survive a process crash and, with
+   * `fsync`, a power failure. If one append resolves before another starts, its lines are delivered
    * first.
    *
-   * If the spool is full, the oldest lines marked `expendable` are dropped to make room for lines
-   * that aren't. New lines that still do not fit are dropped and counted.
-   * @param label name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. Default: none
-   * @throws {@link SpoolError} After `line-too-long` or `invalid-line`, no line is stored. After
-   *   `no-space`, `unavailable` or `closed`, the first lines may be stored. After `no-space`, the
-   *   others count as dropped.
+   * When the spool is full, the oldest `expendable` lines are dropped to make room for lines that
+   * aren't expendable. New lines that still don't fit are dropped and counted.
+   *
+   * @param label an optional name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`
+   * @throws {@link SpoolError} `line-too-long` or `invalid-line` if a line is rejected, in which
+   * case none are stored
+   * @throws {@link SpoolError} `no-space`, `unavailable` or `closed` if the write fails. Some lines
+   * may have been stored, and with `no-space` the rest count as dropped
    */
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
@@ -61,7 +63,7 @@ export class Spool {
   ): Promise<DrainOutcome> {
     checkLimits({ maxLines, maxBytes });
     const busy = { delivered: 0, left: true, busy: true };
-    // A closed spool continues to `#use`, which throws.
+    // If the spool is closed, fall through so that `#use` throws.
     if (this.#draining !== undefined && !this.#isClosed) return busy;
     const bounds = {
       maxLines,
@@ -79,8 +81,7 @@ export class Spool {
       );
       return (await this.#draining) ?? busy;
     } catch (error) {
-      // `#use` has wrapped the error as one of the file system. If `deliver` failed, awaiting its
-      // promise throws the original error instead.
+      // `#use` wraps every error in a SpoolError. If `deliver` failed, rethrow its original error.
       await delivery;
       throw error;
     } finally {
@@ -119,8 +120,8 @@ export class Spool {
   }
 
   /**
-   * Ends a running drain after its current delivery. A spool keeps no file open, so you only need
-   * this call to stop a drain. Appends that have not started reject with `closed`, so await yours
+   * Stops any running drain after its current delivery. A spool keeps no files open, so that's the
+   * only reason to call this. Appends that haven't started reject with `closed`, so await them
    * first.
    */
   async close(): Promise<void> {
@@ -133,14 +134,13 @@ export class Spool {
       return await appendLines(this.#folder, lines, label);
     } catch (error) {
       if (errorCode(error) !== 'ENOENT') throw error;
-      // The folder was removed, with any lines that this call had written. So write all of them
-      // again.
+      // The folder was deleted along with anything this call had written, so start over.
       await this.#folder.prepare();
       return appendLines(this.#folder, lines, label);
     }
   }
 
-  /** Runs a task if the spool is open, and wraps errors of the file system. */
+  /** Runs a task if the spool is open, and wraps file system errors. */
   async #use<T>(task: () => Promise<T>): Promise<T> {
     const { path } = this.#folder.options;
     if (this.#isClosed) {
@@ -151,10 +151,10 @@ export class Spool {
 }
 
 /**
- * Opens a spool, and creates it if necessary.
+ * Opens a spool, creating it if necessary.
  *
- * @throws {@link SpoolError} `not-a-spool`, `no-space` or `unavailable`; RangeError for an invalid
- *   option.
+ * @throws {@link SpoolError} `not-a-spool`, `no-space` or `unavailable` if the folder is unusable
+ * @throws RangeError if an option is invalid
  *
  * @example
  * ```ts
@@ -176,7 +176,7 @@ export async function openSpool({
   return new Spool(folder);
 }
 
-/** Throws RangeError unless each value is at least 1. */
+/** @throws RangeError unless each value is at least 1 */
 function checkLimits(limits: Readonly<Record<string, number>>): void {
   for (const [name, value] of Object.entries(limits)) {
     if (!(value >= 1)) throw new RangeError(`${name} must be at least 1`);

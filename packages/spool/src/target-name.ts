@@ -1,8 +1,7 @@
 /**
- * Returns the folder name for the hook calls spooled for a collector at this URL. The hook command
- * and the collector both compute it. All local URLs with the same port and path have the same name,
- * such as `local-8787`. Other names contain scheme, host, port and path. Credentials and queries
- * are left out.
+ * Returns the name of the spool folder for a collector's URL, which the hook command and the
+ * collector must agree on. Loopback URLs with the same port and path share a name, such as
+ * `local-8787`. Other names include the scheme and host too, but never credentials or a query.
  */
 export function targetName(url: URL): string {
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
@@ -14,16 +13,15 @@ export function targetName(url: URL): string {
     /[^A-Za-z0-9.-]/g,
     (character) => `_${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
-  // If a long name were only shortened, two endpoints could have the same one, and calls would go
-  // to the wrong endpoint. So its last 17 characters are `_` and a hash.
+  // Truncation alone could give two endpoints the same name and misroute calls, so add a hash.
   if (name.length <= MAX_NAME_LENGTH) return name;
   return `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
 }
 
-/** Maximum length of a name. File systems allow 255 bytes. */
+/** File systems allow 255 bytes. */
 const MAX_NAME_LENGTH = 240;
 
-/** FNV-1a with 64 bits. `node:crypto` takes too long to load for a hook command. */
+/** 64-bit FNV-1a, because `node:crypto` loads too slowly for a hook command. */
 function fnv(text: string): string {
   let hash = 0xcbf29ce484222325n;
   for (let at = 0; at < text.length; at += 1) {

@@ -15,11 +15,11 @@ import {
 import { typeEntry } from './registry.js';
 
 /**
- * Checks the rules for emitters that go beyond the envelope and the payload schema (AEP-0002 §5,
- * §15). They are: a registered type, no member above the declared `capture`, no `data` at `none`,
- * and rules that a schema cannot express.
+ * Checks the emitter rules that go beyond the envelope and the payload schema (AEP-0002 §5, §15).
+ * For example, the type must be registered, no member may exceed the declared `capture`, and there
+ * must be no `data` at `none`.
  *
- * For emitters and their tests. Endpoints must not reject Events because of these rules.
+ * It's meant for emitters and their tests. Endpoints must not reject Events based on these rules.
  *
  * @example
  * checkEmission({ ...event, type: 'tool.exploded' })[0]?.code; // 'unregistered-type'
@@ -75,10 +75,7 @@ function checkData(list: IssueList, event: AepEvent): void {
   }
 }
 
-/**
- * Reports each member that needs a higher capture level than `rank`. `tree` has the levels of
- * members. Unlisted ones are at `metadata`.
- */
+/** Reports each member that needs a higher capture level than `rank`. */
 function reportAbove(
   limit: { readonly list: IssueList; readonly rank: number },
   tree: GateTree,

@@ -1,22 +1,21 @@
-// A digest is taken before redaction (AEP-0003 §9.3). So a reader who knows the rest of a command
-// can try all passwords until the digest fits. The formula is fixed, but the members are optional:
-// content with a secret gets none.
+// Digests are computed before redaction (AEP-0003 §9.3), so anyone who knows the rest of a command
+// could brute-force its password. The formula is fixed but digests are optional, so we omit them
+// for content that contains a secret.
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { ELLIPSIS, type Redactor } from './redactor.js';
 
-/** Placeholder of a secret (AEP-0003 §9.4a). */
+/** The redaction placeholder (AEP-0003 §9.4a). */
 const SECRET = '[REDACTED:secret]';
 /** Maximum length of JSON text that is searched for secrets, so that the work is bounded. */
 const MAX_CHARS = 1024 ** 2;
 
 /**
- * Returns whether the digest of content could give a secret away. True if the pipeline finds one,
- * if it fails, and for more than 1 MiB of JSON text, which is not searched.
+ * Whether a digest of this content could leak a secret. Fails closed: it's also true if the
+ * redactor throws, or if the content is too large to search (over 1 MiB of JSON).
  *
- * @param redacted the same content after redaction, if the caller has it. Unless it was cut, that
- *   saves a second run of the pipeline
+ * @param redacted the already redacted content, which saves a second pass unless it was truncated
  */
 export function mayHaveSecret(
   content: JsonValue,

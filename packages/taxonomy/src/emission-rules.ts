@@ -24,7 +24,7 @@ export const PAYLOAD_RULES: ReadonlyMap<string, readonly Rule[]> = /* @__PURE__ 
   ['assessment.guardrail.recorded', [checkGuardrail]],
 ]);
 
-/** Members of a form field, each with the only type of field that may have it. */
+/** Form field members that are only valid for one field type. */
 const FIELD_MEMBERS = { min: 'number', max: 'number', other: 'select' };
 
 function checkTool(list: IssueList, data: JsonObject): void {

@@ -1,5 +1,4 @@
-// A form is a request to a person that has several fields. These helpers read its fields, and
-// decide which answers contain free text.
+// Helpers for forms, which are attention requests with several fields.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
@@ -7,7 +6,7 @@ import type { Choice } from './generated/payloads.js';
 
 const FIELD_TYPES = ['string', 'number', 'boolean', 'select'] as const;
 
-/** Rules for the answer to one field of a form. Missing flags count as false (AEP-0002 §5.2). */
+/** The constraints on a form field's answer. Missing flags default to false (AEP-0002 §5.2). */
 export interface FormField {
   readonly type: 'string' | 'number' | 'boolean' | 'select';
   readonly required: boolean;
@@ -15,9 +14,9 @@ export interface FormField {
   readonly multi: boolean;
   /** Whether a `select` allows free text instead of a choice. */
   readonly other: boolean;
-  /** Ids of the choices of a `select`. */
+  /** The choice ids for a `select`. */
   readonly choices: ReadonlySet<string>;
-  /** Lowest and highest answer for a `number`. */
+  /** The bounds for a `number`. */
   readonly min?: number;
   readonly max?: number;
 }
@@ -71,7 +70,6 @@ export function isStructuralAnswer(field: FormField, value: JsonValue): boolean 
   return field.type !== 'string' && isStructural(value);
 }
 
-/** Whether a value is the id of one of the choices of a field. */
 export function isChoice(field: FormField, value: JsonValue): boolean {
   return typeof value === 'string' && field.choices.has(value);
 }

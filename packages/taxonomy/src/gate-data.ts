@@ -1,5 +1,3 @@
-// To gate means to remove the content above a capture level. A rank is a level as a number, in the
-// order `none`, `metadata`, `redacted`, `full`.
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
@@ -25,26 +23,30 @@ export interface GateContext {
   readonly agent: string;
   /** The Event's `subject`, used in generated prompts. */
   readonly subject?: string | undefined;
-  /** Prompt for `metadata`, without content. Default: `{agent} requests {kind}: {subject}`. */
+  /**
+   * Prompt for `metadata`, without content.
+   *
+   * @defaultValue `{agent} requests {kind}: {subject}`
+   */
   readonly prompt?: string | undefined;
   /**
-   * Fields of the form that is answered. With them, choices stay at `metadata`, and answers to
-   * unknown fields are dropped at every level. Without them, only numbers and booleans stay at
+   * The fields of the form being answered. If given, choices survive at `metadata`, and answers to
+   * unknown fields are dropped at every level. Otherwise, only numbers and booleans survive at
    * `metadata`.
    */
   readonly fields?: readonly FieldSpec[] | undefined;
 }
 
 /**
- * Lowers a payload to a level, before it becomes part of an Event (AEP-0002 §5.1, AEP-0003 §9).
- * Removes members above the level at any depth. At `metadata`, prompts and labels are replaced by
- * generated text. Members that the schema does not list stay, and so does everything in a vendor
- * type: the emitter has to know their level. To lower an existing Event, use {@link gate}.
+ * Lowers a payload to a capture level before it goes into an Event (AEP-0002 §5.1, AEP-0003 §9). To
+ * lower an existing Event, use {@link gate}.
  *
- * It doesn't redact, so for `redacted`, redact the payload first (AEP-0003 §9.4).
+ * Members above the level are removed at any depth, and at `metadata`, prompts and labels are
+ * replaced with generated text. Unlisted members and vendor payloads are kept, since only the
+ * emitter knows their level. This doesn't redact, so for `redacted`, do that first (AEP-0003 §9.4).
  *
- * Returns the same object if nothing changes, and `undefined` at `none`. Throws {@link GateError}
- * `unknown-level`.
+ * @returns the same object if nothing changes, or `undefined` at `none`
+ * @throws {@link GateError} `unknown-level` if `level` isn't a capture level
  *
  * @example
  * const data = { trigger: 'user', prompt: 'Fix it' };
@@ -67,10 +69,7 @@ interface Pruning {
   readonly context: GateContext;
 }
 
-/**
- * Lowers one object to the level. `index` is its place in a list. If its label is replaced and it
- * has no `id`, `index + 1` becomes the label.
- */
+/** Lowers one object. Its list `index` provides the fallback label if it has no `id`. */
 function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning): JsonObject {
   const parent = { data, index };
   let changed = false;
@@ -84,7 +83,7 @@ function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning
   return changed ? Object.fromEntries(kept) : data;
 }
 
-/** Returns the value at the level, or `undefined` if it is removed. */
+/** Returns the lowered value, or `undefined` to remove it. */
 function pruneNode(
   node: GateNode,
   value: JsonValue,

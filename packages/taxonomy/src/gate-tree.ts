@@ -1,5 +1,5 @@
-// To gate a payload means to remove what a capture level does not allow. A gate tree says which
-// capture level each member of a payload needs. generated/gates.ts has the trees of the core types.
+// Gating removes whatever a capture level doesn't allow. A gate tree gives the level that each
+// payload member needs, and generated/gates.ts has one for each core type.
 import type { Capture, JsonValue } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
 import { own, ownString } from '@aepkit/utils';
@@ -7,13 +7,10 @@ import { own, ownString } from '@aepkit/utils';
 import { GateError } from './errors.js';
 import type { Degraded } from './table/nodes.js';
 
-/** Rank of `none`, the lowest capture level. */
+/** The capture levels as comparable ranks. */
 export const NONE = 0;
-/** Rank of `metadata`. */
 export const METADATA = 1;
-/** Rank of `redacted`. */
 export const REDACTED = 2;
-/** Rank of `full`. */
 export const FULL = 3;
 
 /**
@@ -45,18 +42,15 @@ export type GateNode =
 export type GateTree = readonly (readonly [name: string, node: GateNode])[];
 
 /**
- * Returns the rule for a member. A tree is a list, so a name from the sender such as `constructor`
- * finds nothing inherited.
+ * Looks up a member's rule. Trees are lists, so an untrusted name such as `constructor` can't match
+ * an inherited property.
  */
 export function findNode(tree: GateTree, name: string): GateNode | undefined {
   for (const entry of tree) if (entry[0] === name) return entry[1];
   return undefined;
 }
 
-/**
- * Returns the prompt of `attention.requested` below `redacted`: only structure, no content
- * (AEP-0002 §5.3, AEP-0003 §9.2).
- */
+/** Builds the content-free prompt used below `redacted` (AEP-0002 §5.3, AEP-0003 §9.2). */
 export function buildPrompt(
   { agent, subject }: { readonly agent: string; readonly subject?: string | undefined },
   request: JsonValue | undefined,
@@ -65,10 +59,7 @@ export function buildPrompt(
   return subject === undefined ? asks : `${asks}: ${subject}`;
 }
 
-/**
- * Returns the label of an option, field or choice below `redacted`: its `id`, otherwise its number
- * in the list, from 1.
- */
+/** Builds the content-free label used below `redacted`: the item's `id`, or its one-based index. */
 export function buildLabel(owner: JsonValue | undefined, index: number): string {
   const id = own(owner, 'id');
   return String(typeof id === 'string' || typeof id === 'number' ? id : index + 1);

@@ -1,5 +1,3 @@
-// A gate tree says which capture level each member of a payload needs. A rank is a level as a
-// number, from 0 for `none` to 3 for `full`.
 import {
   type AepEvent,
   type Capture,
@@ -25,24 +23,22 @@ import {
 import { gates } from './generated/gates.js';
 
 /**
- * Lowers an Event to a ceiling, the highest capture level that its receiver may see. Does not
- * redact (AEP-0001 §8.2, AEP-0002 §5.1).
+ * Lowers an Event to a ceiling, the highest capture level that its receiver may see (AEP-0001 §8.2,
+ * AEP-0002 §5.1).
  *
- * - An Event at or below the ceiling is returned unchanged, as the same object. If it contains a
- *   member that its schema allows only above the ceiling, that member is removed anyway.
- * - From an Event above the ceiling, members above it are removed at any depth, and `capture` is
- *   changed. Below `redacted`, prompts and labels are replaced: prompts by
- *   `{agent} requests {kind}: {subject}`, labels by the id next to them. Answers keep only numbers
- *   and booleans. Types without a schema, such as vendor types, or whose schema lists no members,
- *   lose their `data`.
- * - `full` becomes `metadata` if the ceiling is `redacted`, because removing members does not
- *   redact text.
+ * - An Event at or below the ceiling is returned as is, unless it contains members that its schema
+ *   only allows above the ceiling. Those are removed.
+ * - An Event above the ceiling loses such members at any depth, and its `capture` is updated.
+ *   Prompts become `{agent} requests {kind}: {subject}`, labels become their ids, and answers keep
+ *   only numbers and booleans. If the type has no schema (as with vendor types), or its schema
+ *   lists no members, all of `data` is removed.
+ * - This function doesn't redact, so under a `redacted` ceiling, `full` drops to `metadata`.
  *
- * Everything else keeps its text exactly: large numbers, escapes and the order of members. Lowering
- * twice gives the same result as lowering once. Text or structure that does not fit the schema is
- * removed where the schema expects content.
+ * Where the schema expects content, values of the wrong type are removed too. Everything else keeps
+ * its exact text, including large numbers, escapes and member order. Gating is idempotent.
  *
- * Throws {@link GateError}: `unknown-level` or `text-mismatch`.
+ * @throws {@link GateError} `unknown-level` if the ceiling is invalid, or `text-mismatch` if `json`
+ * isn't a JSON object
  *
  * @example
  * const { json } = gate(wire, 'metadata');
@@ -124,8 +120,7 @@ function lower(
     throw new GateError('text-mismatch', 'json must be the text of one JSON object');
   }
 
-  // An Event without the attribute `capture` counts as `metadata`, so `none` has to be added to its
-  // text.
+  // A missing `capture` means `metadata`, so `none` has to be written explicitly.
   if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
 
   const lowered: AepEvent & { capture?: Capture } =
@@ -140,10 +135,7 @@ function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
   return attributes;
 }
 
-/**
- * Lowers the next object of the text. `parsed` is its value, and `index` its place in a list, which
- * `buildLabel` needs if the object has no id.
- */
+/** Lowers the next object in the text. `parsed` and its list `index` are used to build labels. */
 function lowerMembers(
   lowering: Lowering,
   tree: GateTree,
@@ -163,10 +155,7 @@ function lowerMembers(
   });
 }
 
-/**
- * Lowers the next value, which the schema expects to be an object or a list. Returns whether it
- * stays.
- */
+/** Lowers the next value, which should be an object or a list, and returns whether to keep it. */
 function lowerContainer(
   lowering: Lowering,
   node: Extract<GateNode, object | 'values'>,
@@ -175,12 +164,11 @@ function lowerContainer(
 ): boolean {
   const { editor, isLevelLowered } = lowering;
   const open = node !== 'values' && 'elements' in node ? '[' : '{';
-  // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
+  // A string or container of the wrong type can't be classified. Other scalars are safe to keep.
   if (editor.peek() !== open) return !isLevelLowered || !'"{['.includes(editor.peek());
 
-  // `values` are the answers to a form. We do not have that form here, so any string could be free
-  // text (AEP-0006). Only numbers and booleans stay. Their JSON starts with a minus sign, a digit,
-  // `t` or `f`.
+  // Without the form, any string answer could be free text (AEP-0006). Keep only numbers and
+  // booleans, which start with a minus sign, a digit, `t` or `f`.
   if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));
   else if ('members' in node) lowerMembers(lowering, node.members, parsed, index);
   else {

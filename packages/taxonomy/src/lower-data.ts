@@ -1,5 +1,3 @@
-// The capture levels, from least to most content: `none` (no payload), `metadata` (names and
-// numbers), `redacted` (text without secrets), `full`.
 import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
 import { elementsOf, isObject, own } from '@aepkit/utils';
 
@@ -8,7 +6,6 @@ import { type GateContext, gateData } from './gate-data.js';
 import { buildPrompt } from './gate-tree.js';
 import { fitContent, redactContent, type Redactor } from './redactor.js';
 
-/** Options of {@link lowerData}. */
 export interface LowerContext extends GateContext {
   /**
    * Redaction pipeline. Without one, `redacted` becomes `metadata`, because removing members does
@@ -16,13 +13,14 @@ export interface LowerContext extends GateContext {
    */
   readonly redactor?: Redactor | undefined;
   /**
-   * Maximum size of the payload in bytes of JSON. Long strings that `metadata` would not show are
-   * truncated to fit. Default: no limit.
+   * Maximum size of the payload's JSON in bytes. Long content strings are truncated to fit.
+   *
+   * @defaultValue Infinity
    */
   readonly maxBytes?: number | undefined;
 }
 
-/** A payload at the level it needs. */
+/** A lowered payload and its capture level. */
 export interface LoweredData {
   /** The lowest level that shows all of `data` (AEP-0003 §9.5). */
   readonly capture: Capture;
@@ -37,7 +35,7 @@ export interface LoweredData {
  * goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and
  * ids. If the pipeline finds a secret in content, that content's digest is omitted at every level.
  *
- * Throws {@link GateError} `unknown-level`.
+ * @throws {@link GateError} `unknown-level`
  *
  * @example
  * const data = { tool: { name: 'Bash' }, args: { command: 'ls' } };
@@ -74,7 +72,7 @@ function lowerWithDigest(
   if (content === undefined || redactor === undefined) return lowered;
 
   const { [`${name}_digest`]: _digest, ...others } = lowered.data ?? {};
-  // A caller may have redacted a copy itself. That says nothing about the original.
+  // A redacted copy supplied by the caller proves nothing about the original.
   const isRedacted = lowered.capture === 'redacted' && !Object.hasOwn(original, `${name}_redacted`);
   const redacted = isRedacted ? others[`${name}_redacted`] : undefined;
   return mayHaveSecret(content, redactor, redacted) ? { ...lowered, data: others } : lowered;
@@ -96,8 +94,8 @@ function lowerContent(
 
   const source = level === 'full' ? data : withRedactedCopies(type, data);
   const content = gateData(type, source, level, context) ?? {};
-  // Only values that are missing or different in `atMetadata` have to be redacted or cut.
-  // If there are none, `gateData` returns the same object, and `metadata` shows everything.
+  // Only values that differ from `atMetadata` need redacting or truncating. If there are none,
+  // `gateData` returns the same object and `metadata` is enough.
   const atMetadata = gateData(type, content, 'metadata', context);
   if (atMetadata === undefined || atMetadata === content) return fallback;
 
@@ -111,7 +109,7 @@ function lowerContent(
       ? fallback
       : { capture: level, data: withValidResult(type, lowered) };
   } catch (failure) {
-    // Content that cannot be redacted is not shown (AEP-0003 §9).
+    // Fail closed if the content can't be redacted (AEP-0003 §9).
     return { ...fallback, failure };
   }
 }
@@ -124,7 +122,7 @@ const DIGESTED_MEMBERS: ReadonlyMap<string, string> = new Map([
   ['resource.retrieval.reranked', 'query'],
 ]);
 
-/** Adds what follows from the original: its digest, and the prompt of a request that has none. */
+/** Adds the derived members: the content's digest, and a default prompt for a request. */
 function withDerived(
   type: string,
   data: JsonObject,

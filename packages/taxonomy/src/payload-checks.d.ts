@@ -1,4 +1,4 @@
-// Types of `#payload-checks`. The build writes that module with ajv: see scripts/checks.mjs.
+// Types for `#payload-checks`, which scripts/checks.mjs generates with ajv at build time.
 
 interface Failure<Keyword, Params> {
   readonly keyword: Keyword;
@@ -7,7 +7,7 @@ interface Failure<Keyword, Params> {
   readonly instancePath: string;
 }
 
-/** An error of ajv, for one of the keywords that the payload schemas use. */
+/** An ajv error for one of the keywords that the payload schemas use. */
 export type SchemaError =
   | Failure<'required', { readonly missingProperty: string }>
   | Failure<'type', { readonly type: string | readonly string[] }>
@@ -16,10 +16,10 @@ export type SchemaError =
   | Failure<'format', { readonly format: string }>
   | Failure<'if', object>;
 
-/** Returns whether a payload is valid. It skips the rest of each list after `maxErrors` errors. */
+/** Validates a payload, skipping the rest of each list after `maxErrors` errors. */
 interface PayloadCheck {
   (this: { readonly maxErrors: number }, data: unknown): boolean;
-  /** Errors of the last call that returned false. */
+  /** The errors from the last failed call. */
   readonly errors: readonly SchemaError[];
 }
 

@@ -55,7 +55,7 @@ export type PayloadIssueCode =
   | 'empty-token'
   | 'more';
 
-/** One problem of a payload. */
+/** A problem found in a payload. */
 export interface PayloadIssue {
   readonly code: PayloadIssueCode;
   /** `error` if the specification requires the rule, `warning` if it recommends it. */
@@ -72,22 +72,22 @@ export interface PayloadIssue {
   readonly message: string;
 }
 
-/** Options of {@link validatePayload} and {@link checkEmission}. */
 export interface IssueOptions {
   /**
-   * Maximum number of issues. If there are more, one with the code `more` follows. Default: 100.
-   * `Infinity` turns the limit off.
+   * Maximum number of issues to report, or `Infinity`. If there are more, a final issue with the
+   * code `more` is added.
+   *
+   * @defaultValue 100
    */
   readonly maxIssues?: number;
 }
 
-/** Collects issues up to the limit, so that a hostile payload cannot fill the memory. */
+/** A bounded list of issues, so that a hostile payload can't exhaust memory. */
 export interface IssueList {
   readonly issues: PayloadIssue[];
   readonly max: number;
 }
 
-/** Creates an empty list. Throws RangeError for an invalid `maxIssues`. */
 export function createIssueList(options: IssueOptions | undefined): IssueList {
   return { issues: [], max: checkLimit('maxIssues', options?.maxIssues ?? 100) };
 }

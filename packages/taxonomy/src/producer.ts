@@ -1,5 +1,4 @@
-// Entry `@aepkit/taxonomy/producer`: the rules that `@aepkit/emitter` and `@aepkit/adapter-kit`
-// both follow when they create Events.
+// The rules for creating Events that `@aepkit/emitter` and `@aepkit/adapter-kit` share.
 export {
   categoryOf,
   ceilingOf,

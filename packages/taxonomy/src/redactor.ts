@@ -1,11 +1,8 @@
-// Redacts and shortens the content of a payload. Content is every value that differs from the same
-// payload at the level `metadata`.
+// Redacts and truncates a payload's content, meaning every value that differs at `metadata`.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isObject, utf8Length } from '@aepkit/utils';
 
-/**
- * A redaction pipeline (AEP-0003 §9.4), such as `createRedactor` of `@aepkit/redaction` returns.
- */
+/** A redaction pipeline (AEP-0003 §9.4), such as `createRedactor()` from `@aepkit/redaction`. */
 export interface Redactor {
   /** Returns a string without secrets, home folders and personal data. */
   text(text: string): string;
@@ -21,7 +18,7 @@ export interface Redactor {
    * secret in one member of a payload doesn't survive in another.
    */
   remembering?(): Redactor;
-  /** Only in such a pipeline: `added` grows with each secret that it remembers. */
+  /** Present on a remembering pipeline. `added` counts the secrets that it has seen. */
   readonly memory?: { readonly added: number };
 }
 
@@ -61,8 +58,9 @@ function mapMembers(
 }
 
 /**
- * Redacts the content of a payload, if there is a pipeline. Throws its errors, and TypeError if it
- * changes the shape of a value.
+ * Redacts a payload's content, if there's a redactor. The redactor's errors propagate.
+ *
+ * @throws TypeError if the redactor changes a value's shape
  */
 export function redactContent(
   content: JsonObject,
@@ -104,20 +102,19 @@ function runPipeline(
  * payload around the content.
  */
 const MAX_DEPTH = 56;
-/** Lengths that strings may keep, in UTF-16 units, tried one after the other. */
+/** The string length limits to try in turn, in UTF-16 units. */
 const LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
 /**
- * Number of UTF-16 units removed from the end of a cut string after redaction: they may be half of
- * a secret, which no pipeline recognises.
+ * How much to drop from the end of a truncated string after redaction, in case it ends in a partial
+ * secret that no rule recognizes.
  */
 const SAFETY_MARGIN = 16_384;
-/** Marks the place where content was cut. */
+/** Marks where content was truncated. */
 export const ELLIPSIS = '…';
 
 /**
- * Redacts and shortens the content of a payload until it fits: the longest strings are cut first,
- * all to one length. Returns undefined if that is not enough. Strings are cut before they are
- * redacted, so that the work is bounded.
+ * Redacts a payload's content, and truncates its longest strings to a common length until it fits.
+ * Returns `undefined` if it never does. Truncation comes first, to bound the cost of redaction.
  */
 export function fitContent(
   content: JsonObject,
@@ -152,10 +149,7 @@ function fits(value: JsonValue, maxBytes: number): boolean {
   return mostBytes(value) <= maxBytes || utf8Length(JSON.stringify(value)) <= maxBytes;
 }
 
-/**
- * Returns a size that the JSON text of a value cannot exceed, without writing it. An escape has 6
- * bytes, and a number at most 25.
- */
+/** Returns a cheap upper bound on the size of a value's JSON. */
 function mostBytes(value: JsonValue): number {
   if (typeof value === 'string') return 6 * value.length + 2;
   if (typeof value !== 'object' || value === null) return 25;
@@ -176,7 +170,7 @@ function mapStrings(value: JsonValue, change: (text: string) => string, depth = 
   return isObject(value) ? mapMembers(value, mapItem) : value.map(mapItem);
 }
 
-/** Cuts a string, but never after the first half of a surrogate pair (0xd800 to 0xdbff). */
+/** Truncates a string without splitting a surrogate pair. */
 function cutString(text: string, length: number, suffix = ELLIPSIS): string {
   if (text.length <= length) return text;
   const last = text.charCodeAt(length - 1);

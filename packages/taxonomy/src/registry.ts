@@ -2,13 +2,10 @@ import { isCommand } from '@aepkit/envelope';
 
 import type { CoreType } from './generated/payloads.js';
 
-/** To what extent consumers and emitters have to support a type (AEP-0002 §1). */
+/** Whether consumers and emitters have to support a type (AEP-0002 §1). */
 export type TypeStatus = 'mandatory' | 'optional' | 'reserved';
 
-/**
- * Scope of the Events of a type: a session, the agent as a whole, or a command to a session
- * (AEP-0002 §3).
- */
+/** Whether a type describes a session, describes the agent, or is a command (AEP-0002 §3). */
 export type TypeScope = 'session' | 'agent' | 'command';
 
 /** One row of the {@link registry}. */
@@ -23,7 +20,7 @@ export interface TypeEntry {
    * (AEP-0003 §4).
    */
   readonly experimental: boolean;
-  /** Meaning of an Event of this type, in a few words. */
+  /** A short description of what the Event means. */
   readonly summary: string;
   /** Whether AEP 0.1 has a payload schema for the type. The two reserved types have none. */
   readonly hasSchema: boolean;

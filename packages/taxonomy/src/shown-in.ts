@@ -2,20 +2,19 @@
 // member holds no content, and survives at the capture level `metadata`.
 import { own, ownString } from '@aepkit/utils';
 
-/** Member of `attention.requested` with a {@link ShownIn}. */
+/** The `attention.requested` member that holds a {@link ShownIn}. */
 export const SHOWN_IN = 'aepkit.shown_in';
 
 /**
- * The first place that shows everything that a call can do: the `prompt` of its Event, a
- * preview that the collector serves, or only the agent's terminal. `nowhere` is for a program's own
- * question, since it has no terminal to answer in.
+ * Where a request can be seen in full: in its Event's `prompt`, in a `preview` served by the
+ * collector, or only in the agent's `terminal`. `nowhere` is for a program that has no terminal.
  */
 export type ShownIn = 'prompt' | 'preview' | 'terminal' | 'nowhere';
 
 /**
- * Returns where a request is shown completely. Undefined if its payload does not say so, as with
- * other emitters. An unknown value counts as `terminal`. A redacted permission prompt never counts
- * as complete, whatever its emitter claims.
+ * Returns where a request can be seen in full, or `undefined` if its payload doesn't say, as with
+ * third-party emitters. An unknown value counts as `terminal`. A redacted permission prompt never
+ * counts as complete, whatever its emitter claims.
  */
 export function shownIn(payload: unknown): ShownIn | undefined {
   const place = own(payload, SHOWN_IN);
@@ -28,8 +27,8 @@ export function shownIn(payload: unknown): ShownIn | undefined {
 }
 
 /**
- * Returns whether only someone who sees all of a request may choose an option. A program can name a
- * permission's options however it likes, so this applies to all of them except `deny`.
+ * Whether choosing an option requires seeing the whole request. A program can name a permission's
+ * options however it likes, so this applies to all of them except `deny`.
  */
 export function needsWholeText(payload: unknown, option: unknown): boolean {
   return own(payload, 'kind') === 'permission' ? option !== 'deny' : option === 'allow';

@@ -28,7 +28,7 @@ export function validatePayload(event: AepEvent, options?: IssueOptions): readon
   const check = payloadChecks.get(event.type);
   if (data === undefined || check === undefined) return list.issues;
 
-  // One issue above the limit shows that there are more. An issue can stand for two errors.
+  // Collect one issue beyond the limit to detect overflow. Each issue can take two ajv errors.
   const maxErrors = 2 * (list.max + 1);
   if (check.call({ maxErrors }, data)) return list.issues;
 

@@ -1,30 +1,40 @@
-// A limit in bytes does not bound what JSON costs: `{},` is three bytes of text, about 60 once
-// parsed, and far more in code that walks it. A thread that runs out of memory inside `JSON.parse`
-// also takes the whole process with it. So JSON from outside is measured before it is parsed.
+// A byte limit doesn't bound the cost of JSON: `{},` is three bytes of text, about 60 once parsed,
+// and far more in code that walks it. A thread that runs out of memory inside `JSON.parse` also
+// takes down the whole process, so untrusted JSON is measured before it's parsed.
 import { CodedError } from './errors.js';
 import type { JsonValue } from './json.js';
 import { endOfString } from './json-text.js';
 
-/** Default of `maxValues`. Any valid JSON of up to 1 MiB has no more than this. */
+/** High enough for any valid JSON of up to 1 MiB. */
 export const MAX_JSON_VALUES: number = 2 ** 19;
 const MAX_JSON_DEPTH = 256;
 
-/** Limits on the structure of a JSON text. `Infinity` turns one off. */
+/** Structural limits for JSON. `Infinity` disables a limit. */
 export interface JsonLimits {
-  /** Maximum number of values, including arrays and objects. Default {@link MAX_JSON_VALUES}. */
+  /**
+   * Maximum number of values, including arrays and objects.
+   *
+   * @defaultValue {@link MAX_JSON_VALUES}
+   */
   readonly maxValues?: number;
-  /** Maximum number of nested arrays and objects. Default 256. */
+  /**
+   * Maximum number of nested arrays and objects.
+   *
+   * @defaultValue 256
+   */
   readonly maxDepth?: number;
 }
 
-/** A JSON text exceeds one of its {@link JsonLimits}. The message never quotes the text. */
+/** Thrown if JSON exceeds its {@link JsonLimits}. The message never quotes the text. */
 export class JsonLimitError extends CodedError<'too-many-values' | 'too-deep'> {
   override readonly name = 'JsonLimitError';
 }
 
 /**
- * `JSON.parse` for untrusted text. Throws {@link JsonLimitError} before it allocates anything, or
- * SyntaxError, whose message may quote the text.
+ * `JSON.parse` for untrusted text.
+ *
+ * @throws {@link JsonLimitError} if the text exceeds a limit, before anything is allocated
+ * @throws SyntaxError if the text isn't JSON. The message may quote it
  */
 export function parseBoundedJson(text: string, limits?: JsonLimits): JsonValue {
   countJsonValues(text, limits);
@@ -41,8 +51,9 @@ export function tryParseJson(text: string, limits?: JsonLimits): JsonValue | und
 }
 
 /**
- * Counts the values in a text, which need not be valid JSON. Throws {@link JsonLimitError} as soon
- * as it passes a limit.
+ * Counts the values in a text, which need not be valid JSON.
+ *
+ * @throws {@link JsonLimitError} as soon as it passes a limit
  */
 export function countJsonValues(
   text: string,
@@ -80,12 +91,12 @@ export function countJsonValues(
   return values;
 }
 
-/** What an array or object counts for. Ordinary JSON has more characters than this for each. */
+/** The cost of an array or object. Typical JSON has more characters than this per container. */
 const CONTAINER_WEIGHT = 24;
 
 /**
- * Returns what a JSON text should count for in a budget of bytes, while it's held in parsed form:
- * its length, or up to 24 times that if it's mostly brackets. Those in strings count too.
+ * Estimates the cost in bytes of holding a JSON text in parsed form: its length, or up to 24 times
+ * that if it's mostly brackets. Brackets inside strings count too.
  */
 export function jsonWeight(text: string): number {
   let containers = 0;

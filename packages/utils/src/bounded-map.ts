@@ -1,12 +1,14 @@
-/** Options of {@link BoundedMap}. */
 interface BoundedMapOptions<V> {
-  /** Maximum sum of the sizes given to `set`. Default: no limit. */
+  /**
+   * Maximum sum of the sizes passed to `set`.
+   *
+   * @defaultValue Infinity
+   */
   readonly maxSize?: number;
   /** Called with each value that the map drops to make room. */
   readonly onEvict?: (value: V, key: string) => void;
   /**
-   * Whether a value may be dropped. If the oldest one may not, `set` rejects new keys. Default:
-   * every value may.
+   * Return false to protect a value. While the oldest is protected, a full map rejects new keys.
    */
   readonly canEvict?: (value: V) => boolean;
 }
@@ -40,7 +42,6 @@ export class BoundedMap<V> {
     this.#options = options;
   }
 
-  /** Number of entries. */
   get size(): number {
     return this.#entries.size;
   }
@@ -72,8 +73,8 @@ export class BoundedMap<V> {
   }
 
   /**
-   * Stores a value as the newest. Returns false if evicting cannot make room for a new key. A known
-   * key is always stored, even above `maxSize`.
+   * Stores a value as the newest entry. Returns false if there's no way to make room for a new key.
+   * An existing key is always updated, even beyond `maxSize`.
    */
   set(key: string, value: V, size = 0): boolean {
     const known = this.#entries.get(key);
@@ -121,7 +122,8 @@ export class BoundedMap<V> {
   }
 
   /**
-   * Evicts until a number of further entries with this total size fits. Returns whether it does.
+   * Evicts until there's room for more entries of this total size, and returns whether it
+   * succeeded.
    */
   #makeRoom(entries: number, size: number): boolean {
     const { maxSize = Infinity, canEvict, onEvict } = this.#options;

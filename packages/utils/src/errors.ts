@@ -1,4 +1,4 @@
-/** Base class of our errors. Programs compare `code`, never the message. */
+/** The base class for aepkit's errors. Match on `code`, never on the message. */
 export class CodedError<Code extends string> extends Error {
   readonly code: Code;
 
@@ -10,9 +10,8 @@ export class CodedError<Code extends string> extends Error {
 }
 
 /**
- * Whether a value is an error with this name and an HTTP status. Our error classes use this for
- * `instanceof`. An app may have two copies of a package, and so two different classes for the same
- * error.
+ * Whether a value is an error with this name and an HTTP status. Our error classes use it to make
+ * `instanceof` work even if an app has two copies of a package.
  */
 export function isStatusError(value: unknown, name: string): boolean {
   return (

@@ -1,7 +1,4 @@
-/**
- * A first-in, first-out queue. Its `shift` takes amortized constant time, unlike that of a long
- * array.
- */
+/** A first-in, first-out queue. Unlike a long array, it shifts in amortized constant time. */
 export class Fifo<T> {
   #newer: T[] = [];
   /** The oldest items, in reverse order. */

@@ -1,4 +1,4 @@
-// Entry `@aepkit/utils/files`: private folders and files. It needs Node.
+// File system helpers. Node only.
 import {
   closeSync,
   constants,
@@ -15,9 +15,8 @@ import { basename, dirname, join, resolve } from 'node:path';
 
 import { CodedError } from './errors.js';
 
-/** Errors with which Windows refuses to rename or replace a file that a program has open. */
+/** The errors that Windows returns for renaming or replacing an open file. */
 const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
-/** Such a rename is tried for two seconds. */
 const RENAME_ATTEMPTS = 40;
 const RENAME_PAUSE_MS = 50;
 
@@ -28,10 +27,7 @@ export function errorCode(error: unknown): string | undefined {
     : undefined;
 }
 
-/**
- * Waits for a file operation. Resolves to `undefined` if its path does not exist, and rejects with
- * other errors.
- */
+/** Resolves to `undefined` if a file operation fails because its path doesn't exist. */
 export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
   return operation.catch((error: unknown): undefined => {
     if (errorCode(error) !== 'ENOENT' && errorCode(error) !== 'ENOTDIR') throw error;
@@ -69,7 +65,7 @@ function isFolder(path: string): boolean {
 export function realPath(path: string): string {
   const absolute = resolve(path);
   try {
-    // Only the native form corrects the case of letters, and the short names of Windows.
+    // Only the native version normalizes case and expands Windows short names.
     return realpathSync.native(absolute);
   } catch {
     const parent = dirname(absolute);
@@ -101,16 +97,20 @@ export async function renameWithRetries(
   }
 }
 
-/** Options of {@link replaceFile}. */
 interface ReplaceFileOptions {
-  /** Permissions of the new file. Default 0o600: only its owner can read it. */
-  readonly mode?: number;
-  /** Waits until the content is on the disk, so that it survives a power cut. Default false. */
-  readonly sync?: boolean;
   /**
-   * Called right before the new content takes the place of the old. If it rejects, the file stays
-   * as it is.
+   * Permissions for the new file.
+   *
+   * @defaultValue 0o600
    */
+  readonly mode?: number;
+  /**
+   * Waits until the content is on disk, so that it survives a power cut.
+   *
+   * @defaultValue false
+   */
+  readonly sync?: boolean;
+  /** Called just before the file is replaced. If it rejects, the file is left untouched. */
   readonly check?: () => Promise<void>;
 }
 
@@ -131,7 +131,7 @@ export async function replaceFile(
   const file = await open(draft, 'wx', mode);
   try {
     try {
-      // Independent of the umask.
+      // `open` applies the umask, so set the mode explicitly.
       await file.chmod(mode);
       await file.writeFile(content);
       if (sync) await file.sync();
@@ -146,8 +146,8 @@ export async function replaceFile(
 }
 
 /**
- * Returns whether only this user, and the administrator, can read and change a file. Always true on
- * Windows, which has no such permissions.
+ * Whether only this user and root can access a file. Always true on Windows, which has no POSIX
+ * permissions.
  */
 export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
   const user = process.getuid?.();
@@ -155,14 +155,15 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
 }
 
 /**
- * Reads a file with secrets. Rejects with the errors of the file system, or with a
- * {@link CodedError}: `not-a-file`, `wrong-owner`, `not-private` or `too-large`.
+ * Reads a file that holds secrets. File system errors propagate.
+ *
+ * @throws {@link CodedError} `not-a-file`, `wrong-owner`, `not-private` or `too-large` if the file
+ * can't be trusted
  */
 // eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
 export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
-  // It reads synchronously, because starting the thread pool would cost each hook command 4 ms.
-  // Without `O_NONBLOCK`, opening a pipe would wait for its other end. On Windows that flag is
-  // undefined, which counts as 0.
+  // Read synchronously, because starting the thread pool would cost each hook command 4 ms.
+  // `O_NONBLOCK` keeps a pipe from blocking; on Windows, it's undefined and acts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(file);
@@ -186,10 +187,7 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
   }
 }
 
-/**
- * Flushes a folder's entries to disk, if the system supports that. Rejects with other errors of the
- * file system.
- */
+/** Flushes a folder's entries to disk, or does nothing where that isn't supported. */
 export async function syncFolder(path: string): Promise<void> {
   try {
     const folder = await open(path, 'r');

@@ -4,7 +4,7 @@ import { ignoreErrors } from './values.js';
 
 /** Describes a rejected request for metrics, without its token or content. */
 export interface RejectedRequest<Code extends string = string> {
-  /** HTTP status of the response. */
+  /** The HTTP status code. */
   readonly status: number;
   /** The `error` member of the response. */
   readonly error: Code;
@@ -14,16 +14,13 @@ export interface RejectedRequest<Code extends string = string> {
   readonly cause?: unknown;
 }
 
-/**
- * Thrown to reject a request with an error response. The client sees the message, and the code as
- * the member `error`.
- */
+/** Throw this to send an error response. The client sees the message, with the code in `error`. */
 export class RouteError<Code extends string = string> extends CodedError<Code> {
   override readonly name = 'RouteError';
-  /** HTTP status of the response. */
+  /** The HTTP status code. */
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Further members of the response. */
+  /** Extra members for the response body. */
   readonly members: Readonly<Record<string, unknown>>;
 
   constructor(
@@ -59,10 +56,11 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
 }
 
 /**
- * Returns the parameters of a URL that have one of these names. Throws RouteError 400 with the
- * given code if one is repeated or is not percent-encoded UTF-8. `URLSearchParams` would accept
- * both, but these values are tokens and filters, where a wrong guess could let in the wrong caller
- * or send too much.
+ * Parses the named query parameters more strictly than `URLSearchParams`. They carry tokens and
+ * filters, where guessing could admit the wrong caller or deliver too much.
+ *
+ * @throws {@link RouteError} 400 with the given code if one is repeated, or isn't percent-encoded
+ * UTF-8
  */
 export function queryParameters<Name extends string>(
   url: string,

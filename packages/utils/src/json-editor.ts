@@ -27,7 +27,7 @@ export class JsonEditor {
     this.#hasEscapes = text.includes('\\');
   }
 
-  /** Skips white space and returns the next character. Before a value, that shows its type. */
+  /** Skips whitespace and returns the next character, which reveals the next value's type. */
   peek(): string {
     return String.fromCharCode(this.#peekCode());
   }
@@ -62,14 +62,14 @@ export class JsonEditor {
     this.#expect(close);
   }
 
-  /** Returns the next value as it is written. */
+  /** Returns the next value's source text. */
   read(): string {
     const start = this.#at;
     this.#skip();
     return this.#text.slice(start, this.#at);
   }
 
-  /** Replaces the next value by a JSON text. */
+  /** Replaces the next value with the given JSON. */
   replace(json: string): void {
     const start = this.#at;
     this.#skip();
@@ -81,7 +81,7 @@ export class JsonEditor {
     this.#splice(this.#at - 1, this.#at - 1, `,${JSON.stringify(name)}:${json}`);
   }
 
-  /** Calls `edit`, which has to read the next value. Returns that value as it is afterwards. */
+  /** Runs `edit`, which must consume the next value, and returns that value's edited text. */
   edited(edit: () => void): string {
     const before = this.result();
     this.#output = '';
@@ -91,7 +91,7 @@ export class JsonEditor {
     return value;
   }
 
-  /** Returns the edited text, as far as it has been read. */
+  /** Returns the edited text up to the current position. */
   result(): string {
     this.#splice(this.#at, this.#at, '');
     return this.#output;
@@ -129,10 +129,7 @@ export class JsonEditor {
   }
 }
 
-/**
- * Returns the index after the value at `start`. Works without recursion, because the sender chooses
- * the depth.
- */
+/** Returns the index after the value at `start`. It's iterative, since the depth is untrusted. */
 function endOfValue(text: string, start: number): number {
   if (text.charCodeAt(start) === QUOTE) return endOfString(text, start) + 1;
 

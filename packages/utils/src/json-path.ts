@@ -19,7 +19,7 @@ export function formatPath(segments: readonly PathSegment[]): string {
   return path;
 }
 
-/** Returns the path of a member of the value at `parent`, by default of the outermost value. */
+/** Appends a member name or index to a path. */
 export function memberPath(name: PathSegment, parent = '$'): string {
   return parent + formatSegment(name);
 }

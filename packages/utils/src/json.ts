@@ -30,7 +30,7 @@ export function isObject(value: unknown): value is JsonObject {
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (!isObject(value)) return false;
   const prototype = Object.getPrototypeOf(value) as object | null;
-  // Recognise `Object.prototype` by one of its methods, because each realm, such as an iframe, has
+  // Recognize `Object.prototype` by one of its methods, because each realm, such as an iframe, has
   // its own.
   return prototype === null || Object.hasOwn(prototype, 'isPrototypeOf');
 }
@@ -40,7 +40,6 @@ export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-/** Returns whether a value is a string with at least one character. */
 export function isNonEmptyString(value: unknown): value is string {
   return typeof value === 'string' && value !== '';
 }
@@ -56,7 +55,7 @@ export function ownString(value: unknown, name: string): string | undefined {
   return typeof member === 'string' ? member : undefined;
 }
 
-/** Returns the elements of a JSON array, and none for any other value. */
+/** Returns the value if it's an array, or an empty array otherwise. */
 export function elementsOf(value: unknown): readonly JsonValue[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]) : [];
 }

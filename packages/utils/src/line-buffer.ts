@@ -1,13 +1,10 @@
-/**
- * A complete line with its size in bytes. If `size` is above the limit of the buffer, `bytes` may
- * be only the start of the line.
- */
+/** A complete line and its size in bytes. `bytes` may be truncated if `size` exceeds the limit. */
 export interface BufferedLine {
   readonly bytes: Uint8Array;
   readonly size: number;
 }
 
-/** Collects a line that arrives in several chunks. Above the limit, it only counts bytes. */
+/** Assembles a line from chunks. Bytes beyond the limit are counted but not kept. */
 export class LineBuffer {
   /** Size of the incomplete line in bytes. */
   size = 0;

@@ -1,8 +1,9 @@
 import { MAX_TIMER_MS } from './timers.js';
 
 /**
- * Returns a limit. Throws RangeError unless it is an integer of at least `least`, or `Infinity`
- * for "no limit".
+ * Validates a limit, where `Infinity` means "no limit".
+ *
+ * @throws RangeError if it's neither `Infinity` nor an integer of at least `least`
  */
 export function checkLimit(name: string, value: number, least = 1): number {
   if (value === Infinity || (Number.isSafeInteger(value) && value >= least)) return value;
@@ -10,8 +11,9 @@ export function checkLimit(name: string, value: number, least = 1): number {
 }
 
 /**
- * Returns the value. Throws RangeError unless it is an integer in the range. Unlike
- * `checkLimit`, it rejects `Infinity`.
+ * Validates an integer option. Unlike `checkLimit`, it rejects `Infinity`.
+ *
+ * @throws RangeError if the value isn't an integer in the range
  */
 export function checkInteger(
   name: string,
@@ -24,16 +26,18 @@ export function checkInteger(
 }
 
 /**
- * Returns a time in milliseconds. Throws RangeError unless it is an integer from `least` to
- * {@link MAX_TIMER_MS}, or `Infinity` for "never".
+ * Validates a duration in milliseconds, where `Infinity` means "never".
+ *
+ * @throws RangeError if it's neither `Infinity` nor an integer from `least` to {@link MAX_TIMER_MS}
  */
 export function checkDuration(name: string, value: number, least = 1): number {
   return value === Infinity ? value : checkInteger(name, value, least, MAX_TIMER_MS);
 }
 
 /**
- * Returns the numeric options of a component with their defaults filled in. Each takes an integer
- * above 0 or `Infinity`. Names that end in `Ms` are durations. Throws RangeError.
+ * Validates numeric options and fills in their defaults. Names that end in `Ms` are durations.
+ *
+ * @throws RangeError if a value is neither a positive integer nor `Infinity`
  */
 export function resolveLimits<Name extends string>(
   options: Readonly<Partial<Record<NoInfer<Name>, number | undefined>>>,

@@ -1,30 +1,30 @@
-// Entry `@aepkit/utils/proc`: reads what Linux says about a process in `/proc`. Other systems have
-// no such files, so they look the same as a process that has ended. Reads are synchronous, because
-// these files never touch a disk.
+// Reads process information from Linux's `/proc`. On other systems, every process appears to have
+// exited. Reads are synchronous, because these files never touch a disk.
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 import { ignoreErrors } from './values.js';
 
-/** Places in `/proc/PID/stat`, counted from the field after the name of the program. */
+/** Field indexes in `/proc/PID/stat`, counting from after the program name. */
 const FIELD = { state: 0, parent: 1, threads: 17, start: 19 };
 
-/** The result of {@link readProcessStat}. */
 export interface ProcessStat {
-  /** Name of the program, cut to 15 bytes. */
+  /** The program name, truncated to 15 bytes. */
   readonly program: string;
   /** Id of the parent process. */
   readonly parent: number;
-  /** Hundredths of a second since boot. It tells processes with the same id apart. */
+  /** Start time in hundredths of a second since boot, which disambiguates a reused pid. */
   readonly start: number;
-  /** Whether its main thread has ended. Linux lists it until its parent has noticed. */
+  /** Whether the main thread has exited. The process stays listed until its parent reaps it. */
   readonly hasExited: boolean;
-  /** Number of its threads, including a main thread that has ended. */
+  /** The thread count, including a main thread that has exited. */
   readonly threads: number;
 }
 
 /**
- * Returns the status of a process. Throws the error of the file system (`ENOENT` or `ESRCH` if
- * there is no such process), or a RangeError for an unknown format.
+ * Reads `/proc/PID/stat`.
+ *
+ * @throws Error `ENOENT` or `ESRCH` if there's no such process
+ * @throws RangeError if the format isn't recognized
  */
 export function readProcessStat(pid: number): ProcessStat {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -70,12 +70,12 @@ export function listChildProcesses(pid: number): readonly number[] | undefined {
   return lists.flatMap((list) => list.match(/\d+/g) ?? []).map(Number);
 }
 
-/** Returns the namespace in which a process sees process ids, such as `pid:[4026531836]`. */
+/** Returns a process's pid namespace, such as `pid:[4026531836]`. */
 export function readPidNamespace(pid: number | 'self' = 'self'): string | undefined {
   return ignoreErrors(() => readlinkSync(`/proc/${pid}/ns/pid`));
 }
 
-/** Returns the UUID of this boot. A process id only has a meaning within one boot and namespace. */
+/** Returns this boot's UUID. A pid is only meaningful within one boot and namespace. */
 export function readBootId(): string | undefined {
   return readText('/proc/sys/kernel/random/boot_id').trim() || undefined;
 }

@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** Time after which other work can run, in milliseconds. */
 const SLICE_MS = 2;
 
 /** Yields to the event loop during long work, so that requests still get served. */

@@ -30,10 +30,7 @@ export class Wakeup {
   }
 }
 
-/**
- * Returns a function that runs tasks one after the other. A task that fails does not stop later
- * ones.
- */
+/** Returns a function that runs tasks one at a time. A task that fails does not stop later ones. */
 export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
@@ -48,10 +45,9 @@ export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
 }
 
 /**
- * Returns a function that runs `task`. If `task` is running, the next run waits for its end.
- * Callers share a run that has not started yet.
+ * Wraps a task so that runs never overlap, and all calls made during one run share the next.
  *
- * @param inOrder result of {@link serial}, if other tasks must not run at the same time either
+ * @param inOrder a {@link serial} queue, to also keep it from overlapping with other tasks
  */
 export function coalesced<T>(
   task: () => Promise<T>,

@@ -14,13 +14,14 @@ export function cutText(text: string, maxLength: number): string {
 /** Quotes a word for sh, bash, zsh and fish, if necessary. */
 export function quoteWord(word: string): string {
   if (/^[\w./-][\w./:@%+=,-]*$/.test(word)) return word;
-  // For fish, a backslash is special also inside single quotes. So it is outside of them.
+  // fish treats backslashes as special even inside single quotes, so escape them outside the
+  // quotes.
   return `'${word.replace(/['\\]/g, (special) => `'\\${special}'`)}'`;
 }
 
 /** Returns a count with its noun: `1 call`, `12 calls`. */
 export function formatCount(count: number, noun: string): string {
-  // The first use of a locale takes 20 ms, which is a quarter of `aep status`.
+  // Loading a locale takes 20 ms, a quarter of the run time of `aep status`.
   const digits = count < 1000 ? String(count) : count.toLocaleString('en');
   return count === 1 ? `${digits} ${noun}` : `${digits} ${noun}s`;
 }

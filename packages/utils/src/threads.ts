@@ -1,5 +1,4 @@
-// Entry `@aepkit/utils/threads`: calls of functions in a worker thread. `Thread` is the side of the
-// caller, and `serveTasks` that of the thread.
+// RPC for worker threads: the caller uses `Thread`, and the worker calls `serveTasks`.
 import { realpathSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, type WorkerOptions } from 'node:worker_threads';
 
@@ -20,7 +19,7 @@ type ThreadMessage =
   | { readonly id: number; readonly error: object }
   | { readonly notice: unknown };
 
-/** `thread-ended`: the thread died or was stopped before it had the result. */
+/** Thrown if a thread dies or is stopped before returning a result. */
 export class ThreadError extends CodedError<'thread-ended'> {
   override readonly name = 'ThreadError';
 }
@@ -29,8 +28,8 @@ export class ThreadError extends CodedError<'thread-ended'> {
 const MAX_HEAP_MB = 1024;
 
 /**
- * Options of a {@link Thread}: those of a `Worker`, and a listener.
- * `resourceLimits.maxOldGenerationSizeMb` defaults to 1024. A thread that needs more ends.
+ * `Worker` options, plus a listener. `resourceLimits.maxOldGenerationSizeMb` is 1024 unless you set
+ * it, and a thread that exceeds it is terminated.
  */
 export interface ThreadOptions<Notice> extends WorkerOptions {
   /** Called with each value that the thread passes to {@link sendNotice}. */
@@ -72,8 +71,10 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
   }
 
   /**
-   * Runs a task. The thread starts tasks in call order. If the task throws, the call rejects with a
-   * plain `Error` that has the same properties. Rejects with {@link ThreadError}.
+   * Runs a task. Tasks start in call order. If one throws, its call rejects with a plain `Error`
+   * that has the same properties.
+   *
+   * @throws {@link ThreadError} if the thread ends first
    */
   async call<Name extends keyof Tasks>(
     task: Name,
@@ -133,7 +134,7 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
 
 interface Running {
   readonly worker: Worker;
-  /** Calls without a response, by id. */
+  /** Pending calls by id. */
   readonly calls: Map<number, Resolvers<unknown>>;
 }
 
@@ -146,12 +147,12 @@ function settle({ worker, calls }: Running, message: Extract<ThreadMessage, { id
 }
 
 /**
- * Serves the calls of a {@link Thread}. Call it once, in the module of the thread.
+ * Serves a {@link Thread}'s calls. Call it once, in the worker's module.
  *
- * @param createTasks runs at the first call. If it throws, that call rejects, and the next one
- *   tries again
- * @param describeError returns the properties that the caller gets of an error. Default: name,
- *   message, stack and its own strings and numbers, such as `code`
+ * @param createTasks runs on the first call. If it throws, that call rejects and the next one
+ * retries
+ * @param describeError picks the error properties to send to the caller. Without it, they're the
+ * name, message, stack, and any string or number properties such as `code`
  */
 export function serveTasks<Tasks extends TaskTable<Tasks>>(
   createTasks: () => Tasks,
@@ -192,10 +193,10 @@ function copyError(error: unknown): object {
   return { ...Object.fromEntries(plain), name, message, stack };
 }
 
-/** Node cannot start a thread if the working folder was removed, such as a clone or a project. */
+/** Node can't start a thread if the working directory has been deleted. */
 function leaveRemovedFolder(): void {
   try {
-    // `process.cwd` would return what it has cached.
+    // `process.cwd` is cached, so it wouldn't notice.
     realpathSync.native('.');
   } catch (error) {
     if (isMainThread && (error as NodeJS.ErrnoException).code === 'ENOENT') process.chdir('/');

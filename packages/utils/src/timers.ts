@@ -1,7 +1,4 @@
-/**
- * Longest delay of a timer, in milliseconds: 24.8 days. A timer with a longer delay fires
- * immediately.
- */
+/** The longest delay that `setTimeout` supports (24.8 days). Anything longer fires immediately. */
 export const MAX_TIMER_MS = 2_147_483_647;
 
 /** A timer implementation: {@link systemTimers} or {@link backgroundTimers}. */
@@ -9,7 +6,7 @@ export interface Timers {
   setTimeout(callback: () => void, ms: number): unknown;
 }
 
-/** The timers of the platform. */
+/** Ordinary timers, which keep a Node process alive. */
 export const systemTimers: Timers = {
   setTimeout: (callback, ms) => setTimeout(callback, ms),
 };
@@ -25,8 +22,8 @@ export const backgroundTimers: Timers = {
 };
 
 /**
- * Calls back after a delay, or never if it exceeds {@link MAX_TIMER_MS}. Returns a function that
- * cancels.
+ * Schedules a callback and returns a function that cancels it. A delay beyond {@link MAX_TIMER_MS}
+ * never fires.
  */
 export function after(timers: Timers, ms: number, callback: () => void): () => void {
   if (ms > MAX_TIMER_MS) return () => undefined;

@@ -1,4 +1,3 @@
-// Entry `@aepkit/utils/upgrade`. It needs Node.
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 

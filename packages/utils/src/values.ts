@@ -7,23 +7,20 @@ const PLAIN = { enumerable: true, writable: true, configurable: true };
 
 /** Returns a copy of an object literal without the properties that are `undefined`. */
 export function defined<const T extends object>(properties: T): Defined<T> {
-  // Each Event passes here several times, and a loop takes a fifth of the time of `fromEntries`.
+  // This runs several times per Event, and a loop is five times faster than `fromEntries`.
   const copy: Record<string, unknown> = {};
   for (const name of Object.keys(properties)) {
     const value = (properties as Readonly<Record<string, unknown>>)[name];
     if (value === undefined) continue;
-    // Assigning `__proto__` would set the prototype, and a frozen prototype forbids its other
-    // names.
+    // Assignment would set the prototype for `__proto__`, and throw for other inherited names if
+    // `Object.prototype` is frozen.
     if (name in Object.prototype) Object.defineProperty(copy, name, { ...PLAIN, value });
     else copy[name] = value;
   }
   return copy as Defined<T>;
 }
 
-/**
- * Returns the result of a call, or `undefined` if it throws. For example, an error in a user's
- * callback must not stop our work.
- */
+/** Returns the result of a call, or `undefined` if it throws. Useful for user callbacks. */
 export function ignoreErrors<T>(call: () => T): T | undefined {
   try {
     return call();
@@ -32,9 +29,7 @@ export function ignoreErrors<T>(call: () => T): T | undefined {
   }
 }
 
-/**
- * Freezes a value and everything in it. Uses recursion, so the depth of the value must be limited.
- */
+/** Freezes a value recursively. The caller must ensure that its depth is bounded. */
 export function deepFreeze<T>(value: T): T {
   if (typeof value === 'object' && value !== null) Object.values(value).forEach(deepFreeze);
   return Object.freeze(value);
@@ -42,13 +37,13 @@ export function deepFreeze<T>(value: T): T {
 
 /** Returns the length of a well-formed string in UTF-8, in bytes. */
 export function utf8Length(text: string): number {
-  // Most strings are ASCII, and a pattern finds that out faster than the loop.
+  // Fast path: most strings are ASCII.
   if (!/[\u0080-\uffff]/.test(text)) return text.length;
   let bytes = text.length;
   for (let index = 0; index < text.length; index += 1) {
     const unit = text.charCodeAt(index);
-    // One byte per unit is counted already. Units below 0x800 and halves of surrogate pairs need
-    // two bytes, all others three.
+    // Each unit has already been counted once. Surrogates and units below 0x800 take two bytes, and
+    // the rest take three.
     if (unit >= 0x80) bytes += unit < 0x800 || (unit >= 0xd800 && unit <= 0xdfff) ? 1 : 2;
   }
   return bytes;
@@ -70,7 +65,7 @@ export function groupBy<T, Key>(
   return groups;
 }
 
-/** Splits items into groups of neighbours that belong together, and keeps their order. */
+/** Groups consecutive items that belong together, preserving their order. */
 export function groupAdjacent<T>(
   items: readonly T[],
   belongsTo: (first: T, item: T) => boolean,

@@ -1,14 +1,13 @@
-// A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A
-// ceiling is the highest level allowed.
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { captureRank, isCapture } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
-/** How much content Events may have. */
+/** Limits how much content Events may contain. */
 export interface CeilingOptions {
   /**
-   * Highest capture level of all Events. If you do not set it: `metadata`, but `redacted` for
-   * `attention`, so that people can read questions (AEP-0003 §9.1).
+   * The highest capture level for any Event (AEP-0003 §9.1).
+   *
+   * @defaultValue `'metadata'`, but `'redacted'` for `attention` so that requests stay readable
    */
   readonly ceiling?: Capture | undefined;
   /**
@@ -18,13 +17,16 @@ export interface CeilingOptions {
   readonly ceilings?: Readonly<Partial<Record<string, Capture>>> | undefined;
 }
 
-/** Ceilings with their defaults. */
 export interface Ceilings {
   readonly ceiling: Capture;
   readonly ceilings: Readonly<Record<string, Capture>>;
 }
 
-/** Returns ceilings with their defaults filled in. Throws RangeError for an unknown level. */
+/**
+ * Returns ceilings with their defaults filled in.
+ *
+ * @throws RangeError for an unknown level
+ */
 export function resolveCeilings({ ceiling, ceilings = {} }: CeilingOptions): Ceilings {
   const defaults: Ceilings =
     ceiling === undefined
@@ -37,7 +39,6 @@ export function resolveCeilings({ ceiling, ceilings = {} }: CeilingOptions): Cei
   return { ...defaults, ceilings: levels };
 }
 
-/** Returns the ceiling of an Event type. */
 export function ceilingOf(ceilings: Ceilings, type: string): Capture {
   return ceilingIn(ceilings, categoryOf(type));
 }
@@ -65,7 +66,7 @@ export function lowerCeilings(one: Ceilings, other: Ceilings): Ceilings {
   };
 }
 
-/** Returns the category of a type: its first part, or the third of a vendor type. */
+/** Returns a type's category: its first segment, or its third for a vendor type. */
 export function categoryOf(type: string): string {
   const segments = type.split('.', 3);
   return (segments[0] === 'x' ? segments[2] : segments[0]) ?? '';

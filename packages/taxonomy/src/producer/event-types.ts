@@ -7,8 +7,8 @@ export type VendorType = `x.${string}.${string}.${string}`;
 export type AgentType = Extract<PayloadType, `agent.${string}`>;
 
 /**
- * Types that the owner of a session can emit. Events of the agent, commands and Events of routers
- * have other senders (AEP-0001 §5.2).
+ * The types that a session's owner can emit, which excludes agent-scoped Events, commands and
+ * `attention.routed` (AEP-0001 §5.2).
  */
 export type SessionType = Exclude<
   PayloadType,

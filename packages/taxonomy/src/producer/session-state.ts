@@ -1,5 +1,3 @@
-// Tracks the runs, tool calls and requests of a session. Emitters and hook adapters share this
-// code.
 import { digest, type JsonObject } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
 
@@ -26,15 +24,15 @@ export const REQUEST_ENDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * End of the type `x.{vendor}.tool.unfinished`. It marks a tool call that is still open when its
- * run or session ends.
+ * The suffix of `x.{vendor}.tool.unfinished`, which marks a tool call that was still open when its
+ * run or session ended.
  */
 export const UNFINISHED = 'tool.unfinished';
 
 /** Maximum number of open requests in a session. */
 export const MAX_REQUESTS = 1_000;
 
-/** The parts of an Event that say something about its session. */
+/** The parts of an Event that affect session state. */
 export interface EventInfo extends Readonly<
   Partial<Record<'id' | 'subject' | 'run' | 'step' | 'cause' | 'time', string | undefined>>
 > {
@@ -42,9 +40,7 @@ export interface EventInfo extends Readonly<
   readonly data?: JsonObject | undefined;
 }
 
-/**
- * A unit is a part of a session that one Event starts and another one ends. Both have the same id.
- */
+/** A unit is a span of work, delimited by start and end Events that share an id. */
 interface UnitKind {
   readonly start: string;
   readonly ends: Iterable<string>;
@@ -54,7 +50,7 @@ interface UnitKind {
 const UNIT_KINDS: readonly UnitKind[] = [
   { start: 'run.started', ends: RUN_ENDS, findId: ({ run }) => run },
   { start: 'run.step.started', ends: ['run.step.finished'], findId: ({ step }) => step },
-  // If a call has no id, its ends are known by their cause.
+  // Without a call id, match an end to its start by `cause`.
   {
     start: 'tool.requested',
     ends: TOOL_ENDS,
@@ -81,7 +77,7 @@ export const UNITS: ReadonlyMap<string, UnitKind> = new Map(
 /** The last Event that started or ended a unit. */
 type Unit = Pick<EventInfo, 'type' | 'id' | 'time'>;
 
-/** A tool call without an end. */
+/** A tool call that hasn't ended. */
 export interface OpenCall {
   /** Id of its `tool.requested`. */
   readonly id: string;
@@ -91,13 +87,13 @@ export interface OpenCall {
   readonly digest: string | undefined;
   readonly subject: string | undefined;
   readonly run: string | undefined;
-  /** Whether it is marked as unfinished. An end may still come. */
+  /** Whether it has been marked unfinished. It can still end later. */
   unfinished: boolean;
 }
 
 /**
- * An open `attention.requested`, remembered to check its answers. A store gets it without content,
- * so after a restart each option has its id as its label.
+ * What's kept of an open request in order to validate its answers. It's persisted without content,
+ * so after a restart each option's label is its id.
  */
 export interface RequestMemory {
   readonly id: string;
@@ -105,9 +101,8 @@ export interface RequestMemory {
   /** Subject of the request, usually a tool. */
   readonly subject?: string;
   readonly run?: string;
-  /** Options of the request. */
   readonly options?: readonly Choice[];
-  /** Fields of a form, at the level `metadata`. */
+  /** A form's fields, lowered to `metadata`. */
   readonly fields?: readonly FieldSpec[];
 }
 
@@ -123,29 +118,28 @@ export interface OpenRequest {
 }
 
 /**
- * Everything that has started and ended in one session. It's derived from the session's Events.
- * `SessionRules` adds the checks for programs, and `HookSession` what is needed to link hook calls.
+ * Tracks a session's runs, tool calls and requests from its Events. The emitter's `SessionRules`
+ * extends it with validation, and the adapters' `HookSession` with hook call linking.
  */
 export class SessionState {
   ended = false;
   /**
-   * Runs have a map of their own, because a run ends long after thousands of its calls. A run that
-   * was only mentioned has no value.
+   * Runs get their own map so that thousands of tool calls can't evict them. A run that has only
+   * been mentioned maps to `undefined`.
    */
   protected readonly runs: BoundedMap<Unit | undefined>;
-  /**
-   * Open requests by id. The map adds up their `requestSize`, so that session-rules.ts can reject a
-   * request when they need too much memory.
-   */
+  /** Open requests by id, weighted by `requestSize` so that subclasses can cap their memory use. */
   protected readonly openRequests: BoundedMap<OpenRequest> = new BoundedMap<OpenRequest>(
     MAX_REQUESTS,
   );
-  /** Calls without an end, by the id of their `tool.requested`. */
+  /** Open calls, keyed by the id of their `tool.requested`. */
   protected readonly calls: Map<string, OpenCall> = new Map<string, OpenCall>();
   readonly #otherUnits: BoundedMap<Unit | undefined>;
   readonly #maxUnits: number;
 
-  /** The session remembers `maxUnits` runs, as many other units, and as many open calls. */
+  /**
+   * @param maxUnits the limit on runs, on other units, and on open calls, each counted separately
+   */
   constructor(maxUnits: number) {
     this.runs = new BoundedMap(maxUnits);
     this.#otherUnits = new BoundedMap(maxUnits);
@@ -162,15 +156,11 @@ export class SessionState {
     return this.openRequests.get(id)?.memory;
   }
 
-  /** Returns whether a run has ended. */
   hasEnded(run: string): boolean {
     return isFinal(this.runs.get(run));
   }
 
-  /**
-   * Returns the calls that have no end and are not marked as unfinished, oldest first. With `run`:
-   * those of one run.
-   */
+  /** Returns the open calls that aren't marked unfinished, oldest first, optionally for one run. */
   openCalls(run?: string): readonly OpenCall[] {
     return [...this.calls.values()].filter(
       (call) => !call.unfinished && (run === undefined || call.run === run),
@@ -182,10 +172,7 @@ export class SessionState {
     return this.calls.size > this.#maxUnits ? this.calls.values().next().value : undefined;
   }
 
-  /**
-   * Returns the id of the Event that led to this one, if the session knows it: the start of what it
-   * ends or answers (AEP-0002 §2.1).
-   */
+  /** Infers an Event's `cause`: the start of whatever it ends or answers (AEP-0002 §2.1). */
   findCause(event: EventInfo): string | undefined {
     const { type, subject = '' } = event;
     if (type === 'attention.resolved') return this.openRequests.get(subject)?.answer ?? subject;
@@ -258,8 +245,7 @@ export class SessionState {
   }
 
   /**
-   * Finds the call by `cause`. A program may name another Event there, so the call id decides if
-   * the two disagree.
+   * Finds the call by `cause`, but a caller can set that freely, so the call id takes precedence.
    */
   #endCall(cause: string, callId: string | undefined): void {
     const started = this.calls.get(cause);
@@ -272,8 +258,8 @@ export class SessionState {
   }
 
   /**
-   * Marks a call as unfinished. If too many calls are open, it is also dropped. The owner of the
-   * session marks the call that `overdueCall` returns, so `calls` cannot grow without limit.
+   * Marks a call as unfinished, and drops it if too many are open. Owners always mark the
+   * `overdueCall`, which keeps `calls` bounded.
    */
   #markCall(id: string): void {
     const call = this.calls.get(id);
@@ -313,8 +299,8 @@ function toOpenCall(event: EventInfo): OpenCall {
 }
 
 /**
- * Returns the attributes that mark a call as unfinished. They do not say how it ended, because
- * nobody knows, and a late end is still accepted.
+ * Returns the attributes that mark a call as unfinished. They claim no outcome, since it's unknown
+ * and a late end is still accepted.
  */
 export function unfinishedCall({
   id,
@@ -331,9 +317,9 @@ export function unfinishedCall({
   };
 }
 
-/** Returns an `attention.requested` without content, so that a store can write it to the disk. */
+/** Returns an `attention.requested` without content, so that a store can write it to disk. */
 export function toRequestMemory({ id = '', subject, run, data }: EventInfo): RequestMemory {
-  // The name of the agent is used only for the prompt, which is not stored.
+  // The agent name only goes into the prompt, which isn't stored.
   const shown =
     data === undefined
       ? undefined
@@ -350,12 +336,12 @@ export function toRequestMemory({ id = '', subject, run, data }: EventInfo): Req
   });
 }
 
-/** Undefined if a request has no list of options, so that any answer fits. */
+/** Returns `undefined` if a request has no options, in which case any answer is valid. */
 function optionsOf(data: JsonObject | undefined): readonly Choice[] | undefined {
   return Array.isArray(own(data, 'options')) ? parseChoices(own(data, 'options')) : undefined;
 }
 
-/** Returns the length of the options and fields of a request, as JSON. */
+/** Returns the JSON length of a request's options and fields. */
 export function requestSize(request: object | undefined): number {
   return JSON.stringify([own(request, 'options'), own(request, 'fields')]).length;
 }

@@ -1,4 +1,4 @@
-// Stream rules for `attention.*` Events, with which an agent asks a person and reports the answer.
+// Stream rules for `attention.*` Events.
 import { type AepEvent, captureOf, comparePositions, type JsonValue } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
 import { isObject, memberPath, own, ownString } from '@aepkit/utils';
@@ -36,7 +36,7 @@ export function checkAttentionLinks(event: AepEvent, report: Report): void {
   }
 }
 
-/** Checks the requests to people in one session (AEP-0002 §7). */
+/** Checks the lifecycle of a session's attention requests (AEP-0002 §7). */
 export function checkAttention(check: Check): void {
   const { state, event, session, report } = check;
   if (event.type === 'attention.requested') recordRequest(check);
@@ -65,8 +65,8 @@ function closeRequest({ event, session, position, report }: Check, request: Requ
     return;
   }
 
-  // The diagram in AEP-0002 §7 leads from timeout to resolved, although its rules forbid that. So
-  // this order is only a warning.
+  // The diagram in AEP-0002 §7 allows resolving after a timeout, although its text forbids that, so
+  // this case is only a warning.
   const isInDiagram = terminal.type === 'attention.timeout' && event.type === 'attention.resolved';
   const message = `request ${quote(request.id)} was already closed by ${terminal.type}`;
   report('second-attention-terminal', message, '$.type', isInDiagram ? 'warning' : 'error');
@@ -81,8 +81,7 @@ function recordRequest(check: Check): void {
 
   const request = findOrCreateRequest(check, event.id, size);
   request.raised = position;
-  // Without a `kind`, we cannot tell that it is not a form. `validatePayload` reports the missing
-  // member.
+  // A request without a `kind` could be a form. `validatePayload` reports the missing member.
   request.isOtherKind = (ownString(event.data, 'kind') ?? 'form') !== 'form';
   request.form = form;
   if (request.terminal !== undefined) return;
@@ -91,17 +90,14 @@ function recordRequest(check: Check): void {
   session.open.add(request);
 }
 
-/**
- * Returns the state of a request, and creates it if necessary. `size` is how much it counts towards
- * `maxRequests`.
- */
+/** @param size the request's weight toward `maxRequests` */
 function findOrCreateRequest({ state, session }: Check, id: string, size?: number): RequestState {
   const key = toMapKey(session.key, id);
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
   const request = known ?? { id: shorten(id), sessionKey: session.key };
-  // `state.requests` would reject a form that is larger than `maxRequests`. With the capped size,
-  // the form stays until the next request evicts it.
+  // Cap the size, or the map would reject a huge form outright. This way it's kept until the next
+  // request evicts it.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
   return request;
 }

@@ -1,6 +1,4 @@
-// Stream rules within a session: the order of positions, starts and ends, and the acknowledgements
-// (acks) of commands. The `key` of a session includes its source. `nameKey` does not, because the
-// source of a command is its sender.
+// Stream rules within a session: ordering, starts and ends, and command acks.
 import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
 import { isAck } from '@aepkit/envelope/internal';
 import { own } from '@aepkit/utils';
@@ -69,8 +67,8 @@ const UNITS: readonly Unit[] = [
 ];
 
 /**
- * Checks starts and ends (AEP-0002 §2.1, §2.5). A run ends only once, also over several epochs.
- * Units without an end are valid, and so are Events after an end.
+ * Checks starts and ends (AEP-0002 §2.1, §2.5). A run can only end once, even across epochs. Units
+ * that never end are valid, as are Events after an end.
  */
 export function checkUnits(check: Check): void {
   const { state, event, session, report } = check;
@@ -133,8 +131,8 @@ function isLinked({ state, event, session }: Check, start: string): boolean {
 }
 
 /**
- * Checks that a session ends once, also over several epochs, and without open requests (AEP-0002
- * §2.5, §7.2).
+ * Checks that a session ends only once, even across epochs, and has no open requests when it does
+ * (AEP-0002 §2.5, §7.2).
  */
 export function checkSessionEnd({ state, event, session, position, report }: Check): void {
   if (event.type !== 'session.ended') return;
@@ -143,8 +141,7 @@ export function checkSessionEnd({ state, event, session, position, report }: Che
     return;
   }
   session.end = { id: shorten(event.id), source: shorten(event.source), at: position };
-  // In the order of arrival, the end of a request may still follow. Such requests are checked at
-  // the end of the stream.
+  // In arrival order a request may still be closed by a late Event, so wait for the stream to end.
   if (state.options.order === 'arrival') return;
   for (const request of session.open ?? []) {
     report('open-attention', `request ${quote(request.id)} was never closed`);
@@ -162,8 +159,8 @@ export function checkAck({ state, event, session, report }: Check): void {
     return;
   }
   const named = state.events.touch(toMapKey(event.source, event.cause));
-  // Ids are unique only within a source. So a command may have the same id as an Event of its
-  // target, and then `cause` means the command.
+  // Ids are only unique per source, so a command can share one with an Event from its target. In
+  // that case, `cause` refers to the command.
   const isKnownCommand = state.commands.touch(toMapKey(session.nameKey, event.cause)) === true;
   if (!isKnownCommand && named?.nameKey === session.nameKey && !named.isCommand) {
     report(

@@ -56,7 +56,7 @@ export type StreamIssueCode =
   | 'unlinked-attention'
   | 'forgotten';
 
-/** One problem of a stream. */
+/** A problem found in a stream of Events. */
 export interface StreamIssue {
   readonly code: StreamIssueCode;
   /** `error` if the specification requires the rule, `warning` if it recommends it. */
@@ -64,12 +64,11 @@ export interface StreamIssue {
   /** A human-readable explanation. Names from the sender are quoted and shortened. */
   readonly message: string;
   /**
-   * `source` of the Event with the problem. Empty if the issue is not about one Event, as for
-   * `forgotten`.
+   * The offending Event's `source`. Empty if the issue isn't about one Event, as with `forgotten`.
    */
   readonly source: string;
-  /** `id` of the Event with the problem. Empty if the issue is not about one Event. */
+  /** The offending Event's `id`. Empty if the issue isn't about one Event. */
   readonly eventId: string;
-  /** Place in that Event: `$.subject`, `$.data.answer.values.f1`. */
+  /** The location in that Event, such as `$.subject` or `$.data.answer.values.f1`. */
   readonly path?: string;
 }

@@ -5,43 +5,52 @@ import { BoundedMap, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import type { FormField } from '../form.js';
 import type { StreamIssue, StreamIssueCode } from './stream-issue.js';
 
-/** Options of {@link StreamValidator}. `Infinity` turns a limit off. */
+/** How to interpret a stream, and how much of it to remember. `Infinity` disables a limit. */
 export interface StreamOptions {
   /**
-   * Order of the Events. `emission` (default): as they were emitted, for the log of an emitter.
-   * `arrival`: as a consumer received them. In that case late Events are valid, and open requests
-   * are reported at the end.
+   * Whether Events are in `emission` order, as in an emitter's log, or in the `arrival` order that
+   * a consumer saw. With `arrival`, late Events are valid, and open requests are reported at the
+   * end.
+   *
+   * @defaultValue `'emission'`
    */
   readonly order?: 'emission' | 'arrival';
   /**
    * Whether copies of an Event took different paths. Their `capture`, `data` and extension
-   * attributes may then differ. Default false.
+   * attributes may then differ.
+   *
+   * @defaultValue false
    */
   readonly merged?: boolean;
   /**
-   * Maximum number of remembered Events. Default: 200,000. If an older one is sent again, it counts
-   * as new.
+   * How many Events to remember. An older one that's redelivered counts as new.
+   *
+   * @defaultValue 200_000
    */
   readonly maxEvents?: number;
   /**
-   * Maximum number of remembered sessions. Default: 20,000. Order and end of older ones are no
-   * longer checked.
+   * How many sessions to remember. Ordering and ends aren't checked for older ones.
+   *
+   * @defaultValue 20_000
    */
   readonly maxSessions?: number;
   /**
-   * Maximum number of remembered runs, tool calls, steps, tasks and subagents together. Default:
-   * 100,000. An older one that ends twice goes unnoticed. Commands and acks each have a separate
-   * limit of the same size.
+   * How many runs, tool calls, steps, tasks and subagents to remember in total. An older one can
+   * end twice unnoticed. The same limit applies separately to commands and to acks.
+   *
+   * @defaultValue 100_000
    */
   readonly maxUnits?: number;
   /**
-   * Maximum number of remembered requests. Fields and choices of forms count as well. Default:
-   * 50,000. Answers to older ones are not checked.
+   * How many requests to remember, counting each form field and choice too. Answers to older ones
+   * aren't checked.
+   *
+   * @defaultValue 50_000
    */
   readonly maxRequests?: number;
 }
 
-/** Adds an issue about the Event that is being checked. Default severity: `error`. */
+/** Reports an issue with the current Event, as an error unless `severity` says otherwise. */
 export type Report = (
   code: StreamIssueCode,
   message: string,
@@ -63,7 +72,6 @@ interface KnownEvent {
   readonly fingerprint: number;
   /** Shortened if it is long. */
   readonly type: string;
-  /** See {@link SessionState.nameKey}. */
   readonly nameKey: string | undefined;
   readonly isCommand: boolean;
 }
@@ -72,8 +80,7 @@ interface SessionState {
   /** `(source, session)` as one key. */
   readonly key: string;
   /**
-   * `session` alone as a key. A command names its session that way, because its own `source` is the
-   * sender.
+   * The key for `session` alone, which is all a command has, since its `source` is its sender's.
    */
   readonly nameKey: string;
   /** Highest position so far. */
@@ -86,18 +93,18 @@ interface SessionState {
 
 /** A run, tool call, step, task or subagent. */
 export interface UnitState {
-  /** Map key of the id of the Event that started it. */
+  /** The start Event's id, as a map key. */
   start?: string;
   hasEnded?: boolean;
 }
 
-/** A request to a person. Also created if a later Event refers to it first. */
+/** An attention request. It may be created early, by an Event that refers to it. */
 export interface RequestState {
   readonly id: string;
   readonly sessionKey: string;
-  /** Position of the request. Missing while only later Events were seen. */
+  /** The request's position, once the request itself has been seen. */
   raised?: SeqPosition;
-  /** Whether the request states another `kind` than `form`. */
+  /** Whether the request has a `kind` other than `form`. */
   isOtherKind?: boolean;
   form?: ReadonlyMap<string, FormField> | undefined;
   /** The Event that closed the request. */
@@ -108,7 +115,7 @@ export interface RequestState {
 export interface StreamState {
   readonly options: Required<StreamOptions>;
   readonly events: BoundedMap<KnownEvent>;
-  /** Positions that are taken. Only for the order `arrival`. */
+  /** Positions already used. Only tracked in `arrival` order. */
   readonly positions: BoundedMap<true>;
   readonly sessions: BoundedMap<SessionState>;
   readonly units: BoundedMap<UnitState>;
@@ -118,7 +125,6 @@ export interface StreamState {
   readonly acks: BoundedMap<true>;
 }
 
-/** Creates an empty state. Throws RangeError or TypeError for invalid options. */
 export function createStreamState({
   order = 'emission',
   merged = false,
@@ -153,7 +159,6 @@ export function createStreamState({
   };
 }
 
-/** Returns the state of a session, and creates it at its first Event. */
 export function findOrCreateSession(
   state: StreamState,
   source: string,
@@ -177,8 +182,8 @@ const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(
 );
 
 /**
- * Returns one key for several strings. The lengths keep the parts apart. Long keys are hashed, so
- * that a limit on entries also limits memory.
+ * Joins strings into an unambiguous, length-prefixed key. Long keys are hashed, so that limiting
+ * the number of entries also limits memory.
  */
 export function toMapKey(...parts: readonly string[]): string {
   let key = '';
@@ -186,23 +191,21 @@ export function toMapKey(...parts: readonly string[]): string {
   return key.length <= MAX_KEY_CHARS ? key : digest(key);
 }
 
-/** Returns a name from the sender, short enough to store. */
+/** Truncates an untrusted name for storage. */
 export function shorten(name: string, maxLength: number = MAX_KEY_CHARS): string {
   return name.length <= maxLength ? name : `${name.slice(0, maxLength)}…`.toWellFormed();
 }
 
-/** Returns a name from the sender, quoted for a sentence. */
+/** Truncates and quotes an untrusted name for a message. */
 export function quote(name: string): string {
   return JSON.stringify(shorten(name, MAX_QUOTED_CHARS));
 }
 
 /**
- * Returns a number that is equal for Events that are equal as JSON values, whatever the order of
- * their members (AEP-0001 §7.4).
+ * Hashes an Event as a JSON value, ignoring member order (AEP-0001 §7.4).
  *
- * The number is the first 52 bits (13 hex digits) of the digest, and needs a fifth of the memory of
- * a string. It is only compared for the same `(source, id)`, so a difference is missed once in
- * 2^52.
+ * The result is the digest's first 52 bits as a number, which takes a fifth of the memory of a
+ * string. It's only compared for the same `(source, id)`, so the chance of a miss is 2^-52.
  */
 export function computeFingerprint(event: AepEvent, { merged }: Required<StreamOptions>): number {
   const members = Object.entries(event).filter(

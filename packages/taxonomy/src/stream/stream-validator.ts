@@ -19,7 +19,7 @@ import {
 
 const SESSION_RULES = [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd];
 
-/** Applies the rules of a session to an Event that has a position. Returns that session. */
+/** Applies the session rules to an Event that has a position, and returns its session. */
 function checkInSession(
   state: StreamState,
   event: AepEvent,
@@ -29,8 +29,7 @@ function checkInSession(
   if (found === undefined) return undefined;
 
   const session = findOrCreateSession(state, event.source, found.session);
-  // The rules store the position, so it must not contain the name of the session, whose length has
-  // no limit.
+  // The rules retain the position, so drop the session name, which can be arbitrarily long.
   const position = { epoch: found.epoch, seq: found.seq };
   const check = { state, event, session, position, report };
   for (const rule of SESSION_RULES) rule(check);
@@ -46,8 +45,10 @@ function checkInSession(
  * identified by `(source, session)`. A check is skipped if it needs an Event that is not in the
  * stream.
  *
- * Memory use is bounded; see {@link StreamOptions}. Throws RangeError or TypeError for invalid
- * options.
+ * Memory use is bounded; see {@link StreamOptions}.
+ *
+ * @throws RangeError or TypeError if an option is invalid
+ *
  * @example
  * const validator = new StreamValidator();
  * for (const event of events) for (const issue of validator.push(event)) report(issue);
@@ -81,8 +82,7 @@ export class StreamValidator {
     checkAttentionLinks(event, report);
     const session = checkInSession(state, event, report);
 
-    // Reuse the strings of the session and the registry. A parser creates new ones for every Event,
-    // and those would take more memory.
+    // Reuse the session's and the registry's strings, rather than retaining a fresh copy per Event.
     const nameKey =
       session?.nameKey ?? (event.session === undefined ? undefined : toMapKey(event.session));
     state.events.set(key, {
@@ -96,8 +96,8 @@ export class StreamValidator {
   }
 
   /**
-   * Returns the issues that only the end of the stream shows. Resets nothing, so use a new
-   * validator for the next stream.
+   * Returns the issues that can only be detected at the end of the stream. It doesn't reset the
+   * validator, so use a new one for each stream.
    */
   end(): readonly StreamIssue[] {
     const state = this.#state;
@@ -110,10 +110,7 @@ export class StreamValidator {
     return issues;
   }
 
-  /**
-   * Number of entries that were dropped because of the limits. A unit is a run, tool call, step,
-   * task or subagent.
-   */
+  /** How many entries have been evicted because of the limits in {@link StreamOptions}. */
   get forgotten(): number {
     const { events, sessions, units, requests, commands, acks, positions } = this.#state;
     return [events, sessions, units, requests, commands, acks, positions].reduce(

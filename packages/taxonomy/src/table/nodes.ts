@@ -7,23 +7,23 @@ import { defined } from '@aepkit/utils';
 export type GatedLevel = 'metadata' | 'redacted' | 'full';
 
 /**
- * Kind of a member whose text is replaced below `redacted`. The specification marks these as
- * `[metadata*]` (AEP-0002 §5.3). A `prompt` is then made from agent, kind and subject. A `label`
- * becomes the `id` next to it. The `values` of a form lose their free text.
+ * The kinds of members that are replaced rather than removed below `redacted`, which the
+ * specification marks `[metadata*]` (AEP-0002 §5.3). A `prompt` is generated from the agent, kind
+ * and subject, a `label` becomes its `id`, and a form's `values` lose their free text.
  */
 export type Degraded = 'prompt' | 'label' | 'values';
 
 /**
- * One node of a payload schema. It has the parts of JSON Schema 2020-12 that the payloads need,
- * plus `x-aep-capture`: the lowest `capture` of an Event that may contain the member (AEP-0002
- * §5.1). Default `metadata`.
+ * A node in a payload schema: the subset of JSON Schema 2020-12 that payloads use, plus
+ * `x-aep-capture`, the lowest capture level at which the member may appear (AEP-0002 §5.1). Without
+ * that keyword, a member is allowed at `metadata`.
  */
 export interface PayloadSchema {
   readonly $schema?: 'https://json-schema.org/draft/2020-12/schema';
   readonly $id?: string;
   /**
-   * Marks the `[metadata*]` members. They exist at `metadata`, but have their real text only from
-   * `redacted` on (AEP-0002 §5.3).
+   * Marks a member that exists at `metadata`, but only has its real text at `redacted` or above
+   * (AEP-0002 §5.3).
    */
   readonly $comment?: `[metadata*] ${Degraded}`;
   readonly title?: string;
@@ -64,30 +64,25 @@ const node = (schema: PayloadSchema, level: GatedLevel, note?: string): PayloadS
 /** String at `metadata`: a token, an id or a name. */
 export const token = (note?: string): PayloadSchema => node({ type: 'string' }, 'metadata', note);
 
-/** Free text, from `redacted` on. */
+/** Free text, which needs `redacted` or above. */
 export const text = (note?: string): PayloadSchema => node({ type: 'string' }, 'redacted', note);
 
 /** Original text, at `full` only. */
 export const verbatim = (note?: string): PayloadSchema => node({ type: 'string' }, 'full', note);
 
-/** Integer of 0 or more. */
 export const count = (note?: string): PayloadSchema =>
   node({ type: 'integer', minimum: 0 }, 'metadata', note);
 
-/** Any integer. */
 export const integer = (note?: string): PayloadSchema =>
   node({ type: 'integer' }, 'metadata', note);
 
-/** Any number, or one within bounds. */
 export const number = (
   note?: string,
   bounds: { minimum?: number; maximum?: number } = {},
 ): PayloadSchema => node({ type: 'number', ...bounds }, 'metadata', note);
 
-/** Boolean. */
 export const flag = (note?: string): PayloadSchema => node({ type: 'boolean' }, 'metadata', note);
 
-/** One of several fixed strings. */
 export const oneOf = (values: readonly string[], note?: string): PayloadSchema =>
   node({ enum: values }, 'metadata', note);
 
@@ -126,7 +121,7 @@ export const degraded = (schema: PayloadSchema, kind: Degraded): PayloadSchema =
   ...schema,
 });
 
-/** The same node with another note. */
+/** Copies a node with a different description. */
 export const noted = (schema: PayloadSchema, note: string): PayloadSchema => ({
   ...schema,
   description: note,

@@ -16,17 +16,13 @@ import {
   verbatim,
 } from './nodes.js';
 
-// Payload objects that several types use (AEP-0002 §5.2). The generated types share them
-// by title. Read `named(title, required, members)`. nodes.ts explains the other building blocks and
-// their capture levels.
+// Payload objects shared by several types (AEP-0002 §5.2). nodes.ts explains the building blocks.
 
-/** A tool, and one call of it. */
 export const toolRef: PayloadSchema = named('ToolRef', ['name'], {
   name: token('Name of the tool.'),
   call_id: token('Pairs the Events of one call.'),
 });
 
-/** Why something failed. */
 export const errorInfo: PayloadSchema = named('ErrorInfo', [], {
   type: token('Class of the error.'),
   message: text(),
@@ -47,7 +43,6 @@ export const usage: Readonly<Record<string, PayloadSchema>> = {
   'gen_ai.usage.output_tokens': count(),
 };
 
-/** Token usage, and what it cost. */
 export const usageAndCost: Readonly<Record<string, PayloadSchema>> = {
   ...usage,
   cost: noted(cost, 'As the emitter states it. Endpoints never compute or add it.'),
@@ -92,15 +87,10 @@ export const guardrail: PayloadSchema = named('Guardrail', [], {
   explanation: text('May quote the offending content.'),
 });
 
-/**
- * Text of a choice or a field. Below the capture level `redacted`, the `id` of that choice or field
- * replaces the text.
- */
 const label = degraded(token('Below `redacted` the `id` next to it.'), 'label');
 
 const choice = named('Choice', ['id', 'label'], { id: token(), label });
 
-/** The answers that a request offers. */
 export const options: PayloadSchema = list(choice, 'The answers on offer.');
 
 const fieldSpec: PayloadSchema = {
@@ -119,13 +109,11 @@ const fieldSpec: PayloadSchema = {
   then: { required: ['choices'] },
 };
 
-/** The fields of a form. */
 export const fields: PayloadSchema = list(
   fieldSpec,
   'Only with `kind` `form`: one answer per field.',
 );
 
-/** The answer to a request. */
 export const answer: PayloadSchema = named('Answer', [], {
   option: token('Id of the option that applies.'),
   text: text(),
