@@ -20,7 +20,7 @@ export function toCommandExit(
   task: unknown,
   code: unknown,
   output?: string,
-  isTail = false,
+  { isTail = false }: { readonly isTail?: boolean } = {},
 ): CommandExit | undefined {
   if (typeof task !== 'string' || !/^[\w-]{1,100}$/.test(task) || typeof code !== 'number') {
     return undefined;
@@ -38,11 +38,7 @@ export function findTaskExit(notice: string): CommandExit | undefined {
   const task = TASK.exec(notice)?.[1];
   const code = task === undefined ? null : EXIT_CODE.exec(notice);
   if (code === null) return undefined;
-  const [, isTail, output] = OUTPUT.exec(notice) ?? [];
-  return toCommandExit(
-    task,
-    Number(code[1] ?? code[2]),
-    output && unescapeXml(output),
-    isTail === 'true',
-  );
+  const [, truncated, output] = OUTPUT.exec(notice) ?? [];
+  const isTail = truncated === 'true';
+  return toCommandExit(task, Number(code[1] ?? code[2]), output && unescapeXml(output), { isTail });
 }

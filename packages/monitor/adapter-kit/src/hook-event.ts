@@ -268,12 +268,18 @@ function learnSecrets(
   if (tool !== undefined && type !== 'tool.requested') mayHaveSecret(tool.input, redactor);
 }
 
+/** Vendor types whose content follows the capture rules of a core type. */
+export const VENDOR_LOWERING: ReadonlyMap<string | undefined, typeof lowerPayload> = new Map([
+  ['message.replied', lowerMessage],
+  ['tool.diffs', lowerDiffs],
+  ['tool.exited', lowerExit],
+]);
+
 function lowerEvent({ isContent }: HookEvent, input: LowerInput, options: LowerOptions): Payload {
   const { type, data } = input;
   const level = ceilingOf(options.ceilings, type);
-  if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
-  if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
-  if (vendorName(type) === 'tool.exited') return lowerExit(input, level, options);
+  const lowerVendor = VENDOR_LOWERING.get(vendorName(type));
+  if (lowerVendor !== undefined) return lowerVendor(input, level, options);
   return isContent === true
     ? lowerContent(data, level, options)
     : lowerPayload(input, level, options);
@@ -373,11 +379,7 @@ export function lowerContent(
  * Treats an agent's message like an answer, with the same redaction, truncation and ceiling. If no
  * text remains, the data is dropped.
  */
-export function lowerMessage(
-  { data }: LowerInput,
-  capture: Capture,
-  options: LowerOptions,
-): Payload {
+function lowerMessage({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
   const level = lowerLevel(capture, ceilingOf(options.ceilings, 'run.finished'));
   const answer = { type: 'run.finished', data: defined({ summary: data.text }) };
   const lowered = lowerPayload(answer, level, options);
@@ -388,7 +390,7 @@ export function lowerMessage(
 }
 
 /** Treats `x.*.tool.diffs` like a tool result. */
-export function lowerDiffs({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
+function lowerDiffs({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
   const type = 'tool.completed';
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   const result = defined({ diffs: level === 'full' ? data.diffs : withoutSecretLines(data.diffs) });
@@ -404,7 +406,7 @@ export function lowerDiffs({ data }: LowerInput, capture: Capture, options: Lowe
 }
 
 /** Treats the output in `x.*.tool.exited` like a tool result, and the rest as metadata. */
-export function lowerExit({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
+function lowerExit({ data }: LowerInput, capture: Capture, options: LowerOptions): Payload {
   const type = 'tool.completed';
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   const { task, exit_code } = data;

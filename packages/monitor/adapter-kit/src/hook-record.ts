@@ -11,15 +11,13 @@ import { MAX_FORM_ITEMS } from './forms.js';
 import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
   lowerContent,
-  lowerDiffs,
-  lowerExit,
   type LowerInput,
-  lowerMessage,
   type LowerOptions,
   lowerPayload,
   onlyTrue,
   type Payload,
   type RecordedEvent,
+  VENDOR_LOWERING,
 } from './hook-event.js';
 import { isIdempotencyKey } from './idempotency-key.js';
 import { parsePreview } from './preview/record-preview.js';
@@ -218,9 +216,8 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   const { type, data } = input;
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
-  if (vendorName(type) === 'message.replied') return lowerMessage(input, level, options);
-  if (vendorName(type) === 'tool.diffs') return lowerDiffs(input, level, options);
-  if (vendorName(type) === 'tool.exited') return lowerExit(input, level, options);
+  const lowerVendor = VENDOR_LOWERING.get(vendorName(type));
+  if (lowerVendor !== undefined) return lowerVendor(input, level, options);
   if (level === capture && level !== 'redacted') return { capture, data };
   // Vendor types have no schema to say which fields are content, so above `metadata` they all are.
   if (type.startsWith('x.')) return lowerContent(data, level, options);

@@ -14,7 +14,7 @@ export interface PluginMessage extends JsonObject {
  * provides the host. No method throws, and only `passPausePoint` waits for the collector.
  */
 export interface PluginHost {
-  /** Returns the current time in epoch milliseconds. */
+  /** Returns the current time in milliseconds since 1970. */
   now(): number;
   /** Creates a reporter for a session. */
   session(id: string): SessionCalls;

@@ -31,6 +31,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { tryParseJson } from '@aepkit/utils';
 
+import { inProject } from '../shared.js';
 import { findDenial } from './denials.js';
 import { findSuggestion, mayHaveWarning, permissions } from './permissions.js';
 
@@ -123,13 +124,9 @@ export const hookSettings: HookSettings = {
   // counts.
   switchFiles: ({ folder, project, platform }) => {
     const managed = MANAGED_FOLDERS[platform] ?? '/etc/claude-code';
-    const ofProject =
-      project === undefined
-        ? []
-        : [`${project}/.claude/settings.json`, `${project}/.claude/settings.local.json`];
     return [
       `${folder}/settings.json`,
-      ...ofProject,
+      ...inProject(project, '.claude/settings.json', '.claude/settings.local.json'),
       `${folder}/remote-settings.json`,
       `${managed}/managed-settings.json`,
       `${managed}/managed-settings.d/`,

@@ -7,11 +7,13 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
+import { inProject } from '../shared.js';
+
 /** The rules of Claude Code for commands and files. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/settings.json`,
-    ...(project === undefined ? [] : [`${project}/.claude/settings*.json`]),
+    ...inProject(project, '.claude/settings*.json'),
   ],
   findAllowed(settings) {
     const { allow } = (settings.permissions ?? {}) as { allow?: unknown };

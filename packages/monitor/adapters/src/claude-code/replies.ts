@@ -7,6 +7,8 @@ import {
   type TerminalInput,
 } from '@aepkit/adapter-kit';
 
+import { cellText } from '../shared.js';
+
 /** A line above or below the input. The upper one can have the name of the session at its end. */
 const RULE = /^─{8}|^─+ [↑↓] \d+ more ─/;
 /** The upper rule of an input that is too long to show its first line. */
@@ -42,7 +44,7 @@ export const replies: Replies = {
 
 /** The input is between two rules, has the cursor, and starts with the marker. */
 export function readInput({ lines, cursorLine }: Screen): string | undefined {
-  const texts = lines.map(toText);
+  const texts = lines.map(cellText);
   const isRule = texts.map((text) => RULE.test(text));
   const inside = cursorLine ?? isRule.lastIndexOf(true) - 1;
   const top = isRule.lastIndexOf(true, inside);
@@ -53,11 +55,7 @@ export function readInput({ lines, cursorLine }: Screen): string | undefined {
   const [marker, ...cells] = lines.slice(top + 1, bottom).flat();
   // The list of agents has a grey marker, and its input starts another session.
   if (marker?.char !== MARKER || marker.appearance !== 'plain') return undefined;
-  return isSuggestion(cells.filter(({ char }) => char.trim() !== '')) ? '' : toText(cells).trim();
-}
-
-export function toText(cells: readonly Cell[]): string {
-  return cells.map(({ char }) => char).join('');
+  return isSuggestion(cells.filter(({ char }) => char.trim() !== '')) ? '' : cellText(cells).trim();
 }
 
 /** An empty input can show a faint suggestion, with the cursor on its first character. */

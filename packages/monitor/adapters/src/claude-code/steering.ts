@@ -7,7 +7,8 @@ import {
   STOP_REASON,
 } from '@aepkit/adapter-kit';
 
-import { readInput, toText } from './replies.js';
+import { cellText } from '../shared.js';
+import { readInput } from './replies.js';
 
 /** The chord that stops background subagents, and the same again to confirm. */
 const STOP_SUBAGENTS: readonly Keystroke[] = ['C-x', 'C-k', 'C-x', 'C-k'];
@@ -29,7 +30,7 @@ export const steering: Steering = {
 
 /** Esc may only leave vim's insert mode or close a view, and never reaches background subagents. */
 function stopKeys(screen: Screen, attempt: number): readonly Keystroke[] {
-  const texts = screen.lines.map(toText);
+  const texts = screen.lines.map(cellText);
   const footer = texts.slice(texts.findLastIndex((text) => text.startsWith('─')) + 1);
   if (footer.some((text) => SUBAGENT_HINT.test(text))) {
     return attempt % 2 === 0 ? STOP_SUBAGENTS : ['Escape'];

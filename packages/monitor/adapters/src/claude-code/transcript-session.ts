@@ -207,8 +207,8 @@ export class TranscriptSession {
   /** Reads the totals of the agent. They have no time, and count at that of the line before. */
   readTotals(line: JsonObject): readonly TranscriptStep[] {
     const leftAt = ownCount(line, 'startTime') + ownCount(line, 'totalDuration');
-    const isAtOnce = leftAt - (this.#closedPlan?.time ?? 0) < HANDOVER_MS;
-    const held = this.#releasePlan(isAtOnce ? 'left' : 'denied');
+    const leftImmediately = leftAt - (this.#closedPlan?.time ?? 0) < HANDOVER_MS;
+    const held = this.#releasePlan(leftImmediately ? 'left' : 'denied');
     const steps = this.#tokens.readTotals(line, this.#time);
     return this.#isStarted ? [...held, ...steps] : [];
   }
@@ -337,8 +337,8 @@ export class TranscriptSession {
   /** The lines after a command show whether the model will answer it. */
   #followCommand(line: 'output' | 'input' | 'instruction' | 'nothing', time: number): void {
     // An instruction that comes later has another cause.
-    const isOfCommand = Math.abs(time - (this.#command?.time ?? 0)) < BATCH_MS;
-    if (line === 'instruction' && isOfCommand) this.#prompt ??= this.#command;
+    const followsCommand = Math.abs(time - (this.#command?.time ?? 0)) < BATCH_MS;
+    if (line === 'instruction' && followsCommand) this.#prompt ??= this.#command;
     const waiting = this.#prompt;
     if (waiting?.kind !== 'command') return;
     if (line === 'input') this.#prompt = { ...waiting, kind: 'shell' };

@@ -13,6 +13,7 @@ import {
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
 
+import { withCachedInput } from '../shared.js';
 import { AGENT } from './adapter.js';
 
 /** Maximum number of answers without an end that are remembered. */
@@ -123,31 +124,26 @@ function readBilled(message: JsonObject): readonly ResponseTokens[] {
   );
 }
 
-/** The agent's `input_tokens` leaves out the cache, but our `input` includes it. */
 function readCounts(usage: unknown): ResponseTokens {
-  const cacheRead = ownCount(usage, 'cache_read_input_tokens');
-  const cacheWrite = ownCount(usage, 'cache_creation_input_tokens');
-  return {
-    input: ownCount(usage, 'input_tokens') + cacheRead + cacheWrite,
+  return withCachedInput({
+    input: ownCount(usage, 'input_tokens'),
     output: ownCount(usage, 'output_tokens'),
-    cacheRead,
-    cacheWrite,
+    cacheRead: ownCount(usage, 'cache_read_input_tokens'),
+    cacheWrite: ownCount(usage, 'cache_creation_input_tokens'),
     cacheWrite1h: ownCount(own(usage, 'cache_creation'), 'ephemeral_1h_input_tokens'),
-  };
+  });
 }
 
 function readModelUsage(byModel: unknown): readonly ResponseTokens[] {
-  return Object.entries(isObject(byModel) ? byModel : {}).map(([name, usage]) => {
-    const cacheRead = ownCount(usage, 'cacheReadInputTokens');
-    const cacheWrite = ownCount(usage, 'cacheCreationInputTokens');
-    return {
+  return Object.entries(isObject(byModel) ? byModel : {}).map(([name, usage]) =>
+    withCachedInput({
       // Answers name the model without the size of its context, such as `[1m]`.
       model: name.replace(/\[\w{1,5}\]$/, ''),
-      input: ownCount(usage, 'inputTokens') + cacheRead + cacheWrite,
+      input: ownCount(usage, 'inputTokens'),
       output: ownCount(usage, 'outputTokens'),
-      cacheRead,
-      cacheWrite,
+      cacheRead: ownCount(usage, 'cacheReadInputTokens'),
+      cacheWrite: ownCount(usage, 'cacheCreationInputTokens'),
       cacheWrite1h: ownCount(usage, 'cacheCreationEphemeral1hInputTokens'),
-    };
-  });
+    }),
+  );
 }

@@ -76,10 +76,10 @@ function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
     calls.endCall(id, 'completed', joined ?? output);
   } else if (error === 'Command failed: Command was aborted') {
     calls.endCall(id, 'unfinished');
+  } else if (error.includes('tool call was rejected by the user')) {
+    calls.endCall(id, 'denied');
   } else {
-    const isDenied = error.includes('tool call was rejected by the user');
-    if (isDenied) calls.endCall(id, 'denied');
-    else calls.endCall(id, 'failed', error);
+    calls.endCall(id, 'failed', error);
   }
 }
 

@@ -21,6 +21,7 @@ import {
   type ToolView,
 } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 import { askQuestions, closeQuestions, toPlainPrompt } from './questions.js';
 import { isScript } from './steering.js';
@@ -75,7 +76,7 @@ export const hookSettings: HookSettings = {
   switchFiles: ({ folder, project }) => [
     '/etc/codex/config.toml',
     `${folder}/config.toml`,
-    ...(project === undefined ? [] : [`${project}/.codex/config.toml`]),
+    ...inProject(project, '.codex/config.toml'),
     '/etc/codex/managed_config.toml',
     '/etc/codex/requirements.toml',
   ],

@@ -1,5 +1,7 @@
 import type { PermissionSettings } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
+
 /** Programs that run the command or the code that follows them. */
 const RUNNER =
   /^(?:(?:ba|da|z|k|fi|t?c)?sh|pwsh|powershell|cmd|env|sudo|doas|su|ssh|nice|nohup|time|timeout|watch|xargs|command|eval|exec|run|find|git|npm|npx|pnpm|yarn|uvx?|node|deno|bunx?|python|perl|ruby|php|lua|awk|osascript|docker)[\d.]*(?:\.exe)?$/i;
@@ -18,7 +20,7 @@ function endsWithRunner(words: readonly string[]): boolean {
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/rules/*.rules`,
-    ...(project === undefined ? [] : [`${project}/.codex/rules/*.rules`]),
+    ...inProject(project, '.codex/rules/*.rules'),
   ],
   // The files are Starlark: `prefix_rule(pattern=["git", "status"], decision="allow")`.
   findAllowed(_settings, text) {

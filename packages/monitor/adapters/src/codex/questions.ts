@@ -22,7 +22,7 @@ const REPLY = /^<send_user_message_question_reply>\n(.*)\n<\/send_user_message_q
 export function askQuestions(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   if (tool.name === 'request_user_input_async') {
-    const questions = objects(own(tool.input, 'questions')).slice(0, MAX_QUESTIONS);
+    const questions = objects(own(tool.input, 'questions'), MAX_QUESTIONS);
     return questions.map((question, index) => askLater(question, toSubject(tool.call, index)));
   }
   const fields =
@@ -60,7 +60,7 @@ export function toPlainPrompt(prompt: string | undefined): string | undefined {
 
 function parseReplies(prompt = ''): readonly unknown[] {
   const json = REPLY.exec(prompt)?.[1];
-  return json === undefined ? [] : objects(parseEmbedded(json)).slice(0, MAX_QUESTIONS);
+  return json === undefined ? [] : objects(parseEmbedded(json), MAX_QUESTIONS);
 }
 
 function toSubject(call: unknown, index: unknown): string {

@@ -63,14 +63,14 @@ function chooseSandbox(find: FindValues, situation: StartSituation): readonly st
   }
   const profiles = find('default_permissions');
   const modes = find('sandbox_mode');
-  const isOpen = modes.includes(FULL_ACCESS) || (isResume && earlier.isOpen);
+  const isUnsandboxed = modes.includes(FULL_ACCESS) || (isResume && earlier.isUnsandboxed);
   if (profiles.length > 0 || earlier.profile?.startsWith(':') === false) {
-    if (isOpen || profiles.includes(`:${FULL_ACCESS}`)) {
+    if (isUnsandboxed || profiles.includes(`:${FULL_ACCESS}`)) {
       return `it would run without a sandbox, and forcing one would replace your permission profile. Start a new session, without ${FULL_ACCESS} in its config.toml.`;
     }
     return isResume ? [] : checkProfile(profiles, earlier);
   }
-  if (!isOpen) return !isResume && earlier.isReadOnly ? ['--sandbox', 'read-only'] : [];
+  if (!isUnsandboxed) return !isResume && earlier.isReadOnly ? ['--sandbox', 'read-only'] : [];
   return ['--sandbox', chooseMode(modes, earlier)];
 }
 
@@ -94,7 +94,7 @@ function readEarlier({ earlier }: StartSituation) {
   return {
     settings,
     profile: ownString(own(settings, 'active_permission_profile'), 'id'),
-    isOpen: !['managed', 'read-only', 'workspace-write'].includes(type),
+    isUnsandboxed: !['managed', 'read-only', 'workspace-write'].includes(type),
     isReadOnly: payloads.some((each) => typeOf(each, 'sandbox_policy') === 'read-only'),
   };
 }

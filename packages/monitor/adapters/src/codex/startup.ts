@@ -1,5 +1,6 @@
-import type { Cell, Screen, Startup } from '@aepkit/adapter-kit';
+import type { Screen, Startup } from '@aepkit/adapter-kit';
 
+import { cellText } from '../shared.js';
 import { remote } from './remote-start.js';
 
 const MARKER = '›';
@@ -20,12 +21,8 @@ function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefi
   const top = upToCursor.findLastIndex(([first]) => first !== undefined && first.char !== ' ');
   const [marker, ...cells] = upToCursor.slice(top).flat();
   if (top < 0 || marker?.char !== MARKER || marker.appearance === 'faint') return undefined;
-  const text = toText(cells.filter(({ appearance }) => appearance !== 'faint')).trim();
+  const text = cellText(cells.filter(({ appearance }) => appearance !== 'faint')).trim();
   // Codex draws its input while it's still loading, and can replace that with a dialog.
-  const isLoaded = STATUS_LINE.test(toText(lines.slice(cursorLine + 1).flat()));
+  const isLoaded = STATUS_LINE.test(cellText(lines.slice(cursorLine + 1).flat()));
   return text === '' && !isLoaded ? undefined : text;
-}
-
-function toText(cells: readonly Cell[]): string {
-  return cells.map(({ char }) => char).join('');
 }

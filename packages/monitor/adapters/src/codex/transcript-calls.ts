@@ -69,7 +69,7 @@ export class ToolCalls {
     MAX_OPEN,
   );
   /** Ids of the commands whose result has left open how they end. */
-  readonly #unclear = new BoundedMap<true>(MAX_OPEN);
+  readonly #awaitingExit = new BoundedMap<true>(MAX_OPEN);
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -102,7 +102,7 @@ export class ToolCalls {
     const outcome = { ...parseOutcome(item), diffs: readDiffs(item) };
     const inner = id.startsWith(INNER_CALL) ? parseItem(item) : undefined;
     if (inner === undefined) {
-      const exit = this.#unclear.has(id) ? this.#reportExit(item, time) : [];
+      const exit = this.#awaitingExit.has(id) ? this.#reportExit(item, time) : [];
       return [...exit, ...this.#noteOutcome(id, outcome, time)];
     }
 
@@ -140,7 +140,7 @@ export class ToolCalls {
     }
     this.#open.delete(id);
     const status = isRejection(output) ? 'declined' : (use.ended?.status ?? parseStatus(output));
-    if (status === 'unknown' && use.name === 'Bash') this.#unclear.set(id, true);
+    if (status === 'unknown' && use.name === 'Bash') this.#awaitingExit.set(id, true);
     return this.#reportEnd(
       withId(id, use),
       { ms: parseWallTime(output), ...use.ended, status, output },
@@ -157,8 +157,9 @@ export class ToolCalls {
     if (use !== undefined) use.ended = outcome;
 
     const { status } = outcome;
-    if (this.#unclear.get(id) !== true || (status !== 'success' && status !== 'error')) return [];
-    this.#unclear.delete(id);
+    if (this.#awaitingExit.get(id) !== true || (status !== 'success' && status !== 'error'))
+      return [];
+    this.#awaitingExit.delete(id);
     return [this.#reportStatus(withId(id, { name: 'Bash', input: null }), status, time)];
   }
 
@@ -196,8 +197,8 @@ export class ToolCalls {
     });
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
     // the failure needs a step of its own. So do line numbers, and the lines of a deleted file.
-    const isNews = status === 'error' || (status === 'success' && hasOutcome(tool, output));
-    const steps = isNews ? [result, this.#reportStatus(call, status, time)] : [result];
+    const needsStatus = status === 'error' || (status === 'success' && hasOutcome(tool, output));
+    const steps = needsStatus ? [result, this.#reportStatus(call, status, time)] : [result];
     if (diffs.every(({ change }) => change === 'added')) return steps;
     const event = diffsEvent(AGENT, { name: tool.name, call_id: call.key }, diffs);
     return [...steps, this.#caller.step('Diffs', { id: `diffs ${runAndCall}`, time, event })];

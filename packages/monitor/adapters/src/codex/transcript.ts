@@ -27,6 +27,8 @@ import { Thread } from './transcript-thread.js';
 const THREAD_OF_FILE = /rollout-[\dT-]{19}-([\da-f-]{36})\.jsonl(?:\.zst)?$/;
 /** After a rewind, a thread continues in a file with a second id. */
 const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
+/** Relative to a transcript's own folder, `{year}/{month}/{day}`. */
+const SESSIONS_FOLDER = '../../..';
 
 /**
  * The transcripts of Codex: a file for each session, and one for each subagent.
@@ -41,7 +43,7 @@ export const transcript: TranscriptFormat = {
   // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
   // No hook reports that a call was denied or could not start, or that a turn for a goal starts.
   missedHooks: ['Stop', 'Interrupt', 'PermissionReply', 'CallStatus', 'UnannouncedPrompt'],
-  rewoundFiles: (session) => ({ folder: '../../..', ids: [`${session}_`] }),
+  rewoundFiles: (session) => ({ folder: SESSIONS_FOLDER, ids: [`${session}_`] }),
   createReader: (path = '') => new Reader(path),
 };
 
@@ -107,7 +109,7 @@ class Reader implements TranscriptReader {
    */
   subagents(): SubagentFiles | undefined {
     const ids = [...(this.#open?.thread.subagents.keys() ?? [])];
-    return ids.length === 0 ? undefined : { folder: '../../..', ids };
+    return ids.length === 0 ? undefined : { folder: SESSIONS_FOLDER, ids };
   }
 
   #readInThread(open: OpenThread, line: Line): readonly TranscriptStep[] | undefined {
@@ -149,7 +151,7 @@ class Reader implements TranscriptReader {
     if (this.#open === undefined || !REWOUND_FILE.test(this.#path)) return [];
     const { id: session, thread } = this.#open;
     const id = ownString(base, 'thread_id') ?? session;
-    const rewoundFrom = { folder: '../../..', id, offset: ownCount(base, 'end_byte_offset') };
+    const rewoundFrom = { folder: SESSIONS_FOLDER, id, offset: ownCount(base, 'end_byte_offset') };
     return [{ ...thread.step('Rewind', { id: `rewind ${session} ${time}`, time }), rewoundFrom }];
   }
 

@@ -12,6 +12,8 @@ import {
   ownString,
 } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
+
 /** Name of the agent on every Event, and in its own Event types: `x.copilot-cli.…`. */
 export const AGENT = 'copilot-cli';
 
@@ -40,16 +42,10 @@ export const hookSettings: HookSettings = {
   onWindows: { powerShellMember: 'powershell' },
   // Copilot CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
-  switchFiles: ({ folder, project }) => {
-    const ofProject =
-      project === undefined
-        ? []
-        : [
-            `${project}/.github/copilot/settings.json`,
-            `${project}/.github/copilot/settings.local.json`,
-          ];
-    return [`${folder}/settings.json`, ...ofProject];
-  },
+  switchFiles: ({ folder, project }) => [
+    `${folder}/settings.json`,
+    ...inProject(project, '.github/copilot/settings.json', '.github/copilot/settings.local.json'),
+  ],
   offSwitches: { disableAllHooks: true },
 };
 

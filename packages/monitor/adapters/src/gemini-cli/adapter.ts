@@ -12,6 +12,7 @@ import {
   permissionPrompt,
 } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.gemini-cli.…`. */
@@ -57,11 +58,10 @@ export const hookSettings: HookSettings = {
   // Files that can turn hooks off, in rising order of precedence.
   switchFiles: ({ folder, project, platform, env }) => {
     const system = SYSTEM_FOLDERS[platform] ?? '/etc/gemini-cli';
-    const ofProject = project === undefined ? [] : [`${project}/.gemini/settings.json`];
     return [
       env.GEMINI_CLI_SYSTEM_DEFAULTS_PATH ?? `${system}/system-defaults.json`,
       `${folder}/settings.json`,
-      ...ofProject,
+      ...inProject(project, '.gemini/settings.json'),
       env.GEMINI_CLI_SYSTEM_SETTINGS_PATH ?? `${system}/settings.json`,
     ];
   },

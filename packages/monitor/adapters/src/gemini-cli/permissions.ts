@@ -1,10 +1,12 @@
 import { parseAllowRules, type PermissionSettings } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
+
 /** The rules of Gemini CLI for commands. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/settings.json`,
-    ...(project === undefined ? [] : [`${project}/.gemini/settings.json`]),
+    ...inProject(project, '.gemini/settings.json'),
   ],
   findAllowed(settings) {
     const { allowed } = (settings.tools ?? {}) as { allowed?: unknown };

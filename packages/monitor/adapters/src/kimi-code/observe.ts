@@ -2,6 +2,8 @@
 import { firstString, type Observe, own, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
 import { tryParseJson } from '@aepkit/utils';
 
+import { readIndexEntry } from '../shared.js';
+
 /** Finds the folder of a workspace in the absolute path of one of its sessions. */
 const WORKSPACE = /[\\/]sessions[\\/](\w[^\\/]*)[\\/][^\\/]+$/;
 
@@ -19,7 +21,8 @@ export const observe: Observe = (sources) => {
 function readName(sources: Sources): string | undefined {
   const workspace = findWorkspace(sources);
   if (workspace === undefined) return undefined;
-  const state = parse(sources.readFile(`sessions/${workspace}/${sources.session}/state.json`));
+  const text = sources.readFile(`sessions/${workspace}/${sources.session}/state.json`);
+  const state = tryParseJson(text ?? '');
   // Until a person or the model names the session, its title is the first prompt.
   return own(state, 'titleKind') === 'replaceable' ? undefined : firstString(state, 'title');
 }
@@ -28,13 +31,6 @@ function readName(sources: Sources): string | undefined {
 function findWorkspace(sources: Sources): string | undefined {
   // The id becomes part of a path.
   if (!/^[\w-]+$/.test(sources.session)) return undefined;
-  const index = sources.readFile('session_index.jsonl') ?? '';
-  const start = index.lastIndexOf(`{"sessionId":"${sources.session}"`);
-  const end = index.indexOf('\n', start);
-  if (start < 0 || end < 0) return undefined;
-  return WORKSPACE.exec(firstString(parse(index.slice(start, end)), 'sessionDir') ?? '')?.[1];
-}
-
-function parse(json = ''): unknown {
-  return tryParseJson(json);
+  const folder = firstString(readIndexEntry(sources, 'sessionId'), 'sessionDir');
+  return WORKSPACE.exec(folder ?? '')?.[1];
 }

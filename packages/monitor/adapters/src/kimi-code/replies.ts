@@ -1,5 +1,7 @@
 import type { Replies, Screen } from '@aepkit/adapter-kit';
 
+import { cellText } from '../shared.js';
+
 /** The edges of the input. They say how many lines have scrolled out of view. */
 const TOP = /^ ?╭─+(?: ↑ \d+ more ─+)?╮$/;
 const BOTTOM = /^ ?╰─+(?: ↓ \d+ more ─+)?╯$/;
@@ -19,12 +21,7 @@ export const replies: Replies = {
  * The input is in a box, has the cursor, and starts with `>`. Dialogs take the place of the box.
  */
 function readInput({ lines, cursorLine }: Screen): string | undefined {
-  const texts = lines.map((cells) =>
-    cells
-      .map(({ char }) => char)
-      .join('')
-      .trimEnd(),
-  );
+  const texts = lines.map((cells) => cellText(cells).trimEnd());
   const top = texts.findLastIndex((text, at) => at < (cursorLine ?? Infinity) && TOP.test(text));
   const bottom = texts.findIndex((text, at) => at > top && BOTTOM.test(text));
   const inside = texts.slice(top + 1, bottom).map((text) => text.trimStart());

@@ -32,6 +32,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors, utf8Length } from '@aepkit/utils';
 
+import { withCachedInput } from '../shared.js';
 import { AGENT, startOtherTurn } from './adapter.js';
 
 /** Maximum number of open calls, of subagents and of models that a reader remembers, each. */
@@ -57,7 +58,7 @@ export const transcript: TranscriptFormat = {
 const MAX_TAIL_BYTES = 4096;
 
 /** A text of the model. It is the answer of the turn if nothing follows. */
-interface Said {
+interface PendingText {
   readonly id: string;
   readonly time: number;
   readonly text: string;
@@ -91,7 +92,7 @@ class WireReader implements TranscriptReader {
   /** The file that an open call is about to create. */
   #newFile: string | undefined;
   #hasStarted = false;
-  #said: Said | undefined;
+  #pendingText: PendingText | undefined;
 
   /** Readers by the type of a line, or of the event in it. */
   readonly #readers: Readonly<Record<string, (line: unknown) => void>> = {
@@ -123,9 +124,9 @@ class WireReader implements TranscriptReader {
     // `step.end` and `agent.message.appended` repeat these tokens.
     'usage.record': (line) =>
       this.#addUsage('', readTokens(own(line, 'usage'), ownString(line, 'model'))),
-    'step.begin': () => this.#addSaid(),
+    'step.begin': () => this.#flushText(),
     'content.part': (event) => this.#readPart(ownString(event, 'uuid') ?? '', own(event, 'part')),
-    'interaction.request': () => this.#addSaid(),
+    'interaction.request': () => this.#flushText(),
     'permission.record_approval_result': (line) => {
       const decision = ownString(own(line, 'result'), 'decision');
       this.#decisions.set(ownString(line, 'toolCallId') ?? '', decision === 'approved');
@@ -195,7 +196,7 @@ class WireReader implements TranscriptReader {
   /** Without a reason, the agent has left in the middle of the turn. */
   #endTurn(reason: string | undefined, error?: unknown): void {
     if (!this.#isWorking) {
-      this.#addSaid();
+      this.#flushText();
       return;
     }
     this.#isWorking = false;
@@ -205,7 +206,7 @@ class WireReader implements TranscriptReader {
       return;
     }
 
-    this.#addSaid();
+    this.#flushText();
     if (reason === 'failed') {
       const members = { error_type: own(error, 'name'), error_message: own(error, 'message') };
       this.#add('StopFailure', { members });
@@ -217,8 +218,8 @@ class WireReader implements TranscriptReader {
   }
 
   #finishTurn(): void {
-    const summary = this.#said?.text;
-    this.#said = undefined;
+    const summary = this.#pendingText?.text;
+    this.#pendingText = undefined;
     this.#add('Stop', { members: { last_assistant_message: summary } });
     if (summary === undefined) return;
     // If a hook has ended the turn already, as before a queued prompt, that end lacks the answer.
@@ -245,13 +246,14 @@ class WireReader implements TranscriptReader {
     const text = ownString(part, 'text');
     this.#addMessage({ id, kind: 'reasoning', text: ownString(part, 'think') });
     if (text === undefined) return;
-    this.#addSaid();
-    this.#said = { id, text, time: this.#time };
+    this.#flushText();
+    this.#pendingText = { id, text, time: this.#time };
   }
 
-  #addSaid(): void {
-    if (this.#said !== undefined) this.#addMessage(this.#said, this.#said.time);
-    this.#said = undefined;
+  #flushText(): void {
+    if (this.#pendingText !== undefined)
+      this.#addMessage(this.#pendingText, this.#pendingText.time);
+    this.#pendingText = undefined;
   }
 
   #addMessage(message: AgentMessage, time = this.#time): void {
@@ -262,7 +264,7 @@ class WireReader implements TranscriptReader {
   #startCall(event: unknown): void {
     const id = ownString(event, 'toolCallId');
     if (id === undefined) return;
-    this.#addSaid();
+    this.#flushText();
     const tool = {
       name: ownString(event, 'name') ?? 'unknown',
       call: id,
@@ -314,7 +316,7 @@ class WireReader implements TranscriptReader {
 
   #endTask(task: unknown, output = ''): void {
     const isTail = utf8Length(output) >= MAX_TAIL_BYTES;
-    const exit = toCommandExit(own(task, 'taskId'), own(task, 'exitCode'), output, isTail);
+    const exit = toCommandExit(own(task, 'taskId'), own(task, 'exitCode'), output, { isTail });
     if (exit) this.#add('CommandExit', { id: exit.task, event: exitEvent(AGENT, exit) });
   }
 
@@ -377,8 +379,11 @@ function readInput(line: unknown): string | undefined {
 }
 
 function readTokens(usage: unknown, model: string | undefined): ResponseTokens {
-  const cacheRead = ownCount(usage, 'inputCacheRead');
-  const cacheWrite = ownCount(usage, 'inputCacheCreation');
-  const input = ownCount(usage, 'inputOther') + cacheRead + cacheWrite;
-  return { model, input, output: ownCount(usage, 'output'), cacheRead, cacheWrite };
+  return withCachedInput({
+    model,
+    input: ownCount(usage, 'inputOther'),
+    output: ownCount(usage, 'output'),
+    cacheRead: ownCount(usage, 'inputCacheRead'),
+    cacheWrite: ownCount(usage, 'inputCacheCreation'),
+  });
 }

@@ -95,7 +95,7 @@ export function createAdapter(agent: string): AdapterDefinition {
       Retry: (call) => retryEvent(call.count('attempt'), call.text('message')),
       TaskPlanned: (call) => taskEvent('planned', call.token('task_id'), call.text('title')),
       TaskCompleted: (call) => taskEvent('completed', call.token('task_id'), call.text('title')),
-      PermissionRequest: (call) => permission(call, agent === AGENT),
+      PermissionRequest: (call) => permission(call, { offersRules: agent === AGENT }),
       Question: (call) => ({
         type: 'attention.requested',
         tool: commonTool(call),

@@ -36,11 +36,11 @@ function findViews(input: object): Views {
  *
  * @param knowsRules whether we know how long this program keeps a rule. A fork may differ
  */
-export function permission(call: HookCall, knowsRules: boolean): HookEvent {
+export function permission(call: HookCall, { offersRules }: { offersRules: boolean }): HookEvent {
   // OpenCode gives the name of the permission as the reason. `edit` says no more than the diff.
   const why = call.text('why') === 'edit' ? undefined : call.text('why');
   const views = findViews(call.object('tool_input') ?? {});
-  const rule = knowsRules ? readRule(call.object('rule')) : undefined;
+  const rule = offersRules ? readRule(call.object('rule')) : undefined;
   return permissionRequest(commonTool(call), { what: call.text('what'), why, views, rule });
 }
 

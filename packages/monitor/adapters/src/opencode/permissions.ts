@@ -1,11 +1,13 @@
 import type { PermissionSettings } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
+
 /** Returns how OpenCode or a fork stores its rules for commands. `program` names the files. */
 export function createPermissions(program: string): PermissionSettings {
   return {
     files: ({ folder, project }) => [
       `${folder}/${program}.json*`,
-      ...(project === undefined ? [] : [`${project}/${program}.json*`]),
+      ...inProject(project, `${program}.json*`),
     ],
     findAllowed(settings) {
       const { bash } = (settings.permission ?? {}) as { bash?: object | null };

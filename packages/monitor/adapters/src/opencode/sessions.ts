@@ -38,18 +38,14 @@ type Members = Readonly<Record<string, JsonValue | undefined>>;
 export class Sessions<State> {
   readonly #host: PluginHost;
   readonly #folder: string;
-  readonly #createState: (calls: SessionCalls, subagent: string | undefined) => State;
+  readonly #createState: (calls: SessionCalls) => State;
   readonly #sessions = new BoundedMap<Session<State>>(MAX_ITEMS);
   readonly #requests = new BoundedMap<Request & { readonly session: string }>(MAX_ITEMS);
   /** The latest model that was reported, by id of the session. */
   readonly #models = new BoundedMap<string>(MAX_ITEMS);
   readonly #unknownTypes = new BoundedMap<true>(MAX_ITEMS);
 
-  constructor(
-    host: PluginHost,
-    folder: string,
-    createState: (calls: SessionCalls, subagent: string | undefined) => State,
-  ) {
+  constructor(host: PluginHost, folder: string, createState: (calls: SessionCalls) => State) {
     this.#host = host;
     this.#folder = folder;
     this.#createState = createState;
@@ -137,7 +133,7 @@ export class Sessions<State> {
 
   #add(id: string, { calls, root }: Pick<Session<State>, 'calls' | 'root'>): Session<State> {
     const subagent = id === root ? undefined : id;
-    const session = { id, root, calls, subagent, state: this.#createState(calls, subagent) };
+    const session = { id, root, calls, subagent, state: this.#createState(calls) };
     this.#sessions.set(id, session);
     return session;
   }

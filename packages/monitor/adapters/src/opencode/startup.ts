@@ -1,5 +1,6 @@
 import type { Screen, Startup } from '@aepkit/adapter-kit';
 
+import { cellText } from '../shared.js';
 import { remote } from './remote-start.js';
 
 /** The left edge of the input box, and the corner below it. */
@@ -34,7 +35,6 @@ function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefi
   if (isBlank && cursorColumn === edge + INDENT) return '';
   // The label of a long paste is faint too, but has the cursor behind it. The search field of a
   // dialog, which can lie on top of the box, has it in front.
-  const text = cells.map(({ char }) => char).join('');
   const typed = lines[cursorLine]?.slice(edge + INDENT, cursorColumn) ?? [];
-  return isBlank && typed.every(({ char }) => char === ' ') ? undefined : text.trim();
+  return isBlank && typed.every(({ char }) => char === ' ') ? undefined : cellText(cells).trim();
 }

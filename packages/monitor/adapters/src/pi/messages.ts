@@ -11,6 +11,7 @@ import {
   withDiffs,
 } from '@aepkit/adapter-kit';
 
+import { withCachedInput } from '../shared.js';
 import { readDiffs } from './diffs.js';
 
 /**
@@ -37,18 +38,15 @@ function readResponse(calls: SessionCalls, message: unknown, id: string): void {
   // An extension can make pi work without a prompt.
   if (!calls.isWorking) calls.startTurn(id, undefined);
   const usage = own(message, 'usage');
-  const cacheRead = ownCount(usage, 'cacheRead');
-  const cacheWrite = ownCount(usage, 'cacheWrite');
-  // pi counts input without the cache. Our count includes it.
-  const input = ownCount(usage, 'input') + cacheRead + cacheWrite;
-  calls.usage(id, {
+  const tokens = withCachedInput({
     model: ownString(message, 'model'),
-    input,
+    input: ownCount(usage, 'input'),
     output: ownCount(usage, 'output'),
-    cacheRead,
-    cacheWrite,
+    cacheRead: ownCount(usage, 'cacheRead'),
+    cacheWrite: ownCount(usage, 'cacheWrite'),
     usd: ownNumber(own(usage, 'cost'), 'total'),
   });
+  calls.usage(id, tokens);
 
   const content = own(message, 'content');
   calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinkingText(content) });

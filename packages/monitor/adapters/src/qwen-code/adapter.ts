@@ -20,6 +20,7 @@ import {
   type ToolView,
 } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 
 /** Name of the agent on every Event, and in its own Event types: `x.qwen-code.…`. */
@@ -53,7 +54,7 @@ export const hookSettings: HookSettings = {
   isLenient: true,
   switchFiles: ({ folder, project }) => [
     `${folder}/settings.json`,
-    ...(project === undefined ? [] : [`${project}/.qwen/settings.json`]),
+    ...inProject(project, '.qwen/settings.json'),
   ],
   offSwitches: { disableAllHooks: true },
 };

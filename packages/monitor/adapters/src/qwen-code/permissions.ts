@@ -1,10 +1,12 @@
 import { parseAllowRules, type PermissionSettings } from '@aepkit/adapter-kit';
 
+import { inProject } from '../shared.js';
+
 /** The rules of Qwen Code for commands. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/settings.json`,
-    ...(project === undefined ? [] : [`${project}/.qwen/settings.json`]),
+    ...inProject(project, '.qwen/settings.json'),
   ],
   findAllowed(settings) {
     const { allow } = (settings.permissions ?? {}) as { allow?: unknown };

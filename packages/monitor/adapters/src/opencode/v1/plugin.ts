@@ -53,9 +53,7 @@ export type PluginHooks = Readonly<
 export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
   const project = new Project(host, input);
   const stopOutput = host.onOutput((output) => project.decide(output));
-  const stopPrompts = host.onMessage((message) => project.sendPrompt(message));
-  const stopSteering = host.onMessage((message) => project.stop(message));
-  const stopNotices = host.onMessage((message) => project.showNotice(message));
+  const stopMessages = host.onMessage((message) => project.receive(message));
   const startTool = host.guard((call: unknown, output: unknown) =>
     project.startTool(call, own(output, 'args')),
   );
@@ -70,9 +68,7 @@ export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
     event: host.guard((given) => project.event(own(given, 'event'))),
     dispose: host.guard(() => {
       stopOutput();
-      stopPrompts();
-      stopSteering();
-      stopNotices();
+      stopMessages();
       project.end();
       return host.flush();
     }),
@@ -154,19 +150,25 @@ class Project {
     if (!calls.isWorking) this.#startQueued(session, id);
   }
 
-  /** Sends a prompt that a person has written in aepkit to a session of this folder. */
-  sendPrompt({ type, session, text }: PluginMessage): unknown {
-    if (type !== 'prompt' || this.#sessions.find(session) === undefined) return undefined;
-    const body = { ...this.#choices.get(session), parts: [{ type: 'text', text }] };
-    const url = `/session/${encodeURIComponent(session)}/prompt_async`;
-    return this.#client._client.post({ url, body });
-  }
-
-  /** Shows why aepkit holds a session of this folder. */
-  showNotice({ type, session, text }: PluginMessage): unknown {
-    if (type !== 'notice' || this.#sessions.find(session) === undefined) return undefined;
-    const body = { message: text, variant: 'warning', duration: NOTICE_MS };
-    return this.#client._client.post({ url: '/tui/show-toast', body });
+  /** Handles a message from the collector if it's for a session in this folder. */
+  receive({ type, session, text }: PluginMessage): unknown {
+    if (this.#sessions.find(session) === undefined) return undefined;
+    const client = this.#client._client;
+    const path = `/session/${encodeURIComponent(session)}`;
+    switch (type) {
+      case 'prompt': {
+        const body = { ...this.#choices.get(session), parts: [{ type: 'text', text }] };
+        return client.post({ url: `${path}/prompt_async`, body });
+      }
+      case 'notice': {
+        const body = { message: text, variant: 'warning', duration: NOTICE_MS };
+        return client.post({ url: '/tui/show-toast', body });
+      }
+      case 'stop':
+        return client.post({ url: `${path}/abort`, body: {} });
+      default:
+        return undefined;
+    }
   }
 
   startTool(call: unknown, input: JsonValue | undefined): void {
@@ -212,12 +214,6 @@ class Project {
   /** Returns the session that a session or its subagent reports to. */
   findRoot(id: string | undefined): string | undefined {
     return this.#sessions.find(id)?.root;
-  }
-
-  /** Ends the turn of a session of this folder, if a message asks for that. */
-  stop({ type, session: id }: PluginMessage): unknown {
-    if (type !== 'stop' || this.#sessions.find(id) === undefined) return undefined;
-    return this.#client._client.post({ url: `/session/${encodeURIComponent(id)}/abort`, body: {} });
   }
 
   end(): void {

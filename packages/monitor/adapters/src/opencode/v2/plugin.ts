@@ -52,8 +52,7 @@ export function startV2(
 
   const project = new Project(host, context);
   const stopOutput = host.onOutput((output) => project.decide(output));
-  const stopPrompts = host.onMessage((message) => project.sendPrompt(message));
-  const stopSteering = host.onMessage((message) => project.stop(message));
+  const stopMessages = host.onMessage((message) => project.receive(message));
   const beforeCall = (call: unknown): Promise<void> =>
     waitBeforeCall(host, project.findRoot(ownString(call, 'sessionID')));
   void host.guard(() => context.tool.hook('execute.before', beforeCall))();
@@ -66,8 +65,7 @@ export function startV2(
   return host.guard(() => {
     stop.abort();
     stopOutput();
-    stopPrompts();
-    stopSteering();
+    stopMessages();
     project.end();
     return host.flush();
   });
@@ -191,22 +189,17 @@ class Project {
     });
   }
 
-  /** Gives a session of this folder the prompt that a person has written in aepkit. */
-  sendPrompt({ type, session, text }: PluginMessage): unknown {
-    const isPrompt = type === 'prompt' && typeof text === 'string';
-    if (!isPrompt || this.#sessions.find(session) === undefined) return undefined;
+  /** Handles a message from the collector if it's for a session in this folder. */
+  receive({ type, session, text }: PluginMessage): unknown {
+    if (this.#sessions.find(session) === undefined) return undefined;
+    if (type === 'stop') return this.#context.session.interrupt({ sessionID: session });
+    if (type !== 'prompt' || typeof text !== 'string') return undefined;
     return this.#context.session.prompt({ sessionID: session, text });
   }
 
   /** Returns the session that a session or its subagent reports to. */
   findRoot(id: string | undefined): string | undefined {
     return this.#sessions.find(id)?.root;
-  }
-
-  /** Ends the turn of a session of this folder, if a message asks for that. */
-  stop({ type, session: id }: PluginMessage): unknown {
-    if (type !== 'stop' || this.#sessions.find(id) === undefined) return undefined;
-    return this.#context.session.interrupt({ sessionID: id });
   }
 
   end(): void {

@@ -62,7 +62,7 @@ export class Turns {
     const isTail = own(about, 'truncated') === true;
     this.#calls.exited(
       id,
-      toCommandExit(own(about, 'shellID'), own(about, 'exit'), output, isTail),
+      toCommandExit(own(about, 'shellID'), own(about, 'exit'), output, { isTail }),
     );
     const subagent = ownString(about, 'childID');
     if (subagent === undefined) return;
