@@ -43,16 +43,16 @@ const FINDINGS: Readonly<Partial<Record<StreamIssueCode, StreamFinding>>> = {
 /** aepkit's own packages, adapted for `runCorpus`. */
 export const aepkit: Implementation = {
   name: 'aepkit',
-  envelope: (bytes) => judgeByError(() => parseEvent(bytes), EnvelopeError),
-  payload: (event) => judgeByIssues(validatePayload(parseEvent(event).event)),
-  emission: (event) => judgeByIssues(checkEmission(parseEvent(event).event)),
+  envelope: (bytes) => verdictFromError(() => parseEvent(bytes), EnvelopeError),
+  payload: (event) => verdictFromIssues(validatePayload(parseEvent(event).event)),
+  emission: (event) => verdictFromIssues(checkEmission(parseEvent(event).event)),
   extensions: (attributes) => {
     const issue = checkExtensions(parseJson(attributes, { bigints: true }));
     return issue === undefined ? 'accept' : 'reject';
   },
   attrMatch: (text, event) => {
     const given = parseEvent(event).event;
-    if (judgeByError(() => parseFilter(text), FilterError) === 'reject') return 'reject';
+    if (verdictFromError(() => parseFilter(text), FilterError) === 'reject') return 'reject';
     return parseFilter(text).matches(given) ? 'match' : 'no-match';
   },
   capture: (event, ceiling) => gate(parseEvent(event), ceiling).json,
@@ -79,11 +79,11 @@ export const aepkit: Implementation = {
   lastEventId: (text) => parseEventId(text) ?? null,
 };
 
-function judgeByIssues(issues: readonly Issue[]): Verdict {
+function verdictFromIssues(issues: readonly Issue[]): Verdict {
   return issues.some(isError) ? 'reject' : 'accept';
 }
 
-function judgeByError(run: () => unknown, rejection: new (...args: never[]) => Error): Verdict {
+function verdictFromError(run: () => unknown, rejection: new (...args: never[]) => Error): Verdict {
   try {
     run();
     return 'accept';

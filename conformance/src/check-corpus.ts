@@ -83,7 +83,7 @@ export function checkCorpus(
   for (const { area, path, cases } of files) {
     for (const [index, item] of cases.entries()) {
       const where = isObject(item) && typeof item.id === 'string' ? item.id : `${path}[${index}]`;
-      if (seen.has(where)) problems.push(`${where}: stands twice`);
+      if (seen.has(where)) problems.push(`${where}: duplicate id`);
       seen.add(where);
       for (const problem of checkCase(item, area, clauses)) problems.push(`${where}: ${problem}`);
     }
@@ -107,7 +107,7 @@ function* checkNames(item: Item, area: Area, clauses: ReadonlySet<string>): Gene
   }
   if (typeof reason !== 'string' || reason === '') yield 'has no reason';
   if (!Array.isArray(named) || !named.every(text)) {
-    yield 'clauses are a list of ids';
+    yield 'clauses must be a list of ids';
     return;
   }
   for (const clause of named as readonly string[]) {
@@ -128,7 +128,7 @@ function* checkShape(item: Item, shape: Shape): Generator<string> {
   const { input = {}, required, optional = {} } = shape;
   const inputs = Object.keys(input).filter((name) => name in item);
   if (Object.keys(input).length > 0 && inputs.length !== 1) {
-    yield `has to have one of ${Object.keys(input).join(', ')}`;
+    yield `must have exactly one of ${Object.keys(input).join(', ')}`;
   }
 
   const known: Readonly<Record<string, Check>> = { ...input, ...required, ...optional };
@@ -136,7 +136,7 @@ function* checkShape(item: Item, shape: Shape): Generator<string> {
   for (const [name, value] of Object.entries(item)) {
     if (COMMON.includes(name)) continue;
     const check = known[name];
-    if (check === undefined) yield `${name} is not a member of this kind of case`;
-    else if (!check(value)) yield `${name} has a wrong value`;
+    if (check === undefined) yield `${name} is not a field for this kind of case`;
+    else if (!check(value)) yield `${name} has an invalid value`;
   }
 }

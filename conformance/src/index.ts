@@ -2,7 +2,7 @@ export { aepkit } from './aepkit.js';
 export { AREAS, STREAM_FINDINGS } from './case.js';
 export { checkCorpus } from './check-corpus.js';
 export { CORPUS_FOLDER, loadCorpus, readCorpus } from './load-corpus.js';
-export { isBad, runCorpus } from './run-corpus.js';
+export { isUnexpected, runCorpus } from './run-corpus.js';
 export { sameJson } from './same-json.js';
 
 export type {

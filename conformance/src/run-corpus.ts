@@ -51,7 +51,7 @@ export async function runCorpus(options: RunOptions): Promise<readonly CaseResul
 /**
  * Returns whether a result needs attention: an unlisted failure, or a listed failure that passes.
  */
-export function isBad(result: CaseResult): boolean {
+export function isUnexpected(result: CaseResult): boolean {
   return result.outcome === 'failed' || result.outcome === 'unexpected-pass';
 }
 
@@ -76,7 +76,7 @@ async function runCase(
   let isCorrect: boolean;
   try {
     actual = await ask(implementation, item);
-    isCorrect = isRight(item, actual);
+    isCorrect = matchesExpected(item, actual);
   } catch (error) {
     actual = error;
     isCorrect = false;
@@ -130,7 +130,7 @@ function ask(implementation: Implementation, item: CorpusCase): unknown {
   }
 }
 
-function isRight(item: CorpusCase, actual: unknown): boolean {
+function matchesExpected(item: CorpusCase, actual: unknown): boolean {
   switch (item.area) {
     case 'capture':
       if (typeof actual !== 'string') return false;

@@ -65,11 +65,11 @@ describe('checkCorpus', () => {
       'the title must end with the clauses of the case',
     ],
     ['no reason', { ...good, reason: '' }, 'has no reason'],
-    ['an unknown verdict', { ...good, verdict: 'maybe' }, 'verdict has a wrong value'],
-    ['no verdict', { ...good, verdict: undefined }, 'verdict has a wrong value'],
-    ['an unknown member', { ...good, note: 'x' }, 'note is not a member of this kind of case'],
-    ['two inputs', { ...good, text: '{}' }, 'has to have one of event, text'],
-    ['no input', (({ event: _, ...rest }) => rest)(good), 'has to have one of event, text'],
+    ['an unknown verdict', { ...good, verdict: 'maybe' }, 'verdict has an invalid value'],
+    ['no verdict', { ...good, verdict: undefined }, 'verdict has an invalid value'],
+    ['an unknown member', { ...good, note: 'x' }, 'note is not a field for this kind of case'],
+    ['two inputs', { ...good, text: '{}' }, 'must have exactly one of event, text'],
+    ['no input', (({ event: _, ...rest }) => rest)(good), 'must have exactly one of event, text'],
     [
       'an id of another area',
       { ...good, id: 'capture/a-case' },
@@ -83,7 +83,7 @@ describe('checkCorpus', () => {
   it('checkCorpus reports duplicate ids, even in two files, and an area without cases', () => {
     const file = { area: 'payload' as const, path: 'payload/x.json', cases: [good] };
     const problems = checkCorpus([file, { ...file, path: 'payload/y.json' }], known);
-    expect(problems[0]).toBe('payload/a-case: stands twice');
+    expect(problems[0]).toBe('payload/a-case: duplicate id');
     expect(problems.slice(1)).toEqual(
       AREAS.filter((area) => area !== 'payload').map((area) => `${area}: has no case`),
     );

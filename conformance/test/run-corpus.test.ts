@@ -4,7 +4,7 @@ import {
   aepkit,
   type CorpusCase,
   type Implementation,
-  isBad,
+  isUnexpected,
   loadCorpus,
   runCorpus,
 } from '../src/index.js';
@@ -68,7 +68,7 @@ describe('runCorpus', () => {
       expected: 'reject',
       actual: new Error('boom'),
     });
-    expect(isBad(result!)).toBe(true);
+    expect(isUnexpected(result!)).toBe(true);
   });
 
   it('runCorpus accepts listed failures, and reports listed cases that pass', async () => {
@@ -82,7 +82,7 @@ describe('runCorpus', () => {
       cases: [accept],
       expectedFailures: { 'payload/a': 'gone' },
     });
-    expect(results.map((result) => [result.outcome, isBad(result)])).toEqual([
+    expect(results.map((result) => [result.outcome, isUnexpected(result)])).toEqual([
       ['unexpected-pass', true],
     ]);
     await expect(outcomes(implementation, [accept], { 'payload/z': 'typo' })).rejects.toThrow(
@@ -108,7 +108,7 @@ describe('runCorpus', () => {
     };
     const results = await runCorpus({ implementation: lazy });
     expect(results).toHaveLength(loadCorpus().length);
-    const areas = new Set(results.filter(isBad).map((result) => result.area));
+    const areas = new Set(results.filter(isUnexpected).map((result) => result.area));
     expect(areas.size).toBe(12);
     expect(results.some((result) => result.outcome === 'skipped')).toBe(false);
   });
@@ -148,7 +148,7 @@ describe('runCorpus', () => {
         JSON.stringify(JSON.parse(await aepkit.capture!(event, ceiling))),
     };
     const ids = (await runCorpus({ implementation: again }))
-      .filter(isBad)
+      .filter(isUnexpected)
       .map((result) => result.id);
     expect(ids).toEqual(
       expect.arrayContaining([
@@ -176,7 +176,7 @@ describe('runCorpus', () => {
       },
     };
     const ids = (await runCorpus({ implementation: prune }))
-      .filter(isBad)
+      .filter(isUnexpected)
       .map((result) => result.id);
     expect(ids).toEqual(
       expect.arrayContaining([

@@ -127,7 +127,7 @@ describe('tail', async () => {
       const { code, stderr } = await tail.exit;
       expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([
         0,
-        expect.stringMatching(/^Events come without their text.*\n$/),
+        expect.stringMatching(/^Event text is withheld.*\n$/),
       ]);
     },
   );

@@ -6,7 +6,7 @@ import type { BindingCheck } from './trial.js';
 const BURSTS = 5;
 const BURST_EVENTS = 30;
 /** A send that takes this long counts as throttled. */
-const LIMITED_MS = 500;
+const THROTTLED_MS = 500;
 
 export const ACCESS_CHECKS: readonly BindingCheck[] = [
   {
@@ -15,30 +15,33 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
     section: 'AEP-0003 §8.1',
     async run(trial) {
       for (const name of ['stranger', 'nobody'] as const) {
-        await trial.expectRejected(`an Event of ${name}`, trial.connect(name).send(trial.event()));
-        await trial.expectNoSubscription(`a subscription of ${name}`, trial.connect(name));
+        await trial.expectRejected(
+          `an Event from ${name}`,
+          trial.connect(name).send(trial.event()),
+        );
+        await trial.expectNoSubscription(`a subscription by ${name}`, trial.connect(name));
       }
       await trial.expectStored([]);
     },
   },
   {
     name: 'scopes',
-    rule: 'Sending needs the scope emit, and subscribing needs observe',
+    rule: 'Sending needs the emit scope, and subscribing needs observe',
     section: 'AEP-0003 §8.1',
     async run(trial) {
       const reader = trial.connect('reader');
       const writer = trial.connect('writer');
       const inbox = await trial.subscribe(reader);
-      await trial.expectRejected('an Event of a reader', reader.send(trial.event()));
+      await trial.expectRejected('an Event from a reader', reader.send(trial.event()));
       const event = trial.event();
       await writer.send(event);
       await inbox.expect([event]);
-      await trial.expectNoSubscription('a subscription of a writer', writer);
+      await trial.expectNoSubscription('a subscription by a writer', writer);
     },
   },
   {
     name: 'commands',
-    rule: 'A command of a caller without the scope control is rejected',
+    rule: 'A command from a caller without the control scope is rejected',
     section: 'AEP-0004 §4.1',
     async run(trial) {
       const members = { type: 'control.cancel', seq: undefined, data: { scope: 'session' } };
@@ -68,7 +71,7 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       const forged = trial.event();
       const second = trial.event();
       await trial.connect().send(first);
-      await trial.expectRejected('an Event of a rival', trial.connect('rival').send(forged));
+      await trial.expectRejected('an Event from a rival', trial.connect('rival').send(forged));
       // The session belongs to the token, not to a connection.
       await trial.connect().send(second);
       await trial.expectStored([first, second]);
@@ -95,19 +98,19 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
     rule: 'A token cannot send faster than its rate',
     section: 'aepkit',
     async run(trial) {
-      const client = trial.connect('hasty');
+      const client = trial.connect('throttled');
       await client.send(trial.event());
       try {
         for (let burst = 0; burst < BURSTS; burst += 1) {
           // A well-behaved client backs off and retries, so the call needs a timeout.
           await client.send(trial.events(BURST_EVENTS), {
-            signal: AbortSignal.timeout(LIMITED_MS),
+            signal: AbortSignal.timeout(THROTTLED_MS),
           });
         }
       } catch {
         return;
       }
-      throw new Error(`a token with the rate 1 has sent ${BURSTS * BURST_EVENTS} Events in a row`);
+      throw new Error(`a token with rate=1 sent ${BURSTS * BURST_EVENTS} Events in a row`);
     },
   },
   {
@@ -122,7 +125,7 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       await inbox.expect([before]);
 
       await trial.testbed.revoke('revoked');
-      await trial.expectRejected('an Event of a revoked token', client.send(trial.event()));
+      await trial.expectRejected('an Event from a revoked token', client.send(trial.event()));
       expectEqual('the Event after the revocation', await inbox.next(), undefined);
       expectMembers('the last item', inbox.others.at(-1), { type: 'rejected' });
       await trial.expectStored([before]);

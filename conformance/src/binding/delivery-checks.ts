@@ -3,7 +3,7 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
-import { BUFFER, MAX_EVENT_BYTES } from './testbed.js';
+import { REPLAY_BUFFER, MAX_EVENT_BYTES } from './testbed.js';
 import type { BindingCheck, Trial } from './trial.js';
 
 /** Returns an Event whose text wouldn't survive being reserialized or split at U+2028. */
@@ -30,7 +30,7 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
   },
   {
     name: 'order',
-    rule: 'Events arrive in the order of the calls, also if the caller does not wait',
+    rule: 'Events arrive in call order, even if the caller does not wait',
     section: 'AEP-0001 §7',
     async run(trial) {
       const client = trial.connect();
@@ -141,7 +141,7 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
     rule: 'A subscriber is told if the Events after its position are gone',
     section: 'AEP-0003 §5',
     async run(trial) {
-      const events = trial.events(BUFFER + 5);
+      const events = trial.events(REPLAY_BUFFER + 5);
       await trial.post(events);
       const from = [{ session: trial.session, epoch: 0, seq: 0 }];
       const inbox = await trial.subscribe(trial.connect(), { from });
@@ -164,7 +164,7 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
   },
   {
     name: 'restart',
-    rule: 'After a restart of the endpoint, a client sends again, and misses no Event',
+    rule: 'After an endpoint restart, a client can send again and misses no Events',
     section: 'AEP-0003 §7',
     async run(trial) {
       const client = trial.connect();
@@ -180,7 +180,7 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
   },
   {
     name: 'close',
-    rule: 'A signal and close end a subscription without an error, and a closed client sends nothing',
+    rule: 'Aborting or closing ends a subscription without an error, and a closed client sends nothing',
     section: '@aepkit/client',
     async run(trial) {
       const client = trial.connect();

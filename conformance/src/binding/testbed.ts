@@ -11,7 +11,7 @@ import type { Binding, RunningCollector } from './binding.js';
 
 export const MAX_EVENT_BYTES = 65_536;
 /** How many Events the collector can replay per session. */
-export const BUFFER = 200;
+export const REPLAY_BUFFER = 200;
 
 /** Each caller's scopes and limits, in token file syntax. */
 const CALLERS = {
@@ -22,7 +22,7 @@ const CALLERS = {
   revoked: ['emit,observe'],
   private: ['emit,observe', 'only=own'],
   restricted: ['emit,observe', 'agent=another-agent'],
-  hasty: ['emit', 'rate=1'],
+  throttled: ['emit', 'rate=1'],
 } as const;
 
 export type CallerName = keyof typeof CALLERS;
@@ -99,15 +99,15 @@ export class Testbed {
 
   async #start(): Promise<void> {
     const settings = {
-      port: findPort(this.url),
+      port: portOf(this.url),
       data: join(this.#folder, 'data'),
       'token-file': join(this.#folder, 'tokens'),
       'max-event-bytes': MAX_EVENT_BYTES,
       'queue-bytes': 4 * MAX_EVENT_BYTES,
       'shutdown-ms': 100,
-      buffer: BUFFER,
+      buffer: REPLAY_BUFFER,
     };
-    this.#collector = await this.binding.start(settings, findPort(this.address));
+    this.#collector = await this.binding.start(settings, portOf(this.address));
     this.url = this.#collector.url;
     this.address = await this.#discover();
   }
@@ -125,6 +125,6 @@ export class Testbed {
   }
 }
 
-function findPort(url: string): number {
+function portOf(url: string): number {
   return Number(URL.parse(url)?.port ?? 0);
 }

@@ -121,7 +121,7 @@ export class Trial {
     );
   }
 
-  /** Throws unless a subscription is rejected. */
+  /** Asserts that a subscription is rejected. */
   async expectNoSubscription(
     subject: string,
     client: Client,
@@ -162,7 +162,7 @@ export class Inbox {
     }
   }
 
-  /** Throws unless these Events come next, byte for byte. */
+  /** Asserts that these Events come next, byte for byte. */
   async expect(events: readonly WireEvent[]): Promise<void> {
     for (const { event, json } of events) {
       const next = await this.next();

@@ -59,8 +59,8 @@ function createCommand(probe: Probe, members: Message = {}): Message {
   return command;
 }
 
-function needRouting(probe: Probe): void {
-  probe.need('capabilities', 'control');
+function requireRouting(probe: Probe): void {
+  probe.requireAdvertised('capabilities', 'control');
   if (probe.target.token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
 }
 
@@ -91,7 +91,7 @@ async function expectUndelivered(
 }
 
 async function checkRoster(probe: Probe): Promise<void> {
-  probe.need('capabilities', 'roster');
+  probe.requireAdvertised('capabilities', 'roster');
   const consumer = await probe.hello('consumer');
   const request = { type: 'roster', id: 'list' };
   const entries = async (): Promise<unknown[]> => {
@@ -138,12 +138,12 @@ async function checkCommandAccess(probe: Probe): Promise<void> {
   const isOpen = await stranger.roundTrip();
   await expectUndelivered('a command without a token', command, emitter);
   // An endpoint that routes no commands at all doesn't have to answer them.
-  if (!isOpen || probe.stated('capabilities', 'control') === undefined) return;
+  if (!isOpen || probe.advertised('capabilities', 'control') === undefined) return;
   await stranger.find('the refusal of a command', ({ cause }) => cause === command.id);
 }
 
 async function checkRouting(probe: Probe): Promise<void> {
-  needRouting(probe);
+  requireRouting(probe);
   const consumer = await probe.socketSubscription();
   const sender = await probe.hello('consumer');
 
@@ -176,7 +176,7 @@ async function checkRouting(probe: Probe): Promise<void> {
 }
 
 async function checkAccepts(probe: Probe): Promise<void> {
-  needRouting(probe);
+  requireRouting(probe);
   const emitter = await claim(probe);
   const sender = await probe.hello('consumer');
   const command = createCommand(probe, { type: 'control.pause', data: {} });

@@ -181,11 +181,11 @@ const INVALID_FILTERS: readonly Message[] = [
 ];
 
 async function checkInvalidSubscriptions(probe: Probe): Promise<void> {
-  if (!probe.has('socket')) probe.need('endpoints', 'stream');
+  if (!probe.has('socket')) probe.requireAdvertised('endpoints', 'stream');
   const requests = [
     ...INVALID_FILTERS.map((filter) => ({ filter })),
     // An endpoint without a buffer has no reason to look at `from`.
-    ...(probe.stated('capabilities', 'replay') === undefined
+    ...(probe.advertised('capabilities', 'replay') === undefined
       ? []
       : [{ from: 'soon' }, { from: 7 }]),
   ];

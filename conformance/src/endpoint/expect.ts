@@ -10,13 +10,13 @@ export function expectEqual(subject: string, actual: unknown, expected: unknown)
   throw new Error(`${subject}: expected ${formatValue(expected)}, got ${formatValue(actual)}`);
 }
 
-/** Throws unless the message has these members. It may have others. */
+/** Asserts that the message has these members. It may have others. */
 export function expectMembers(subject: string, actual: unknown, expected: Message): void {
   const members = Object.keys(expected).map((name) => [name, own(actual, name)]);
   expectEqual(subject, Object.fromEntries(members), expected);
 }
 
-/** Throws unless the value is a list of versions that includes 0.1. */
+/** Asserts that the value is a list of versions that includes 0.1. */
 export function expectVersions(subject: string, versions: unknown): void {
   if (Array.isArray(versions) && versions.includes('0.1')) return;
   expectEqual(subject, versions, ['0.1']);

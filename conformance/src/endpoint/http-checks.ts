@@ -68,7 +68,7 @@ async function checkDiscovery(probe: Probe): Promise<void> {
   expectEqual('status and type', [status, type], [200, 'application/json']);
   expectVersions('aep', body?.aep);
   expectEqual('type of endpoints.events', typeof own(body?.endpoints, 'events'), 'string');
-  const replay = probe.stated('capabilities', 'replay');
+  const replay = probe.advertised('capabilities', 'replay');
   if (replay !== undefined) {
     expectEqual('type of capabilities.replay.buffer', typeof own(replay, 'buffer'), 'number');
   }
@@ -171,13 +171,13 @@ async function maySend(probe: Probe, credentials: Credentials): Promise<Admissio
 const bindings = (admissions: Admissions, isAdmitted: boolean): string[] =>
   Object.keys(admissions).filter((name) => admissions[name] === isAdmitted);
 
-function needToken({ target }: Probe): string {
+function requireToken({ target }: Probe): string {
   if (target.token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
   return target.token;
 }
 
 async function checkWrongTokens(probe: Probe): Promise<void> {
-  const token = needToken(probe);
+  const token = requireToken(probe);
   const wrong = `wrong-${probe.session}`;
   const { status } = await probe.post([probe.event()], { credentials: { header: wrong } });
   if (status !== 403) expectEqual('status of a POST with a wrong token', status, 401);
@@ -201,7 +201,7 @@ async function checkWrongTokens(probe: Probe): Promise<void> {
 
 /** A token is optional on localhost, but it's useless unless every binding requires it. */
 async function checkAnonymous(probe: Probe): Promise<void> {
-  needToken(probe);
+  requireToken(probe);
   const rights = { read: await mayRead(probe, {}), send: await maySend(probe, {}) };
   const allowed: string[] = [];
   for (const [verb, admissions] of Object.entries(rights)) {

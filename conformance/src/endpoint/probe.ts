@@ -9,7 +9,7 @@ import type { CheckResult, Target } from './target.js';
 
 export const AGENT = 'aep-conformance';
 /** After this long, assume that the stream withholds its headers until its first message. */
-const HEADERS_PATIENCE_MS = 500;
+const HEADERS_TIMEOUT_MS = 500;
 /** How often to emit an Event to wake such a stream. */
 const WAKE_INTERVAL_MS = 25;
 /** Attempts per batch while the endpoint is busy. */
@@ -90,13 +90,13 @@ export class Probe {
   }
 
   /** Returns a member of the discovery document. */
-  stated(...path: readonly string[]): unknown {
+  advertised(...path: readonly string[]): unknown {
     return path.reduce<unknown>(own, this.#endpoint.discovery) ?? undefined;
   }
 
-  /** Like {@link Probe.stated}, but skips the check if the endpoint does not offer it. */
-  need(...path: readonly string[]): unknown {
-    const value = this.stated(...path);
+  /** Like {@link Probe.advertised}, but skips the check if the endpoint does not offer it. */
+  requireAdvertised(...path: readonly string[]): unknown {
+    const value = this.advertised(...path);
     if (value === undefined || value === false) {
       throw new Skipped(`the discovery document does not offer ${path.join('.')}`);
     }
@@ -105,7 +105,7 @@ export class Probe {
 
   /** Returns whether the endpoint has a binding. Each one is optional (AEP-0003 §1). */
   has(route: 'stream' | 'socket'): boolean {
-    return this.stated('endpoints', route) !== undefined;
+    return this.advertised('endpoints', route) !== undefined;
   }
 
   /** Creates a session's next Event, as a `notice` because endpoints may drop lower severities. */
@@ -131,9 +131,12 @@ export class Probe {
 
   /** Builds a route's URL, JSON-encoding any non-string parameters. */
   url(route: 'events' | 'stream' | 'socket', parameters: Message = {}): URL {
-    const address = String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:');
+    const address = String(this.requireAdvertised('endpoints', route)).replace(
+      /^ws(s?):/,
+      'http$1:',
+    );
     // Behind a proxy, an endpoint may not know its prefix, and call itself `/events` (O-30).
-    const isRelative = this.stated('endpoints', 'events') === '/events';
+    const isRelative = this.advertised('endpoints', 'events') === '/events';
     const url = new URL(isRelative ? address.replace(/^\/(?!\/)/, '') : address, this.target.url);
     // Never send the token to an origin that the user didn't specify.
     if (url.origin !== new URL(this.target.url).origin) {
@@ -217,7 +220,7 @@ export class Probe {
     };
   }
 
-  /** Throws unless each reader gets exactly these Events, in this order within each session. */
+  /** Asserts that each reader gets exactly these Events, in this order within each session. */
   async expectEvents(
     subject: string,
     readers: readonly Reader[],
@@ -231,7 +234,7 @@ export class Probe {
     }
   }
 
-  /** Opens an SSE stream. Throws unless the endpoint accepts it. */
+  /** Opens an SSE stream. Asserts that the endpoint accepts it. */
   async stream(request: SubscribeRequest = {}, options: RequestOptions = {}): Promise<Stream> {
     const response = await this.requestStream(request, options);
     expectEqual(
@@ -260,8 +263,8 @@ export class Probe {
 
     if (this.#endpoint.delaysHeaders === undefined) {
       const attempt = new AbortController();
-      const patienceMs = Math.min(HEADERS_PATIENCE_MS, this.target.timeoutMs / 2);
-      const response = await within(systemTimers, patienceMs, open(filter.session, attempt.signal));
+      const timeoutMs = Math.min(HEADERS_TIMEOUT_MS, this.target.timeoutMs / 2);
+      const response = await within(systemTimers, timeoutMs, open(filter.session, attempt.signal));
       if (response !== undefined) return response;
       attempt.abort();
       this.#endpoint.delaysHeaders = true;

@@ -59,8 +59,8 @@ export const REPLAY_CHECKS: readonly Check[] = [
 const positionOf = ({ session, epoch = 0, seq }: Message): Message => ({ session, epoch, seq });
 const isMarker = ({ type }: Message): boolean => type === 'replay-exhausted';
 
-function needBuffer(probe: Probe): number {
-  const buffer = Number(probe.need('capabilities', 'replay', 'buffer'));
+function requireBuffer(probe: Probe): number {
+  const buffer = Number(probe.requireAdvertised('capabilities', 'replay', 'buffer'));
   if (buffer < MIN_BUFFER) {
     throw new Skipped(`this check needs a replay buffer of at least ${MIN_BUFFER} Events`);
   }
@@ -69,7 +69,7 @@ function needBuffer(probe: Probe): number {
 
 /** Emits Events and waits for their delivery, which can come after the 202. */
 async function store(probe: Probe, ...events: readonly Message[]): Promise<void> {
-  needBuffer(probe);
+  requireBuffer(probe);
   const session = [...new Set(events.map((event) => event.session))];
   const [reader] = await probe.subscribe({ filter: { session } });
   await probe.emit(...events);
@@ -122,7 +122,7 @@ async function checkEpochs(probe: Probe): Promise<void> {
 }
 
 async function checkLastEventId(probe: Probe): Promise<void> {
-  probe.need('endpoints', 'stream');
+  probe.requireAdvertised('endpoints', 'stream');
   // Only the last two colons separate the position.
   const session = `${probe.session}:1:2`;
   const events = [0, 1, 2, 3].map((seq) => probe.event({ session, epoch: 4, seq }));
@@ -141,8 +141,8 @@ async function checkAdmission(probe: Probe): Promise<void> {
   const start = probe.event();
   const once = probe.event();
   const twice = probe.event();
-  const namesake = probe.event({ id: twice.id, source: 'aep://conformance/second-source' });
-  await store(probe, start, once, twice, twice, namesake, probe.event());
+  const sameId = probe.event({ id: twice.id, source: 'aep://conformance/second-source' });
+  await store(probe, start, once, twice, twice, sameId, probe.event());
   const readers = await probe.subscribe({ from: [positionOf(start)] });
   await probe.drain(readers);
   for (const reader of readers) {
@@ -150,7 +150,7 @@ async function checkAdmission(probe: Probe): Promise<void> {
     const usual = Math.max(reader.count(once), 1);
     const subject = `(${reader.name}) in a replay: copies of an Event`;
     expectEqual(`${subject} that was sent twice`, reader.count(twice), usual);
-    expectEqual(`${subject} with the same id and another source`, reader.count(namesake), usual);
+    expectEqual(`${subject} with the same id and another source`, reader.count(sameId), usual);
   }
 }
 
@@ -158,7 +158,7 @@ async function checkReplayLimits(probe: Probe): Promise<void> {
   const start = probe.event();
   const events = eventsWithText(probe);
   await store(probe, start, ...events);
-  const hasAll = probe.stated('capabilities', 'replay', 'all') === true;
+  const hasAll = probe.advertised('capabilities', 'replay', 'all') === true;
   const froms = [[positionOf(start)], ...(hasAll ? ['all'] : [])];
 
   const filtered: Reader[] = [];
@@ -183,7 +183,8 @@ async function checkReplayAll(probe: Probe): Promise<void> {
   );
   await store(probe, ...events);
   const request = { filter: { session: [session, other] }, from: 'all' };
-  if (probe.stated('capabilities', 'replay', 'all') !== true && (await rejectsAll(probe))) return;
+  if (probe.advertised('capabilities', 'replay', 'all') !== true && (await rejectsAll(probe)))
+    return;
 
   if (probe.has('stream')) {
     const replay = await probe.stream({ ...request, live: 0 });
@@ -213,7 +214,7 @@ async function rejectsAll(probe: Probe): Promise<boolean> {
 
 async function checkExhaustion(probe: Probe): Promise<void> {
   const { session } = probe;
-  const buffer = Number(probe.need('capabilities', 'replay', 'buffer'));
+  const buffer = Number(probe.requireAdvertised('capabilities', 'replay', 'buffer'));
   if (probe.target.exhaust !== true) {
     throw new Skipped('to overfill the replay buffer, set exhaust (--exhaust)');
   }
@@ -237,7 +238,7 @@ async function checkExhaustion(probe: Probe): Promise<void> {
     await reader.receive(newest);
     expectMarker(reader, session, Number(newest.seq));
   }
-  if (probe.stated('capabilities', 'replay', 'all') !== true) return;
+  if (probe.advertised('capabilities', 'replay', 'all') !== true) return;
   const readers = await probe.subscribe({ from: 'all' });
   for (const reader of readers) await reader.receive(newest);
   expectNoMarker('from=all', readers);

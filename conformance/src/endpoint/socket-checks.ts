@@ -46,7 +46,7 @@ async function checkHello(probe: Probe): Promise<void> {
   expectEqual(
     'replay.buffer in hello, compared with discovery',
     own(own(hello?.capabilities, 'replay'), 'buffer'),
-    probe.stated('capabilities', 'replay', 'buffer'),
+    probe.advertised('capabilities', 'replay', 'buffer'),
   );
 
   for (const first of [{ type: 'ping', t: 1 }, probe.event()]) {
@@ -94,9 +94,9 @@ async function checkSurvival(probe: Probe): Promise<void> {
   const texts = ['null', '{"type":7}', '{', '{"type":"subscribe","id":"a","from":[null]}'];
   for (const text of texts) {
     // The specification leaves open what happens to this connection.
-    const garbler = await probe.hello('consumer');
-    garbler.send(text);
-    await garbler.roundTrip();
+    const offender = await probe.hello('consumer');
+    offender.send(text);
+    await offender.roundTrip();
     if (!(await bystander.roundTrip())) throw new Error(`${text} ended another connection`);
   }
 }

@@ -4,6 +4,8 @@ import type { CheckResult } from '../endpoint/target.js';
 import { CHECKS, type LogCheck } from './checks.js';
 import { type LogTarget, Trial } from './trial.js';
 
+const DEFAULT_TIMEOUT_MS = 60_000;
+
 type Outcome = Pick<CheckResult, 'result' | 'detail'>;
 
 /**
@@ -16,11 +18,11 @@ type Outcome = Pick<CheckResult, 'result' | 'detail'>;
  * }
  */
 export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> {
-  const { timeoutMs = 60_000 } = target;
-  const late: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
+  const { timeoutMs = DEFAULT_TIMEOUT_MS } = target;
+  const timedOut: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
   for (const check of CHECKS) {
     const trial = new Trial(target);
-    const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? late;
+    const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? timedOut;
     await within(systemTimers, timeoutMs, trial.close());
     yield { name: check.name, rule: check.rule, section: 'aepkit', ...outcome };
   }

@@ -23,7 +23,7 @@ import {
   STREAM_TOPIC,
 } from './protocol.js';
 
-const CONNECT_MS = 10_000;
+const CONNECT_TIMEOUT_MS = 10_000;
 /** Allowance for a message's topic and id. */
 const HEADER_BYTES = 1024;
 /** Allowance for a packet's headers, plus whatever follows it in the same read. */
@@ -55,7 +55,7 @@ export interface Shared {
  */
 export async function serve(socket: Socket, shared: Shared): Promise<void> {
   const broker = await Aedes.createBroker({
-    connectTimeout: CONNECT_MS,
+    connectTimeout: CONNECT_TIMEOUT_MS,
     maxInflightInbound: MAX_UNRELEASED,
   });
   if (socket.destroyed) {
@@ -114,7 +114,7 @@ class MqttConnection {
   #maxBytes = 0;
   #packetBytes = 0;
   /** The part of `#packetBytes` that came after CONNECT, and so counts towards the budget. */
-  #takenBytes = 0;
+  #chargedBytes = 0;
   #hasFailed = false;
 
   constructor(socket: Socket, outbox: Outbox, shared: Shared) {
@@ -141,13 +141,13 @@ class MqttConnection {
       );
       this.#socket.destroy();
     } else if (this.#take(length)) {
-      this.#takenBytes += length;
+      this.#chargedBytes += length;
     }
   }
 
   packetEnded(): void {
-    this.#release(this.#takenBytes);
-    this.#takenBytes = 0;
+    this.#release(this.#chargedBytes);
+    this.#chargedBytes = 0;
     this.#packetBytes = 0;
   }
 
@@ -178,7 +178,7 @@ class MqttConnection {
     this.packetEnded();
     // The broker continues to read while earlier messages wait for the hub.
     const bytes = packet.topic.length + packet.payload.length + OVERHEAD_BYTES;
-    if (!this.#take(bytes)) throw new Error('too many messages wait');
+    if (!this.#take(bytes)) throw new Error('too many pending messages');
     const { topic } = packet;
     const message = Buffer.from(packet.payload);
     // Blank the packet, so that the broker doesn't retain or forward it.
@@ -188,10 +188,10 @@ class MqttConnection {
       if (this.#hasFailed) throw new Error('an earlier message was rejected');
       await this.#ingest(topic, message).catch(async (error: unknown) => {
         const rejection = this.#reject(error);
-        const isWorthResending = rejection.status === 401 || isTemporaryStatus(rejection.status);
-        this.#hasFailed ||= isWorthResending;
+        const isRetryable = rejection.status === 401 || isTemporaryStatus(rejection.status);
+        this.#hasFailed ||= isRetryable;
         await this.#outbox.sendError(rejection);
-        if (isWorthResending) throw error;
+        if (isRetryable) throw error;
       });
     }).finally(() => this.#release(bytes));
   }

@@ -10,7 +10,7 @@ import { definePlugin } from '@aepkit/plugin';
 
 import { serve } from './connection.js';
 
-const HANDSHAKE_MS = 10_000;
+const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Allows `max-connections` sockets each for the owner, other callers and unauthenticated ones. */
 const SOCKETS_PER_CONNECTION = 3;
 /** Total size of messages being read or stored: 256 MiB, as over HTTP. */
@@ -23,7 +23,7 @@ const mqttPlugin = definePlugin({
     'mqtt-port': integer({
       default: 1883,
       max: 65_535,
-      help: 'Port for MQTT. Without `tls-cert`, only this machine can reach it. 0 takes a free port.',
+      help: 'MQTT port, or 0 for any free one. Listens on loopback only unless `tls-cert` is set.',
     }),
   },
   setup(host, values) {
@@ -72,5 +72,9 @@ export { mqttPlugin as default };
 
 async function readTls({ 'tls-cert': cert, 'tls-key': key }: EndpointValues) {
   if (cert === undefined || key === undefined) return undefined;
-  return { cert: await readFile(cert), key: await readFile(key), handshakeTimeout: HANDSHAKE_MS };
+  return {
+    cert: await readFile(cert),
+    key: await readFile(key),
+    handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS,
+  };
 }

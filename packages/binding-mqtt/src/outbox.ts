@@ -7,7 +7,7 @@ import type { Client } from 'aedes';
 import { type Status, STATUS_TOPIC } from './protocol.js';
 
 /** The sink's high-water mark, above which Events queue in the hub. */
-const FULL_CHARS = 65_536;
+const HIGH_WATER_CHARS = 65_536;
 
 /** Publishes Events and status messages to one client, in order. */
 export class Outbox {
@@ -27,7 +27,7 @@ export class Outbox {
     return {
       write: ({ deliveries }) => {
         for (const { wire } of deliveries) this.#publish(topic, wire.json);
-        return this.#charsInFlight < FULL_CHARS;
+        return this.#charsInFlight < HIGH_WATER_CHARS;
       },
       drained: () => this.#written,
       exhausted: ({ session, epoch, seq }) => {

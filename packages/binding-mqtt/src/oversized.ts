@@ -13,7 +13,7 @@ const MAX_LENGTH_BYTES = 4;
 interface Head {
   /** Size of the whole packet in bytes. */
   readonly size: number;
-  readonly standIn?: Buffer;
+  readonly placeholder?: Buffer;
 }
 
 /**
@@ -32,8 +32,8 @@ export function skipOversized(maxBytes: number): Transform {
           const head = readHead(rest, maxBytes);
           if (head === undefined) break;
           remaining = head.size;
-          isSkipping = head.standIn !== undefined;
-          if (isSkipping) this.push(head.standIn);
+          isSkipping = head.placeholder !== undefined;
+          if (isSkipping) this.push(head.placeholder);
         }
         const part = rest.subarray(0, remaining);
         if (!isSkipping) this.push(part);
@@ -63,5 +63,5 @@ function readHead(bytes: Buffer, maxBytes: number): Head | undefined {
   if (body.length < idEnd) return undefined;
   const topic = [0, OVERSIZED_TOPIC.length, ...Buffer.from(OVERSIZED_TOPIC)];
   const variable = [...topic, ...body.subarray(idStart, idEnd)];
-  return { size, standIn: Buffer.from([flags, variable.length, ...variable]) };
+  return { size, placeholder: Buffer.from([flags, variable.length, ...variable]) };
 }

@@ -3,7 +3,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
-const FULL_BYTES = 65_536;
+const HIGH_WATER_BYTES = 65_536;
 
 function encodeNotice(
   name: 'withheld' | 'exhausted' | 'cursor' | 'ping' | 'closing',
@@ -48,11 +48,11 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
 
   write(batch: DeliveryBatch): boolean {
     this.#push(batch.encoded(encoder));
-    return this.#bytes < FULL_BYTES;
+    return this.#bytes < HIGH_WATER_BYTES;
   }
 
   async drained(): Promise<void> {
-    while (this.#bytes >= FULL_BYTES && !this.#isClosed) await this.#drained.wait();
+    while (this.#bytes >= HIGH_WATER_BYTES && !this.#isClosed) await this.#drained.wait();
   }
 
   exhausted({ session, epoch, seq }: Exhausted): void {
@@ -60,7 +60,7 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   }
 
   cursor(cursor: string): void {
-    if (this.#bytes < FULL_BYTES || cursor === '') this.#push(encodeNotice('cursor', cursor));
+    if (this.#bytes < HIGH_WATER_BYTES || cursor === '') this.#push(encodeNotice('cursor', cursor));
   }
 
   /** Tells an unauthenticated client that text is being withheld from its Events. */

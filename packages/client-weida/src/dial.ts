@@ -61,28 +61,28 @@ export async function readReply(message: Message): Promise<Reply> {
 }
 
 /** Converts a permanent weida failure, or returns `undefined` if it's worth retrying. */
-export function toFinalError(cause: unknown, { identity }: Target): ClientError | undefined {
+export function toFatalError(cause: unknown, { identity }: Target): ClientError | undefined {
   if (!(cause instanceof WeidaError)) return undefined;
   const details = { cause, reason: cause.code };
   switch (cause.code) {
     case 'untrusted':
       return new ClientError(
         'unauthorized',
-        `one side does not know the key of the other. Check the fingerprint in the address. The operator can add your key: aep access create-token NAME --scope emit observe --key ${identity?.fingerprint}`,
+        `one side does not trust the other's key. Check the fingerprint in the address. The operator can add your key: aep access create-token NAME --scope emit observe --key ${identity?.fingerprint}`,
         details,
       );
     case 'unknown-endpoint':
     case 'unsupported':
       return new ClientError(
         'not-found',
-        'this weida server has no Events. Check the address',
+        'this weida server does not serve Events. Check the address',
         details,
       );
     case 'invalid-payload':
     case 'too-large':
       return new ClientError(
         'unexpected-response',
-        'the reply is not one of AEP. Check the address',
+        'the reply is not an AEP response. Check the address',
         details,
       );
     case 'unavailable':

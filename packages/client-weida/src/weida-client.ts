@@ -1,7 +1,7 @@
 import { BatchUploader, RequestClient, type StreamOptions } from '@aepkit/client/resume';
 import type { Peer } from '@aepkit/weida';
 
-import { dial, readReply, type Reply, type Target, toFinalError, toTarget } from './dial.js';
+import { dial, readReply, type Reply, type Target, toFatalError, toTarget } from './dial.js';
 import type { WeidaClientOptions } from './options.js';
 import { WeidaSubscription } from './weida-subscription.js';
 
@@ -30,7 +30,7 @@ export class WeidaClient extends RequestClient<WeidaSubscription> {
     try {
       return await readReply(await this.#peer.request('/events', `${lines.join('\n')}\n`, options));
     } catch (error) {
-      throw toFinalError(error, this.#target) ?? error;
+      throw toFatalError(error, this.#target) ?? error;
     }
   }
 }

@@ -21,9 +21,10 @@ import {
   utf8Length,
 } from '@aepkit/utils';
 
-import { dial, readReply, type Target, toFinalError } from './dial.js';
+import { dial, readReply, type Target, toFatalError } from './dial.js';
 
 const LF = 0x0a;
+const MAX_REASON_LENGTH = 100;
 /** The largest `/stream` request that aepkit endpoints accept. */
 const MAX_REQUEST_BYTES = 1_048_576;
 
@@ -66,8 +67,8 @@ export class WeidaSubscription extends StreamSubscription {
       const chunks = reply[Symbol.asyncIterator]();
       return { type: 'stream', read: () => chunks.next() };
     } catch (error) {
-      const final = toFinalError(error, this.#target);
-      if (final !== undefined) return { type: 'rejected', code: final.code, detail: final.message };
+      const fatal = toFatalError(error, this.#target);
+      if (fatal !== undefined) return { type: 'rejected', code: fatal.code, detail: fatal.message };
       return {
         type: 'closed',
         reason: 'no-response',
@@ -113,7 +114,9 @@ export class WeidaSubscription extends StreamSubscription {
     if (name === 'ping') this.receivePing();
     if (name === 'cursor' && isCursor(value)) this.receiveCursor(value);
     if (name === 'withheld') this.push({ type: 'withheld' });
-    if (name === 'closing' && typeof value === 'string') this.receiveClosing(value.slice(0, 100));
+    if (name === 'closing' && typeof value === 'string') {
+      this.receiveClosing(value.slice(0, MAX_REASON_LENGTH));
+    }
     if (name !== 'exhausted' || !isObject(value)) return;
     const { session, epoch, seq } = value;
     if (typeof session === 'string' && isCount(epoch) && isCount(seq)) {

@@ -60,7 +60,7 @@ it.each(['ok', '{}', '{"status":200}'])(
 it('gives up at once on a weida server that has no Events', async () => {
   const { client } = await start();
   await expect(client.send([FIRST])).rejects.toMatchObject({ code: 'not-found' });
-  await expect(Array.fromAsync(client.subscribe())).rejects.toThrow('has no Events');
+  await expect(Array.fromAsync(client.subscribe())).rejects.toThrow('does not serve Events');
 });
 
 it('skips unknown notices and broken lines, and drops a repeat after reconnecting', async () => {

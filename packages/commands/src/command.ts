@@ -48,15 +48,15 @@ export const URL_FLAG = [
 ] as const;
 export const TOKEN_FLAG = [
   '--token-file <file>',
-  'File with a token that has the scope control (default: AEP_TOKEN, or the owner token of your collector)',
+  'File containing a token with the control scope (default: AEP_TOKEN, or your owner token)',
 ] as const;
 export const DATA_FLAG = [
   '--data <folder>',
-  'Data folder (default: the one of your collector)',
+  'Data folder (default: the one your collector uses)',
 ] as const;
 export const SINCE_FLAG = [
   '--since <time>',
-  'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d',
+  'Only at or after this time: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d',
   pastTime,
 ] as const;
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
@@ -148,7 +148,7 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
     )
     .option(
       '--session <session...>',
-      'Only these sessions: their ids, or at least four first characters',
+      'Only these sessions: ids, or prefixes of at least four characters',
     )
     .option('--agent <agent...>', 'Only these agents, by name')
     .option('--source <source...>', 'Only these sources (URIs)')

@@ -16,7 +16,7 @@ const MAX_TIMEOUT_S = 3600;
 const MAX_DETAIL_COLUMNS = 700;
 
 const AFTER_HELP = `
-The checks store Events of the agent aep-conformance, so prefer an endpoint that you can throw away.
+The checks store Events from the agent aep-conformance, so use a disposable endpoint if you can.
 The token needs the scopes emit, observe and control. Exit code 1 means that a check failed.
 A warning is about something that the specification allows, but doesn't recommend.
 
@@ -35,7 +35,7 @@ export function conformanceCommand(context: Context) {
     .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
     .option(
       '--timeout <seconds>',
-      `Longest wait for each answer, at most ${MAX_TIMEOUT_S}`,
+      `Timeout for each response, at most ${MAX_TIMEOUT_S}`,
       positive,
       10,
     )
@@ -57,7 +57,7 @@ async function conformance(
     token === undefined
       ? await findEndpoint(context, { ...flags, url })
       : { ...resolveEndpoint(context, url), token };
-  const timeoutMs = Math.ceil(Math.min(timeout, MAX_TIMEOUT_S) * 1000);
+  const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
 
   const checks: CheckResult[] = [];
   const counts = { passed: 0, warning: 0, failed: 0, skipped: 0 };

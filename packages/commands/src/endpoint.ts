@@ -44,7 +44,7 @@ export function resolveEndpoint(context: Context, text: string): Endpoint {
     throw new CliError(`not an http or https URL: ${text}. ${advice}`, EXIT.usage);
   }
   if (url.username !== '' || url.password !== '') {
-    throw new CliError('put the token into AEP_TOKEN, not into the URL', EXIT.usage);
+    throw new CliError('put the token in AEP_TOKEN, not in the URL', EXIT.usage);
   }
   return {
     url: url.origin + url.pathname.replace(/\/?$/, '/'),
@@ -80,7 +80,7 @@ export async function findEndpoint(
   if (tokenFile !== undefined) {
     const token = await readToken(tokenFile, endpoint.url);
     // This may be a relay's owner token file.
-    return await withAllRights(context, { url: endpoint.url, token }, tokenFile);
+    return await elevate(context, { url: endpoint.url, token }, tokenFile);
   }
 
   if (context.local === undefined) return endpoint;
@@ -94,7 +94,7 @@ export async function findEndpoint(
   const ownUrl = keepsName ? endpoint.url : new URL(owner.url).href;
   // A script with a read-only token must not gain the owner's rights.
   if (isCreatedToken(endpoint.token)) return { url: ownUrl, token: endpoint.token };
-  return await withAllRights(context, { url: ownUrl, token: owner.token }, file);
+  return await elevate(context, { url: ownUrl, token: owner.token }, file);
 }
 
 /**
@@ -102,8 +102,8 @@ export async function findEndpoint(
  * while the collector is down, any user of this machine can listen there.
  */
 async function findUrl({ local }: Context, tokenFile: string | undefined): Promise<string> {
-  const ofFile = tokenFile === undefined ? undefined : await readOwnerToken(tokenFile);
-  const owner = ofFile ?? (await local?.findOwner());
+  const fromFile = tokenFile === undefined ? undefined : await readOwnerToken(tokenFile);
+  const owner = fromFile ?? (await local?.findOwner());
   if (owner !== undefined) return owner.url;
   if (local === undefined) throw new CliError('name an endpoint with --url or AEP_URL', EXIT.usage);
   throw new NoCollectorError(`cannot reach your collector. ${local.unreachableAdvice()}`);
@@ -114,7 +114,7 @@ async function findUrl({ local }: Context, tokenFile: string | undefined): Promi
  * that fails, as it does in a sandbox, the original token can still read, and the collector
  * explains any rejection.
  */
-async function withAllRights(
+async function elevate(
   { local }: Context,
   { url, token }: Endpoint,
   file: string,
@@ -149,7 +149,7 @@ async function readToken(path: string, url: string): Promise<string> {
     .find(Boolean);
   if (token === undefined) {
     throw new CliError(
-      `${path} has no token of aepkit with the scope control for ${url}. Put one from aep access create-token there, or use AEP_TOKEN for any other token`,
+      `${path} has no aepkit token with the control scope for ${url}. Put one from aep access create-token there, or use AEP_TOKEN for any other token`,
       EXIT.usage,
     );
   }
@@ -231,7 +231,7 @@ export function describeCause(error: unknown): string {
 /** Appended to the error message, by HTTP status. */
 const ADVICE: Readonly<Record<number, string>> = {
   400: '. Check your arguments and flags with --help',
-  401: '. Set AEP_TOKEN to a token of this collector',
+  401: '. Set AEP_TOKEN to a token for this collector',
   403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
 };
 

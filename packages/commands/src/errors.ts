@@ -6,7 +6,7 @@ import { errorCode } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
 
-interface Treatment {
+interface ErrorHint {
   /** Replaces the message. */
   readonly message?: string;
   /** Appended to the message. */
@@ -15,10 +15,10 @@ interface Treatment {
   readonly exitCode?: number;
 }
 
-const usage = (advice: string): Treatment => ({ advice, exitCode: EXIT.usage });
+const usage = (advice: string): ErrorHint => ({ advice, exitCode: EXIT.usage });
 
 /** Keyed by error name, then code. */
-const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> = {
+const HINTS: Readonly<Record<string, Readonly<Record<string, ErrorHint>>>> = {
   // `@aepkit/access` refers to its options, but users only know the settings.
   AccessConfigError: {
     'token-required': {
@@ -46,7 +46,7 @@ const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> 
   },
   JsonlLogsError: {
     missing: usage('To wait for it, leave out --no-follow'),
-    unreadable: usage('Check the path, and your right to read it'),
+    unreadable: usage('Check the path and its permissions'),
     'not-followable': usage('Name a log file that you can read'),
     'not-empty': usage('--force replaces an earlier export'),
     'not-replaceable': usage('Name a new folder'),
@@ -88,7 +88,7 @@ const FILE_CODES: ReadonlySet<string> = new Set([
   'EIO',
   'EROFS',
 ]);
-const FILE_ADVICE = 'Check the path, your rights there, and the free space';
+const FILE_ADVICE = 'Check the path, its permissions and the free space';
 
 /** Converts any error to one with a human-readable message and an exit code. */
 export function toCliError(error: unknown): CliError {
@@ -96,10 +96,10 @@ export function toCliError(error: unknown): CliError {
   if (own(error, 'syscall') === 'uv_cwd') {
     return new CliError('the current folder was removed. Change to a folder that exists');
   }
-  const treatment = own(TREATMENTS[error.name], errorCode(error) ?? '') as Treatment | undefined;
-  const message = treatment?.message ?? error.message;
-  const advice = treatment?.advice ?? (endsWithFileError(error) ? FILE_ADVICE : undefined);
-  const exitCode = treatment?.exitCode ?? findExitCode(error);
+  const hint = own(HINTS[error.name], errorCode(error) ?? '') as ErrorHint | undefined;
+  const message = hint?.message ?? error.message;
+  const advice = hint?.advice ?? (endsWithFileError(error) ? FILE_ADVICE : undefined);
+  const exitCode = hint?.exitCode ?? findExitCode(error);
   return new CliError(advice === undefined ? message : `${message}. ${advice}`, exitCode);
 }
 

@@ -17,13 +17,11 @@ const DAY_MS = 86_400_000;
 const MAX_DAYS = 3650;
 
 export function identityCommand(context: Context) {
-  const command = new Command('identity').description(
-    'Sign and verify the documents with which agents prove their names.',
-  );
+  const command = new Command('identity').description('Sign and verify agent identity documents.');
 
   command
     .command('keygen')
-    .description('Create the private key of an operator, and print its public key.')
+    .description('Create a private key for an operator, and print its public key.')
     .argument('<key>', 'New file for the private key')
     .requiredOption('--operator <name>', 'Who runs the agents, such as your company')
     .addHelpText('after', '\nExample: aep identity keygen acme.key --operator acme >> trusted-keys')
@@ -34,7 +32,7 @@ export function identityCommand(context: Context) {
         writeFile(file, text, { flag: 'wx', mode: 0o600 }),
       );
       await context.print(JSON.stringify(publicKey));
-      context.say(`created ${file}. Add the public key to the file of the setting identity-keys`);
+      context.say(`created ${file}. Add the public key to your identity-keys file`);
     });
 
   command

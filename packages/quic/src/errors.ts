@@ -7,14 +7,14 @@ const MESSAGES = {
   unavailable:
     'QUIC is not built yet. Run npm run build:quic in the top folder of your aepkit clone, then try again. It takes about 3 minutes, and on Debian needs neither root nor Rust',
   'invalid-identity': 'the key cannot be used. Create a new one',
-  unreachable: 'no server answers at this address. Start it, or check address and firewall',
-  untrusted: 'the key of the peer is not trusted. Check its fingerprint',
+  unreachable: 'no server responded at this address. Start it, or check the address and firewall',
+  untrusted: "the peer's key is not trusted. Check its fingerprint",
   'wrong-alpn': 'the peer speaks another protocol. Check the port',
   closed: 'the connection was closed. Connect again',
-  lost: 'the peer no longer answers. Check that it runs, and the network',
-  'protocol-error': 'one side broke the rules of QUIC or TLS. Check the program of the peer',
-  internal: 'the QUIC module has failed, and was started again. Connect again',
-  reset: 'the sender gave up the stream',
+  lost: 'the peer stopped responding. Check that it is running and reachable',
+  'protocol-error': 'QUIC or TLS protocol error. Check the peer implementation',
+  internal: 'the QUIC module crashed and was restarted. Connect again',
+  reset: 'the sender reset the stream',
   stopped: 'the receiver does not want the rest of the stream',
 };
 

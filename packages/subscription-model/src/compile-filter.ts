@@ -44,8 +44,10 @@ export interface FilterLimits {
   readonly maxSegments?: number;
 }
 
+const DEFAULT_LIMITS = { maxFilterBytes: 65_536, maxValues: 1_000, maxSegments: 32 };
+
 export function resolveFilterLimits(limits: FilterLimits): Required<FilterLimits> {
-  return resolveLimits(limits, { maxFilterBytes: 65_536, maxValues: 1_000, maxSegments: 32 });
+  return resolveLimits(limits, DEFAULT_LIMITS);
 }
 
 export interface CompileOptions extends FilterLimits {

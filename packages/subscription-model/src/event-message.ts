@@ -43,7 +43,7 @@ export function encodeEventMessage({ event, json }: WireEvent): string {
  * Reverses {@link encodeEventMessage}. Returns `undefined` if the message doesn't contain an Event.
  *
  * @param text a valid message, such as a consumer's `item.text`
- * @throws {@link EnvelopeError} if the Event is invalid
+ * @throws EnvelopeError if the Event is invalid
  */
 export function decodeEventMessage(text: string): WireEvent | undefined {
   const attributes = memberText(text, 'aep_event');

@@ -68,6 +68,8 @@ export interface EventStream {
   append?(message: Message, text?: string): StreamPosition;
 }
 
+const DEFAULT_MAX_EVENTS = 10_000;
+const DEFAULT_MAX_BYTES = 67_108_864;
 /** Maximum number of entries per read. */
 const CHUNK_EVENTS = 256;
 /** Estimated memory of an entry without its message, in bytes. */
@@ -108,8 +110,8 @@ export function memoryStream(
   options: MemoryStreamOptions = {},
 ): EventStream & { append(message: Message, text?: string): StreamPosition } {
   const id = options.id ?? `stream_${createId()}`;
-  const maxEvents = checkLimit('maxEvents', options.maxEvents ?? 10_000, 0);
-  const maxBytes = checkLimit('maxBytes', options.maxBytes ?? 67_108_864, 0);
+  const maxEvents = checkLimit('maxEvents', options.maxEvents ?? DEFAULT_MAX_EVENTS, 0);
+  const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);
   const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
   /** Keyed by `order`, and contiguous up to `newest`. */
   const stored = new BoundedMap<StreamEntry>(maxEvents, { maxSize: maxBytes });

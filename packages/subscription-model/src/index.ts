@@ -39,7 +39,7 @@ export type {
   FilterField,
   FilterSource,
 } from './filter.js';
-export type { Delivery, DeliveryMode, Message, ParseMessageOptions, Routable } from './message.js';
+export type { Delivery, DeliveryMode, Message, Routable } from './message.js';
 export type { Incoming, PeerOptions, SessionState } from './peer.js';
 export type { ConnectOptions, ProducerConnection } from './producer-connection.js';
 export type {
@@ -51,4 +51,4 @@ export type {
 export type { SubscriptionInfo } from './producer-state.js';
 export type { ProducerStats, Publication } from './producer.js';
 export type { IndexEntry } from './subscription-index.js';
-export type { PatternOptions, TypePattern } from './type-pattern.js';
+export type { TypePattern } from './type-pattern.js';

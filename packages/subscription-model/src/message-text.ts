@@ -76,6 +76,6 @@ export function withMember(text: string, name: string, value: string): string {
 }
 
 /** Safe because JSON strings can't contain raw line breaks. */
-export function onOneLine(text: string): string {
+export function toSingleLine(text: string): string {
   return text.trim().replaceAll(/[\r\n]+/g, ' ');
 }

@@ -120,7 +120,7 @@ export function isControlType(type: string): boolean {
   return /^(?:session|subscription|capabilities|event)(?:\.|$)/.test(type);
 }
 
-export interface ParseMessageOptions {
+interface ParseMessageOptions {
   /**
    * Maximum size in bytes. `Infinity` turns the limit off.
    *
@@ -178,13 +178,13 @@ export function parseMessage(
 export function checkMessage(value: unknown): Message {
   if (!isObject(value)) throw new MessageError('not-an-object', '$', 'a message must be an object');
   const reject = (code: MessageError['code'], name: string, detail: string): never => {
-    throw new MessageError(code, `$.${name}`, detail, readableParts(value));
+    throw new MessageError(code, `$.${name}`, detail, salvageParts(value));
   };
   const requireString = (name: string): string => {
     const field = own(value, name);
     if (field === undefined) reject('missing-field', name, `${name} is missing`);
     if (typeof field !== 'string' || field === '') {
-      reject('invalid-field', name, `${name} must be a string that is not empty`);
+      reject('invalid-field', name, `${name} must be a non-empty string`);
     }
     return field as string;
   };
@@ -246,7 +246,7 @@ const isExpiry = (value: unknown): boolean =>
 const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Salvages the fields needed to respond to a possibly invalid message. */
-function readableParts(value: JsonObject): MessageParts {
+function salvageParts(value: JsonObject): MessageParts {
   const names = ['id', 'type', 'session_id', 'correlation_id'].filter(
     (name) => (ownString(value, name) ?? '') !== '',
   );

@@ -40,7 +40,7 @@ export function resolvePeerOptions(
 ): Required<PeerOptions> {
   const { source } = options;
   if (typeof source !== 'string' || source === '') {
-    throw new TypeError('source must be a string that is not empty');
+    throw new TypeError('source must be a non-empty string');
   }
   const heartbeatIntervalMs = checkInteger('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 0);
   const maxMessageBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? defaultBytes);
@@ -157,7 +157,7 @@ export function startHeartbeat(
 ): Heartbeat {
   const watch = (): (() => void) =>
     schedule(peerIntervalMs * MISSED_HEARTBEATS, () =>
-      onSilence(wireError('session_timeout', 'three heartbeats are missing')),
+      onSilence(wireError('session_timeout', 'missed three heartbeats')),
     );
   const beat = (): void => {
     stopBeating = schedule(intervalMs, beat);

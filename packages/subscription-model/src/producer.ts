@@ -1,7 +1,7 @@
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DEFAULT_VERSION, isControlType, type Message, parseMessage } from './message.js';
-import { DeliveryEncoder, onOneLine } from './message-text.js';
+import { DeliveryEncoder, toSingleLine } from './message-text.js';
 import { createMessage } from './peer.js';
 import {
   ConnectionCore,
@@ -45,8 +45,8 @@ export class SubscriptionProducer<I = unknown> {
   readonly #core: ProducerCore;
   readonly #connections = new Set<ConnectionCore>();
   readonly #unlisten: () => void;
-  /** Events being fanned out. Only non-empty during `#arrive`. */
-  readonly #arriving: StreamEntry[] = [];
+  /** Events being fanned out. Only non-empty during `#enqueue`. */
+  readonly #queue: StreamEntry[] = [];
   /** Position after the last event that was offered to the sessions. */
   #position: StreamPosition;
   #closed = false;
@@ -61,7 +61,7 @@ export class SubscriptionProducer<I = unknown> {
       encoder: new DeliveryEncoder(),
       opening: 0,
     };
-    this.#unlisten = settings.stream.onAppend((entries) => this.#arrive(entries));
+    this.#unlisten = settings.stream.onAppend((entries) => this.#enqueue(entries));
     this.#position = settings.stream.head();
   }
 
@@ -106,7 +106,10 @@ export class SubscriptionProducer<I = unknown> {
         'the stream reads from an event log, so publish there',
       );
     }
-    return settings.stream.append(message, typeof event === 'string' ? onOneLine(text) : undefined);
+    return settings.stream.append(
+      message,
+      typeof event === 'string' ? toSingleLine(text) : undefined,
+    );
   }
 
   /** Returns all active subscriptions. */
@@ -145,15 +148,15 @@ export class SubscriptionProducer<I = unknown> {
   }
 
   /** Fans out events in order, queuing any that are published reentrantly. */
-  #arrive(entries: readonly StreamEntry[]): void {
-    const isBusy = this.#arriving.length > 0;
-    for (const entry of entries) this.#arriving.push(entry);
+  #enqueue(entries: readonly StreamEntry[]): void {
+    const isBusy = this.#queue.length > 0;
+    for (const entry of entries) this.#queue.push(entry);
     if (isBusy) return;
     try {
       // The array can grow during this loop.
-      for (const entry of this.#arriving) this.#fanOut(entry);
+      for (const entry of this.#queue) this.#fanOut(entry);
     } finally {
-      this.#arriving.length = 0;
+      this.#queue.length = 0;
     }
   }
 

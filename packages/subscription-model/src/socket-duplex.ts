@@ -4,11 +4,12 @@ import { WebSocket } from 'ws';
 import type { TextDuplex } from './duplex.js';
 import type { Incoming } from './peer.js';
 
-const FULL_BYTES = 1_048_576;
+const HIGH_WATER_BYTES = 1_048_576;
 /** How long a closing socket may take to flush, since a stalled one never would. */
 const CLOSE_GRACE_MS = 2000;
 /** A peer that misses this many consecutive pings is considered dead. */
 const MAX_MISSED_PINGS = 3;
+const CLOSE_UNSUPPORTED_DATA = 1003;
 
 /** A WebSocket as a transport, with one message per text frame (C6). */
 export class SocketDuplex implements TextDuplex {
@@ -49,7 +50,7 @@ export class SocketDuplex implements TextDuplex {
   }
 
   async drained(): Promise<void> {
-    while (this.#isOpen() && this.#socket.bufferedAmount > FULL_BYTES / 2) {
+    while (this.#isOpen() && this.#socket.bufferedAmount > HIGH_WATER_BYTES / 2) {
       await this.#changed.wait();
     }
   }
@@ -72,7 +73,7 @@ export class SocketDuplex implements TextDuplex {
   #receive(data: Buffer, isBinary: boolean): void {
     if (this.#isClosing) return;
     if (isBinary) {
-      this.#close(1003, 'messages must be text');
+      this.#close(CLOSE_UNSUPPORTED_DATA, 'messages must be text');
       return;
     }
     this.#received.push(data.toString());
@@ -106,6 +107,6 @@ export class SocketDuplex implements TextDuplex {
   }
 
   #isFull(): boolean {
-    return this.#socket.bufferedAmount >= FULL_BYTES;
+    return this.#socket.bufferedAmount >= HIGH_WATER_BYTES;
   }
 }

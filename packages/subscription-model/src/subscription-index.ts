@@ -29,6 +29,10 @@ const FREQUENCY: Readonly<Record<FilterField, number>> = {
 };
 /** Cost multiplier per wildcard segment. */
 const WILDCARD_FACTOR = 8;
+/** A bare `*` matches everything, so it's the last resort. */
+const MATCH_ALL_FREQUENCY = 1e9;
+/** Keeps every other pattern below `MATCH_ALL_FREQUENCY`. */
+const MAX_WEIGHTED_WILDCARDS = 4;
 
 /** The key for a trailing `.*`, which can't clash because segments never contain dots. */
 const REST = '.';
@@ -140,10 +144,10 @@ export class SubscriptionIndex<T> {
       this.#root,
     );
     const wildcards = path.filter((key) => key === '*' || key === REST).length;
-    // A bare `*` matches everything, so it's the last resort. Capping the wildcards at four keeps
-    // every other pattern cheaper.
     const frequency =
-      path[1] === REST ? 1e9 : FREQUENCY[field] * WILDCARD_FACTOR ** Math.min(wildcards, 4);
+      path[1] === REST
+        ? MATCH_ALL_FREQUENCY
+        : FREQUENCY[field] * WILDCARD_FACTOR ** Math.min(wildcards, MAX_WEIGHTED_WILDCARDS);
     return frequency * (1 + (node?.entries?.size ?? 0));
   }
 }

@@ -14,7 +14,7 @@ export interface TypePattern {
   matches(type: string): boolean;
 }
 
-export interface PatternOptions {
+interface PatternOptions {
   /**
    * Maximum number of segments.
    *

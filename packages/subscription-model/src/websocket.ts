@@ -36,6 +36,7 @@ const LIMITS = { maxMessageBytes: DEFAULT_MAX_DELIVERY_BYTES, idleTimeoutMs: 45_
  * limit.
  */
 const MAX_FRAGMENTS = 4096;
+const CLOSE_PROTOCOL_ERROR = 1002;
 
 export interface OpenOptions extends WebSocketOptions {
   /** Sent as `Authorization: Bearer`. */
@@ -82,7 +83,7 @@ export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSock
         onOpen(duplex);
         return;
       }
-      webSocket.close(1002, `the subprotocol must be ${SUBPROTOCOLS.join(' or ')}`);
+      webSocket.close(CLOSE_PROTOCOL_ERROR, `the subprotocol must be ${SUBPROTOCOLS.join(' or ')}`);
       duplex.close();
     });
   };
@@ -91,7 +92,7 @@ export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSock
 /**
  * Connects to a producer. Network errors are rethrown as they are.
  *
- * @throws {@link RouteError} if the server responds with an HTTP error
+ * @throws RouteError from `@aepkit/utils/http` if the server responds with an HTTP error
  * @example
  * await runConsumer(consumer, await openWebSocket('ws://127.0.0.1:8787/subscriptions', { token }));
  */

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { type EventItem, SubscriptionConsumer, SubscriptionProducer } from '../src/index.js';
-import { memberText, onOneLine, withMember } from '../src/message-text.js';
+import { memberText, toSingleLine, withMember } from '../src/message-text.js';
 import { message, rig } from './support.js';
 
 const HUGE =
@@ -50,7 +50,7 @@ describe('the text of a member', () => {
       undefined,
       '"x"',
     ]);
-    expect(onOneLine('\r\n{"a":\n\r\n1}\n')).toBe('{"a": 1}');
+    expect(toSingleLine('\r\n{"a":\n\r\n1}\n')).toBe('{"a": 1}');
   });
 });
 

@@ -28,6 +28,12 @@ const INFO_BITS = 0x1f;
 const MAX_INFO = 27;
 /** The info of an item that has an end marker in place of a length. */
 const INDEFINITE = 31;
+const INDEFINITE_CLAUSES: Readonly<Partial<Record<number, string>>> = {
+  [MAJOR.bytes]: 'W-164',
+  [MAJOR.text]: 'W-165',
+  [MAJOR.array]: 'W-166',
+  [MAJOR.map]: 'W-167',
+};
 const EMPTY = new Uint8Array(0);
 
 /** Reads a header item by item, accepting only the CBOR subset that weida §5 allows. */
@@ -267,14 +273,9 @@ export class CborReader {
     const at = this.#at;
     const major = this.#peek() & ~INFO_BITS;
     const info = this.#peek() & INFO_BITS;
-    if (info === INDEFINITE && major >= MAJOR.bytes && major <= MAJOR.map) {
-      // Bytes, text, array and map are the major types 2 to 5. Their rules are W-164 to W-167.
-      this.failAt(
-        at,
-        'indefinite-length',
-        `W-${162 + (major >> 5)}`,
-        'an item has indefinite length',
-      );
+    const clause = info === INDEFINITE ? INDEFINITE_CLAUSES[major] : undefined;
+    if (clause !== undefined) {
+      this.failAt(at, 'indefinite-length', clause, 'an item has indefinite length');
     }
     if (major === MAJOR.tag) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');
     if (info > MAX_INFO) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');

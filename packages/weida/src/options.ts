@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS, type Limits } from './limits.js';
 /** Options shared by `serve` and `connect`. */
 export interface CommonOptions extends Partial<Limits> {
   /**
-   * Keeps only the latest publication per topic for a slow subscriber, instead of dropping it
+   * Holds the latest publication per topic for a slow subscriber, instead of dropping it
    * (weida §6.5). Both sides must enable this.
    *
    * @defaultValue false

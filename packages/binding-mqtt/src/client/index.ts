@@ -64,7 +64,7 @@ export function connect(
   const url = URL.parse(String(address));
   const isMqtt = url?.protocol === 'mqtt:' || url?.protocol === 'mqtts:';
   if (!isMqtt || url.username !== '' || url.password !== '') {
-    throw new TypeError('the URL must be like mqtt://127.0.0.1:1883. Pass a token as an option');
+    throw new TypeError('the URL must look like mqtt://127.0.0.1:1883. Pass a token as an option');
   }
   return new MqttClient(`${url.protocol}//${url.host}`, options);
 }

@@ -169,7 +169,7 @@ function rejectedError(
   { code, detail }: { readonly code: string; readonly detail: string },
 ): CliError {
   return new CliError(
-    `${url} rejects the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`,
+    `${url} rejected the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`,
     EXIT.rejected,
   );
 }

@@ -14,8 +14,8 @@ import {
 } from './weida-endpoint.js';
 
 /** How long to wait for a collector to come back, once it has accepted Events. */
-const RESTART_MS = 60_000;
-const RETRY_MS = 250;
+const RESTART_TIMEOUT_MS = 60_000;
+const RETRY_INTERVAL_MS = 250;
 /** Errors expected during a restart, which also rotates the owner token. */
 const RESTART_CODES: ReadonlySet<string> = new Set(['network', 'unavailable', 'unauthorized']);
 
@@ -89,7 +89,7 @@ export class Destination {
   }
 
   async #sendAll(events: readonly WireEvent[]): Promise<void> {
-    const deadline = performance.now() + RESTART_MS;
+    const deadline = performance.now() + RESTART_TIMEOUT_MS;
     const before = this.accepted;
     for (;;) {
       const rest = events.slice(this.accepted - before);
@@ -105,12 +105,12 @@ export class Destination {
         if (!mayRestart || performance.now() > deadline) throw error;
       }
       this.#context.sayOnce(`waiting for ${this.#endpoint.url}`);
-      await delay(systemTimers, RETRY_MS);
-      await this.#findAgain(deadline);
+      await delay(systemTimers, RETRY_INTERVAL_MS);
+      await this.#rediscover(deadline);
     }
   }
 
-  async #findAgain(deadline: number): Promise<void> {
+  async #rediscover(deadline: number): Promise<void> {
     await this.close();
     // Until the collector is back, another user may have its port.
     while (performance.now() < deadline) {
@@ -122,7 +122,7 @@ export class Destination {
         if (found.token !== undefined) this.#endpoint = found;
         return;
       }
-      await delay(systemTimers, RETRY_MS);
+      await delay(systemTimers, RETRY_INTERVAL_MS);
     }
     throw new CliError(notReached(this.#context, this.#endpoint.url));
   }

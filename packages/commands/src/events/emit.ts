@@ -23,25 +23,25 @@ import { EVENTS_URL_HELP, WEIDA_KEY_FLAG } from './weida-endpoint.js';
 
 export function emitCommand(context: Context) {
   const command = new Command('emit')
-    .description('Send one Event made from flags, or the Events of a file or a pipe as they come.')
+    .description('Send one Event built from flags, or stream Events from a file or pipe.')
     .argument('[file]', 'File of Events (JSONL), or - for standard input')
-    .option('--type <type>', 'Type of the Event, such as progress.status')
-    .option('--session <session>', 'Id of its session')
+    .option('--type <type>', 'Event type, such as progress.status')
+    .option('--session <session>', 'Session id')
     .option('--agent <agent>', 'Name of the agent that reports it', 'aep-cli')
-    .option('--subject <subject>', 'Its subject, such as the name of a tool')
-    .option('--run <run>', 'Id of its turn')
-    .addOption(new Option('--severity <level>', 'Its severity').choices(SEVERITIES))
-    .option('--data <json>', 'Its payload, a JSON object')
+    .option('--subject <subject>', 'Subject, such as a tool name')
+    .option('--run <run>', 'Turn id')
+    .addOption(new Option('--severity <level>', 'Severity').choices(SEVERITIES))
+    .option('--data <json>', 'Payload, as a JSON object')
     .addOption(
       new Option(
         '--capture <level>',
         'The capture level to declare (default: full if the payload has content, or else metadata)',
       ).choices(CAPTURES),
     )
-    .option('--seq <n>', 'Its number in the session (default: 0)', nonNegative)
+    .option('--seq <n>', 'Sequence number within the session (default: 0)', nonNegative)
     .option(
       '--epoch <n>',
-      'Epoch of that number (default: the time in milliseconds, so that each call starts a new epoch)',
+      'Sequence epoch (default: the time in milliseconds, so that each call starts a new epoch)',
       nonNegative,
     )
     .option(

@@ -12,7 +12,7 @@ const BATCH_CHARS = 4_194_304;
 /** The minimum charge per line, which caps a batch at 500 Events. */
 const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 500);
 /** Further problems are only counted. */
-const MAX_WARNED = 20;
+const MAX_WARNINGS = 20;
 
 /**
  * Reads the input for `aep emit`. Unless `strict` is set, bad lines are skipped, because exiting
@@ -46,8 +46,8 @@ export class EventLines {
 
   /** Prints the number of suppressed warnings and skipped lines. */
   summarize(): void {
-    if (this.#warnings > MAX_WARNED) {
-      const more = formatCount(this.#warnings - MAX_WARNED, 'more line');
+    if (this.#warnings > MAX_WARNINGS) {
+      const more = formatCount(this.#warnings - MAX_WARNINGS, 'more line');
       this.#context.say(`aep: warning: ${more} with problems. To list them, run: aep validate`);
     }
     if (this.skipped > 0) this.#context.say(`${formatCount(this.skipped, 'line')} skipped`);
@@ -69,6 +69,6 @@ export class EventLines {
     const problem = `${this.#file}:${line}: ${reason}`;
     if (this.#isStrict) throw new CliError(`${problem}. Lines from ${line} on were not sent`);
     this.#warnings += 1;
-    if (this.#warnings <= MAX_WARNED) this.#context.say(`aep: warning: ${problem}`);
+    if (this.#warnings <= MAX_WARNINGS) this.#context.say(`aep: warning: ${problem}`);
   }
 }

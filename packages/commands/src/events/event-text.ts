@@ -10,7 +10,7 @@ import { isObject, memberPath } from '@aepkit/utils';
 import { clip, escapeText, paint } from '../terminal.js';
 
 const MAX_SUMMARY_COLUMNS = 160;
-const COLOURS = {
+const COLORS = {
   debug: String,
   info: String,
   notice: paint.yellow,
@@ -30,7 +30,7 @@ export function eventLine(event: AepEvent): string {
   const parts = [
     paint.dim(time),
     paint.cyan(escapeText(event.session?.slice(0, 13) ?? event.agent)),
-    COLOURS[severityOf(event)](event.type),
+    COLORS[severityOf(event)](event.type),
   ];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));
   const summary = formatScalars(event.data ?? {}).join(' ');

@@ -89,7 +89,7 @@ async function readPositions<T>(
 ): Promise<T> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
     throw new CliError(
-      `cannot read ${path}: ${(error as Error).message}. Check the path, and your right to read it`,
+      `cannot read ${path}: ${(error as Error).message}. Check the path and its permissions`,
       EXIT.usage,
     );
   });

@@ -11,7 +11,7 @@ import { eventIssues, issueText } from './event-text.js';
 
 export function validateCommand(context: Context) {
   const command = new Command('validate')
-    .description('Check a file of Events: each Event, and how they follow each other.')
+    .description('Validate a file of Events, individually and as a sequence.')
     .argument('<file>', 'File of Events (JSONL), or - for standard input')
     .option('--no-stream', 'Check each Event separately')
     .option(
@@ -34,7 +34,7 @@ type Issue = Pick<PayloadIssue, 'severity' | 'message'> & {
  * Bounds `requestLines`, which locates requests that turn out to be unresolved at the end of the
  * file.
  */
-const MAX_REMEMBERED = 1_000_000;
+const MAX_TRACKED_REQUESTS = 1_000_000;
 
 /** Prints each problem, and exits with 1 if any is an error rather than a warning. */
 async function validate(
@@ -56,7 +56,7 @@ async function validate(
 
   function checkEvent(event: AepEvent, line: number): Issue[] {
     counts.event += 1;
-    if (event.type === 'attention.requested' && requestLines.size < MAX_REMEMBERED) {
+    if (event.type === 'attention.requested' && requestLines.size < MAX_TRACKED_REQUESTS) {
       requestLines.set(event.id, line);
     }
     return [...eventIssues(event), ...(stream?.push(event) ?? [])];

@@ -10,7 +10,7 @@ import { escapeText } from '../terminal.js';
 
 export function inspectCommand(context: Context) {
   const command = new Command('inspect')
-    .description('Print the frames of a stream, the offset of each, and errors.')
+    .description('Print the frames in a stream, with their offsets and any errors.')
     .argument('<input>', 'File, - for standard input, or hex digits')
     .addOption(
       new Option(
@@ -115,7 +115,7 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
     }
     const digits = odd + chunk.toString('latin1').replaceAll(/\s/g, '');
     if (!/^[0-9a-f]*$/i.test(digits)) {
-      throw new CliError('the input has other characters than hex digits. Remove them');
+      throw new CliError('the input has characters other than hex digits. Remove them');
     }
     odd = digits.length % 2 === 0 ? '' : digits.slice(-1);
     yield Buffer.from(digits.slice(0, digits.length - odd.length), 'hex');

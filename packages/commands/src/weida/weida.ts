@@ -36,7 +36,7 @@ const PATH = ['<path>', 'Path on the server, such as /jobs'] as const;
 const JSON_FLAG = ['--json', 'Print each message as a JSON object'] as const;
 const WEIDA_KEY_FLAG = [
   '--key <file>',
-  'Prove this key to a weida:// server (default: none)',
+  'Client key for a weida:// server (default: none)',
 ] as const;
 /** The largest message that a publisher or queue sends by default. */
 const MAX_PRINTED_BYTES = 8_388_608;
@@ -65,7 +65,7 @@ type SendFlags = FlagsOf<typeof sendCommand>;
 
 function serveCommand() {
   return new Command('serve')
-    .description('Start a server until Ctrl-C.')
+    .description('Run a server until you press Ctrl-C.')
     .argument(...ADDRESS)
     .option('--echo <path...>', 'Answer requests with their own payload')
     .option('--pull <path...>', 'Print pushed messages')
@@ -74,7 +74,7 @@ function serveCommand() {
       'Publish each line of standard input: a topic, a space, and the payload',
     )
     .option('--queue <path...>', 'Keep messages in memory until a consumer has processed them')
-    .option('--key <file>', 'Key of a weida:// server (default: a new one for each start)')
+    .option('--key <file>', 'Server key for weida:// (default: a new one each time)')
     .option(
       '--clients <fingerprint...>',
       'Keys that may connect to weida://, or any-key, or anyone (default: anyone, only on loopback)',
@@ -106,7 +106,7 @@ function keyCommand() {
 
 export function weidaCommand(context: Context) {
   return new Command('weida')
-    .description('Send, receive and inspect messages of the weida wire protocol.')
+    .description('Send, receive and inspect weida messages.')
     .addCommand(
       serveCommand().action(withAddress((address, flags) => runServer(context, address, flags))),
     )
@@ -119,7 +119,7 @@ export function weidaCommand(context: Context) {
     )
     .addCommand(
       sendCommand('push')
-        .description('Send a message that has no reply.')
+        .description('Send a one-way message.')
         .action(
           withAddress((address, path, data, flags) => push(context, address, path, data, flags)),
         ),
@@ -158,8 +158,8 @@ function withAddress<Args extends unknown[]>(
   };
 }
 
-function loadKey(file: string, create = false): Promise<Identity> {
-  return loadIdentity(file, { create }).catch((error: unknown) => {
+function loadKey(file: string, options?: { readonly create: boolean }): Promise<Identity> {
+  return loadIdentity(file, options).catch((error: unknown) => {
     throw new CliError(
       `${(error as Error).message}. To create a key: aep weida key FILE`,
       EXIT.usage,
@@ -172,7 +172,7 @@ async function findKey({ key }: { readonly key?: string }): Promise<Identity | u
 }
 
 async function printFingerprint(context: Context, file: string): Promise<void> {
-  const { fingerprint } = await loadKey(file, true);
+  const { fingerprint } = await loadKey(file, { create: true });
   await context.print(fingerprint);
 }
 
@@ -333,7 +333,7 @@ async function publishLines(
     try {
       publisher.publish(topic, line.slice(topic.length + 1));
       if (publisher.dropped > dropped) {
-        warn(context, `a slow subscriber missed a message of ${topic}`);
+        warn(context, `a slow subscriber missed a message on ${topic}`);
       }
     } catch (error) {
       warn(context, error);

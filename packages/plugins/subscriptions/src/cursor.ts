@@ -3,7 +3,7 @@ import type { EventLog } from '@aepkit/hub';
 import type { ReadableLog } from '@aepkit/plugin';
 
 /** A position in the log. */
-export interface Place {
+export interface LogPosition {
   /** Offset of the preceding Event. */
   readonly offset: number;
   /**
@@ -35,7 +35,7 @@ export function cursorsOf(log: ReadableLog): LogCursors {
  * A log only has cursors between commits, but we need one per Event. Ours pairs an offset with a
  * later log cursor, which proves that the offset still refers to the same Event.
  */
-export function formatCursor({ offset, knownUpTo }: Place, logCursor: string): string {
+export function formatCursor({ offset, knownUpTo }: LogPosition, logCursor: string): string {
   return knownUpTo > offset ? `${offset}~${knownUpTo}@${logCursor}` : `${offset}@${logCursor}`;
 }
 
@@ -43,15 +43,15 @@ export function formatCursor({ offset, knownUpTo }: Place, logCursor: string): s
  * Returns undefined unless the log vouches for the cursor. `earliest` stands for everything that is
  * still stored, and `earliest:CURSOR` for the part of it after a cursor. Both are always valid.
  */
-export async function parseCursor(text: string, log: LogCursors): Promise<Place | undefined> {
-  const place = await parseExact(text.replace(EARLIEST, ''), log);
-  return EARLIEST.test(text) ? { offset: place?.offset ?? 0, knownUpTo: Infinity } : place;
+export async function parseCursor(text: string, log: LogCursors): Promise<LogPosition | undefined> {
+  const position = await parseExact(text.replace(EARLIEST, ''), log);
+  return EARLIEST.test(text) ? { offset: position?.offset ?? 0, knownUpTo: Infinity } : position;
 }
 
-async function parseExact(text: string, log: LogCursors): Promise<Place | undefined> {
+async function parseExact(text: string, log: LogCursors): Promise<LogPosition | undefined> {
   const { offset, knownUpTo = 0, logCursor } = CURSOR.exec(text)?.groups ?? {};
   if (logCursor === undefined) return undefined;
-  const place = { offset: Number(offset), knownUpTo: Number(knownUpTo) };
+  const position = { offset: Number(offset), knownUpTo: Number(knownUpTo) };
   const vouchedUpTo = (await log.resolveCursor(logCursor)) ?? -1;
-  return Math.max(place.offset, place.knownUpTo) <= vouchedUpTo ? place : undefined;
+  return Math.max(position.offset, position.knownUpTo) <= vouchedUpTo ? position : undefined;
 }

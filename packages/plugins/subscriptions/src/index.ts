@@ -11,7 +11,7 @@ export const subscriptionsPlugin = definePlugin({
   settings: {
     subscriptions: boolean({
       default: false,
-      help: 'Also serves Events at `/subscriptions`, to programs that acknowledge each Event and resume at a cursor.',
+      help: 'Serves Events at `/subscriptions`, for consumers that acknowledge each Event and resume from a cursor.',
     }),
   },
   async setup(host, values) {

@@ -16,7 +16,7 @@ import {
 } from '@aepkit/subscription-model';
 import { addListener, ownString, serial } from '@aepkit/utils';
 
-import { formatCursor, type LogCursors, parseCursor, type Place } from './cursor.js';
+import { formatCursor, type LogCursors, parseCursor, type LogPosition } from './cursor.js';
 
 /** Sockets get a chance to drain after this much text, in UTF-16 units. */
 const SLICE_LENGTH = 65_536;
@@ -82,8 +82,8 @@ export class LogStream implements EventStream {
     // The cursor may come from a replica that is ahead of us.
     await log.sync?.();
     await this.#inOrder(() => undefined);
-    const place = { ...parsed, knownUpTo: Math.min(parsed.knownUpTo, this.#head) };
-    return (await this.#canResume(place)) ? this.#createReader(place) : undefined;
+    const position = { ...parsed, knownUpTo: Math.min(parsed.knownUpTo, this.#head) };
+    return (await this.#canResume(position)) ? this.#createReader(position) : undefined;
   }
 
   read({ order }: StreamPosition): StreamReader {
@@ -118,7 +118,7 @@ export class LogStream implements EventStream {
   }
 
   /** Only checks the next Event. If the replay hits a later gap, the subscription expires then. */
-  async #canResume({ offset, knownUpTo }: Place): Promise<boolean> {
+  async #canResume({ offset, knownUpTo }: LogPosition): Promise<boolean> {
     const after = Math.max(offset, knownUpTo);
     try {
       await Array.fromAsync(this.#replay({ offset: after, knownUpTo }, after + 1));
@@ -129,7 +129,7 @@ export class LogStream implements EventStream {
     }
   }
 
-  #createReader(from: Place): StreamReader {
+  #createReader(from: LogPosition): StreamReader {
     const chunks = this.#replay(from, this.#head);
     return {
       upTo: this.head(),
@@ -145,7 +145,7 @@ export class LogStream implements EventStream {
   }
 
   async *#replay(
-    { offset, knownUpTo }: Place,
+    { offset, knownUpTo }: LogPosition,
     upTo: number,
   ): AsyncGenerator<readonly Replayed[], undefined> {
     const { log, view } = this.#options;
@@ -183,8 +183,8 @@ export class LogStream implements EventStream {
     });
   }
 
-  #toPosition(place: Place): StreamPosition {
-    return { order: place.offset, cursor: formatCursor(place, this.#logCursor) };
+  #toPosition(position: LogPosition): StreamPosition {
+    return { order: position.offset, cursor: formatCursor(position, this.#logCursor) };
   }
 }
 

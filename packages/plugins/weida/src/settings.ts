@@ -12,10 +12,10 @@ export type WeidaValues = PluginValues<WeidaSettings>;
 
 export const settings: WeidaSettings = {
   weida: list({
-    help: 'Also sends and receives Events by weida: at the path of a Unix socket, or over QUIC at `weida://HOST:PORT`.',
+    help: 'Addresses for sending and receiving Events over weida: a Unix socket path, or `weida://HOST:PORT` for QUIC.',
   }),
   'weida-key': string({
-    help: 'PEM file with the key for `weida://`. If it is missing, it is created. Without this setting, a collector uses `weida-key.pem` in its data folder, and a relay `relay-weida-key.pem` in the default data folder.',
+    help: 'PEM key file for `weida://`, created if missing. By default, a collector uses `weida-key.pem` in its data folder, and a relay uses `relay-weida-key.pem` in the default data folder.',
   }),
 };
 

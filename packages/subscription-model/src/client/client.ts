@@ -22,14 +22,16 @@ export class SubscriptionClient implements AsyncDisposable {
    * Subscribes to events on a dedicated connection.
    *
    * @throws {@link ClientError} if the client is closed
-   * @throws {@link FilterError} if the filter is invalid
+   * @throws FilterError if the filter is invalid
    */
   subscribe(options: SubscribeOptions = {}): ClientSubscription {
-    const closers = [this.#stop.signal, this.#options.signal ?? []].flat();
-    if (closers.some(({ aborted }) => aborted)) throw closedError();
+    const closed = [this.#stop.signal, this.#options.signal];
+    if (closed.some((signal) => signal?.aborted)) throw closedError();
     const url = new URL(this.#url);
     if (options.capture !== undefined) url.searchParams.set('capture', options.capture);
-    const signal = AbortSignal.any(closers.concat(options.signal ?? []));
+    const signal = AbortSignal.any(
+      [...closed, options.signal].filter((each) => each !== undefined),
+    );
     return new ClientSubscription({ ...this.#options, ...options, url, signal });
   }
 

@@ -70,8 +70,7 @@ interface PendingSocket {
 }
 
 /** Groups are looked up by a token's first six bytes, then compared in full in constant time. */
-const groupKey = (token: Uint8Array): number =>
-  token.reduce((key, byte, index) => (index < 6 ? key * 256 + byte : key), 0);
+const groupKey = (token: Uint8Array): number => Buffer.from(token).readUIntBE(0, 6);
 
 /** Reads the preamble of each new socket, checks its sender, and passes it to its link. */
 class Acceptor {

@@ -54,11 +54,11 @@ describe('findEndpoint', () => {
   });
 
   it.each([
-    ['has no token', 'web observe first-token-12\n', 0o600],
-    ['has no token', 'https://kim:hunter2@git.example\n', 0o600],
-    ['has no token', 'hvs.a-token-of-vault', 0o600],
-    ['has no token', '{"token":"of-another-program"}', 0o600],
-    ['has no token', owner({ url: 'http://127.0.0.1:9000' }), 0o600],
+    ['has no aepkit token', 'web observe first-token-12\n', 0o600],
+    ['has no aepkit token', 'https://kim:hunter2@git.example\n', 0o600],
+    ['has no aepkit token', 'hvs.a-token-of-vault', 0o600],
+    ['has no aepkit token', '{"token":"of-another-program"}', 0o600],
+    ['has no aepkit token', owner({ url: 'http://127.0.0.1:9000' }), 0o600],
     ['other users can read', 'secret', 0o644],
     ['is not a file', undefined, 0],
     ['cannot read', null, 0],
