@@ -5,5 +5,6 @@ const { source, ready } = connectToCollector();
 // With a top-level `await`, the bundler would split this script in two.
 void startPage(source, ready).then(async () => {
   if (location.protocol !== 'https:' || !source.isPaired()) return;
-  await (await import('./pairing/push.js')).offerPush();
+  const { offerPush } = await import('./pairing/push.js');
+  await offerPush();
 });

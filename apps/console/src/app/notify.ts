@@ -1,13 +1,13 @@
 // Announces new requests through the tab's title and icon, screen readers and browser
 // notifications. Crashes also trigger a notification.
 import { isTrusted } from '@aepkit/access/principal';
+import { describeWant } from '@aepkit/activity';
 import { effect, untracked } from '@preact/signals';
 
 import { hasLoaded, openRequests, type SessionRequest, sessions } from '../data/live.js';
 import { preferences } from '../data/preferences.js';
-import { visible } from '../lib/format.js';
+import { joinParts, visible } from '../lib/format.js';
 import { go } from '../lib/route.js';
-import { describeWant } from '../requests/wording.js';
 import { pageTitle } from '../shell/page.js';
 import { announce } from '../ui/announce.js';
 import { projectName } from '../ui/labels.js';
@@ -18,14 +18,22 @@ const MIN_SPEECH_MS = 5000;
 const MAX_ICON = 9;
 
 export function announceRequests(): void {
+  updateTab();
+  watchRequests();
+  watchCrashes();
+}
+
+function updateTab(): void {
   effect(() => {
     const { length } = openRequests.value;
     const count = length === 0 ? '' : `(${length}) `;
-    document.title = count + [pageTitle.value, 'aepkit'].filter(Boolean).join(' · ');
+    document.title = count + joinParts([pageTitle.value, 'aepkit']);
     const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
     document.querySelector('link[rel=icon]')?.setAttribute('href', `assets/${icon}.svg`);
   });
+}
 
+function watchRequests(): void {
   let known: ReadonlySet<string> | undefined;
   let spokenAt = 0;
   const report = (added: readonly SessionRequest[]): void => {
@@ -47,7 +55,9 @@ export function announceRequests(): void {
     known = new Set(openRequests.value.map(({ event }) => event));
     untracked(() => report(added));
   });
+}
 
+function watchCrashes(): void {
   let before = sessions.peek();
   sessions.subscribe((latest) => {
     for (const { sessionId, name, project, outcome, turns } of latest.values()) {

@@ -7,14 +7,13 @@ import { hunksToLines, type Line } from '@aepkit/preview/lines';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { formatClock, visible } from '../lib/format.js';
+import { formatClock, shortHash, visible } from '../lib/format.js';
 import { Diff, FilePath } from '../ui/diff.js';
 import { Address } from '../ui/marked-text.js';
 import { toPlainLine } from '../ui/text.js';
 import { LineCounts } from '../ui/work.js';
 
 const TAGS = { added: 'New', deleted: 'Deleted', renamed: 'Renamed', modified: undefined };
-const SHORT_HASH = 7;
 
 /** The content of a file's header. */
 export function FileTitle({ file }: { file: ChangedFile }) {
@@ -97,7 +96,7 @@ export function Commits({ commits, pullRequests }: Pick<ChangedFiles, 'commits' 
           <p class="small dim">
             {hash !== null && (
               <>
-                <code>{visible(hash.slice(0, SHORT_HASH))}</code> ·{' '}
+                <code>{shortHash(hash)}</code> ·{' '}
               </>
             )}
             {formatClock(time)}

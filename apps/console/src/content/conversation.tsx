@@ -12,7 +12,10 @@ import {
   formatClock,
   formatCost,
   formatDuration,
+  joinParts,
   nameTool,
+  sentence,
+  shortHash,
   visible,
 } from '../lib/format.js';
 import { Icon } from '../ui/icon.js';
@@ -33,7 +36,6 @@ const MESSAGE_KINDS = new Set(['prompt', 'text', 'plan', 'question', 'end']);
 /** A prompt up to this long is its own heading. */
 const SHORT_CHARS = 160;
 const MAX_NAMES = 3;
-const SHORT_HASH = 7;
 
 export function isStep(item: ConversationItem): item is StepItem {
   return !MESSAGE_KINDS.has(item.kind);
@@ -161,9 +163,7 @@ interface DecisionProps {
 export function Decision({ request, approver, isPlan = false }: DecisionProps) {
   if (!request) return null;
   const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'answered';
-  const answered = approver
-    ? `${decision.charAt(0).toUpperCase()}${decision.slice(1)} ${approver}`
-    : `You ${decision}`;
+  const answered = approver ? `${sentence(decision)} ${approver}` : `You ${decision}`;
   const rule = !isPlan && request.decision === 'always-allow' ? ', rule saved' : '';
   const words = request.outcome === 'answered' ? answered + rule : UNANSWERED[request.outcome];
   return words === undefined ? null : <span class="tag">{words}</span>;
@@ -219,7 +219,7 @@ function StepWords({ item }: { item: StepItem }) {
     case 'commit':
       return (
         <Words icon={icons.commit} verb="Committed" text={item.title}>
-          {item.hash !== null && <code>{visible(item.hash.slice(0, SHORT_HASH))}</code>}
+          {item.hash !== null && <code>{shortHash(item.hash)}</code>}
         </Words>
       );
     case 'pull-request':
@@ -233,9 +233,7 @@ function StepWords({ item }: { item: StepItem }) {
         <Words
           icon={icons.bot}
           verb="Subagent"
-          text={[item.title, item.count > 0 && formatCount(item.count, 'tool call')]
-            .filter(Boolean)
-            .join(' · ')}
+          text={joinParts([item.title, item.count > 0 && formatCount(item.count, 'tool call')])}
         />
       );
     case 'thinking':

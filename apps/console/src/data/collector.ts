@@ -38,16 +38,18 @@ function withPerson(url: string): string {
   return address.href;
 }
 
-async function fetchWithToken(url: string, init: FetchInit, isRetry = false): Promise<Response> {
+async function fetchWithToken(url: string, init: FetchInit): Promise<Response> {
+  const send = (bearer: string | undefined): Promise<Response> => {
+    const headers = new Headers(init.headers);
+    if (bearer !== undefined) headers.set('authorization', `Bearer ${bearer}`);
+    return fetch(url, { ...init, headers, credentials: 'omit' });
+  };
   const token = await accessToken();
-  const headers = new Headers(init.headers);
-  if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
-
-  const response = await fetch(url, { ...init, headers, credentials: 'omit' });
-  if (response.status !== 401 || token === undefined || isRetry) return response;
+  const response = await send(token);
+  if (response.status !== 401 || token === undefined) return response;
 
   // The collector has restarted, or this browser key was revoked. The retry signs in again, or
   // falls back to an anonymous request.
   forgetToken(token);
-  return fetchWithToken(url, init, true);
+  return send(await accessToken());
 }

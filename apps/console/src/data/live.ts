@@ -83,6 +83,11 @@ export function isPlain(session: Session): boolean {
   return hasLoaded.value && isPlainSession(session, agents.value);
 }
 
+/** Whether a session's agent is working, or waiting for a decision to continue. */
+export function isMidTurn({ state }: Session): boolean {
+  return state === 'working' || state === 'asks-you';
+}
+
 /** Returns an agent's display name. */
 export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);
@@ -101,6 +106,7 @@ export function withAgentName(prompt: string, agent: string): string {
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
 const REQUESTS_PER_PAGE = 200;
+const MAX_SETTLED = 20;
 /** The page limit for both sessions and open requests, which are loaded newest first. */
 const MAX_PAGES = 25;
 
@@ -201,7 +207,7 @@ async function loadRequests(): Promise<void> {
   const [waiting, unconfirmed, past] = await Promise.all([
     fetchRequests({ limit: REQUESTS_PER_PAGE }, MAX_PAGES),
     fetchRequests({ state: 'sent' }),
-    fetchRequests({ state: 'settled', limit: 20 }),
+    fetchRequests({ state: 'settled', limit: MAX_SETTLED }),
   ]);
   if (number < requestLoads.shown) return;
 

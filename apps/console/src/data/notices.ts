@@ -20,5 +20,6 @@ export function dismissNotice(id: string): void {
 }
 
 async function load(): Promise<void> {
-  notices.value = (await api.call('GET /api/notices').catch(() => undefined))?.notices ?? [];
+  const response = await api.call('GET /api/notices').catch(() => undefined);
+  notices.value = response?.notices ?? [];
 }

@@ -1,3 +1,4 @@
+import type { Session } from '@aepkit/api';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import { useLatest } from '../lib/hooks.js';
@@ -36,8 +37,10 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
 
   const load = async (): Promise<readonly Page[]> => {
     const pages = list.revision === revision ? [...list.pages] : [];
-    while (pages.length < list.wanted && (pages.length === 0 || pages.at(-1)?.next !== undefined)) {
-      pages.push(await loadPage(pages.at(-1)?.next));
+    while (pages.length < list.wanted) {
+      const last = pages.at(-1);
+      if (last !== undefined && last.next === undefined) break;
+      pages.push(await loadPage(last?.next));
     }
     Object.assign(list, { pages, revision });
     return pages;
@@ -77,4 +80,13 @@ export function useReconnections(): number {
   if (live && seen.current.wasOffline) seen.current.count += 1;
   seen.current.wasOffline = hasFailed === true;
   return seen.current.count;
+}
+
+/** Whether a query has any search terms, rather than just whitespace and quotes. */
+export function isSearchable(text: string): boolean {
+  return /[^\s"]/.test(text);
+}
+
+export function uniqueSessions(list: readonly Session[]): Session[] {
+  return [...new Map(list.map((each) => [each.sessionId, each])).values()];
 }

@@ -31,7 +31,7 @@ export function setSource(source: Source): void {
 }
 
 export function getSource(): Source {
-  if (current.value === undefined) throw new Error('the page has no source');
+  if (current.value === undefined) throw new Error('call setSource() before using the API');
   return current.value;
 }
 
@@ -41,7 +41,6 @@ export const api: Api = {
   send: (name, ...rest) => getSource().send(name, ...rest),
 };
 
-/** Whether this browser may read text and answer agents. */
 export function isPaired(): boolean {
   return getSource().isPaired();
 }

@@ -38,8 +38,14 @@ const loading = import('./server.js').then(({ startServer }) => startServer());
 // Each tab has its own sessions, so tabs must not share a stream.
 const name = `aepkit demo ${Math.random()}`;
 const source: Source = {
-  call: async (route, ...rest) => (await (await source.send(route, ...rest)).json()) as never,
-  send: async (route, ...[input, given]) => (await loading)(route, input, given?.signal),
+  async call(route, ...rest) {
+    const response = await source.send(route, ...rest);
+    return (await response.json()) as never;
+  },
+  async send(route, ...[input, init]) {
+    const handle = await loading;
+    return handle(route, input, init?.signal);
+  },
   isPaired: () => true,
   name: () => name,
   isOutdated: () => Promise.resolve(false),

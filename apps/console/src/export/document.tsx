@@ -6,7 +6,8 @@ import { renderToString } from 'preact-render-to-string';
 
 import { Commits, FileDiffs, FileTitle } from '../content/changes.js';
 import { FoldLine, isStep, Message, StepError, StepLine } from '../content/conversation.js';
-import { formatClock, formatDate, visible } from '../lib/format.js';
+import { formatClock, formatDate, joinParts, visible } from '../lib/format.js';
+import { sum } from '../lib/utils.js';
 import { HasScript } from '../markdown/code-block.js';
 import { Markdown } from '../markdown/markdown.js';
 import { loadGrammars } from '../syntax/syntax.js';
@@ -42,9 +43,7 @@ function Document({ session, agent, items, changes }: Content) {
         <main>
           <header>
             <h1>{visible(name)}</h1>
-            <p class="dim">
-              {visible([folder, branch, agent, model, started].filter(Boolean).join(' · '))}
-            </p>
+            <p class="dim">{visible(joinParts([folder, branch, agent, model, started]))}</p>
           </header>
           <HasScript value={false}>
             {changes.textState !== 'shown' && (
@@ -110,7 +109,7 @@ function Changes(changes: ChangedFiles) {
       <h2>Changes</h2>
       {changes.mayMissShellEdits && <p class="dim">{SHELL_EDITS_NOTE}</p>}
       {changes.files.map((file) => {
-        const missing = file.diffs.reduce((sum, diff) => sum + countMissingLines(diff), 0);
+        const missing = sum(file.diffs.map(countMissingLines));
         return (
           <section class="file">
             <header>

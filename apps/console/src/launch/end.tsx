@@ -1,6 +1,6 @@
 import type { Session } from '@aepkit/api';
 
-import { agentName, findOfflineReason } from '../data/live.js';
+import { agentName, findOfflineReason, isMidTurn } from '../data/live.js';
 import { api } from '../data/source.js';
 import { visible } from '../lib/format.js';
 import { useAction } from '../ui/action.js';
@@ -9,7 +9,8 @@ import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
 import { close } from './start-dialog.js';
 
-export function End({ session: { sessionId, agent, name, state } }: { session: Session }) {
+export function End({ session }: { session: Session }) {
+  const { sessionId, agent, name } = session;
   const { run, isBusy, alert } = useAction();
   const end = async (): Promise<void> => {
     await api.call('POST /api/sessions/{sessionId}/end', { sessionId });
@@ -21,12 +22,11 @@ export function End({ session: { sessionId, agent, name, state } }: { session: S
       {isBusy ? 'Ending…' : 'End session'}
     </Button>
   );
-  const isWorking = state === 'working' || state === 'asks-you';
   return (
     <Dialog title={`End “${visible(name)}”`} actions={confirm} onClose={close}>
       <p>
-        This {isWorking && 'stops the current turn and '}quits {agentName(agent)}. Changed files
-        stay as they are, and you can resume the session later.
+        This {isMidTurn(session) && 'stops the current turn and '}quits {agentName(agent)}. Changed
+        files stay as they are, and you can resume the session later.
       </p>
       {alert}
     </Dialog>

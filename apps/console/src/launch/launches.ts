@@ -7,6 +7,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { loadLaunchOptions } from '../data/launch.js';
 import { api, asErrorResponse } from '../data/source.js';
 import { useLatest } from '../lib/hooks.js';
+import { randomId } from '../lib/utils.js';
 import { useAction } from '../ui/action.js';
 
 const POLL_INTERVAL_MS = 500;
@@ -18,10 +19,6 @@ export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
 
 function isUnderway(launch: Launch | undefined): boolean {
   return launch?.state === 'starting' || launch?.state === 'waiting';
-}
-
-export function createLaunchId(): string {
-  return crypto.getRandomValues(new Uint32Array(4)).join('-');
 }
 
 export function forgetLaunch(id: string): void {
@@ -80,7 +77,7 @@ export function useStarter(onStarted: (sessionId: number) => void) {
       const input = JSON.stringify(given);
       if (input !== attempt.current.input || launch?.state === 'failed') {
         forgetLaunch(id);
-        attempt.current = { id: createLaunchId(), input };
+        attempt.current = { id: randomId(), input };
       }
       void follow(await post(attempt.current.id));
       setId(attempt.current.id);

@@ -7,10 +7,11 @@ import { launchOptions } from '../data/launch.js';
 import { agentName } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api } from '../data/source.js';
+import { randomId, toggleItem } from '../lib/utils.js';
 import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Await } from '../ui/states.js';
-import { createLaunchId, follow, useStarter } from './launches.js';
+import { follow, useStarter } from './launches.js';
 import { About, close, openStarted, PromptField, StartDialog, useDraft } from './start-dialog.js';
 
 function resume(sessionId: number, body: { id: string; prompt?: string }): Promise<Launch> {
@@ -56,7 +57,7 @@ export function Reopen() {
   const [listed] = useState(interrupted);
   const list = useLoad('GET /api/sessions', { sessionId: listed });
   const [skipped, setSkipped] = useState<readonly number[]>([]);
-  const [ids] = useState(() => new Map(listed.map((sessionId) => [sessionId, createLaunchId()])));
+  const [ids] = useState(() => new Map(listed.map((sessionId) => [sessionId, randomId()])));
   const { run, isBusy, alert } = useAction();
 
   const shown = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];
@@ -70,12 +71,6 @@ export function Reopen() {
     close();
     announce(`Reopening ${formatCount(chosen.length, 'session')}`);
   };
-  const toggle = (sessionId: number): void =>
-    setSkipped(
-      skipped.includes(sessionId)
-        ? skipped.filter((each) => each !== sessionId)
-        : [...skipped, sessionId],
-    );
   return (
     <StartDialog
       title="Reopen interrupted sessions"
@@ -93,7 +88,7 @@ export function Reopen() {
                 <input
                   type="checkbox"
                   checked={!skipped.includes(session.sessionId)}
-                  onChange={() => toggle(session.sessionId)}
+                  onChange={() => setSkipped(toggleItem(skipped, session.sessionId))}
                 />
               </label>
             ))}

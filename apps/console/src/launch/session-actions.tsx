@@ -7,7 +7,7 @@ import { useEffect, useMemo } from 'preact/hooks';
 
 import { isOffered, launchOptions, showLaunchDialog, startableAgents } from '../data/launch.js';
 import { limits } from '../data/limits.js';
-import { agentName, findOfflineReason, minute } from '../data/live.js';
+import { agentName, findOfflineReason, isMidTurn, minute } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { visible } from '../lib/format.js';
 import { isPhone, useLatest } from '../lib/hooks.js';
@@ -33,9 +33,8 @@ export function useCarryOn(session: Session | undefined): CarryOnActions {
   const revision = useMemo(() => [session?.state, options], [session?.state, options]);
   const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/launch', input, { revision });
   if (session === undefined || data === undefined || isStale) return {};
-  const isIdle = !['working', 'asks-you'].includes(session.state);
   return {
-    ...(isIdle && data.worktree !== null && listActions(session, data)),
+    ...(!isMidTurn(session) && data.worktree !== null && listActions(session, data)),
     end: data.canEnd ? () => showLaunchDialog({ kind: 'end', session }) : undefined,
   };
 }

@@ -13,6 +13,7 @@ import { agentName, findOfflineReason, minute } from '../data/live.js';
 import { sentence, visible } from '../lib/format.js';
 import { isTouch, useListener } from '../lib/hooks.js';
 import { go, sessionHref } from '../lib/route.js';
+import { revealOnMount } from '../lib/utils.js';
 import { settingHref } from '../shell/settings-tabs.js';
 import { announce } from '../ui/announce.js';
 import { Button, CopyButton, Key } from '../ui/button.js';
@@ -88,17 +89,13 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
     >
       {children}
       {launch?.message && (
-        <div class="report well" role="alert" ref={reveal}>
+        <div class="report well" role="alert" ref={revealOnMount}>
           <Report launch={launch} />
         </div>
       )}
-      {alert && <div ref={reveal}>{alert}</div>}
+      {alert && <div ref={revealOnMount}>{alert}</div>}
     </Dialog>
   );
-}
-
-function reveal(element: Element | null): void {
-  element?.scrollIntoView({ block: 'nearest' });
 }
 
 /** Explains why an agent hasn't started, and how to attach to its terminal. */

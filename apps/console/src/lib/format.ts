@@ -22,6 +22,7 @@ export { visible };
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 3_600_000;
+const SHORT_HASH_CHARS = 7;
 
 /** Adds thousands separators, as in `1,284`. */
 export function formatNumber(value: number): string {
@@ -44,4 +45,18 @@ export function sentence(text: string): string {
 export function splitPath(path: string): { readonly folder: string; readonly base: string } {
   const end = Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1;
   return { folder: path.slice(0, end), base: path.slice(end) };
+}
+
+/** Joins items as in `a, b, and c`. */
+export function formatList(items: readonly string[]): string {
+  return new Intl.ListFormat('en').format(items);
+}
+
+/** Joins the non-empty parts as in `shop · main`. */
+export function joinParts(parts: readonly (string | false | null | undefined)[]): string {
+  return parts.filter(Boolean).join(' · ');
+}
+
+export function shortHash(hash: string): string {
+  return visible(hash.slice(0, SHORT_HASH_CHARS));
 }

@@ -1,6 +1,8 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
+const FLASH_MS = 2000;
+
 /** Returns a ref that always holds the latest value, for callbacks that outlive their render. */
 export function useLatest<T>(value: T): { readonly current: T } {
   const latest = useRef(value);
@@ -22,13 +24,13 @@ export function useListener<Type extends keyof DocumentEventMap>(
 }
 
 /** Holds a transient value, such as "Copied", that resets shortly after it's set. */
-export function useFlash<T>(ms = 2000): [value: T | undefined, flash: (value: T) => void] {
+export function useFlash<T>(): [value: T | undefined, flash: (value: T) => void] {
   const [state, setState] = useState<{ value: T }>();
   useEffect(() => {
     if (state === undefined) return undefined;
-    const timer = setTimeout(() => setState(undefined), ms);
+    const timer = setTimeout(() => setState(undefined), FLASH_MS);
     return () => clearTimeout(timer);
-  }, [state, ms]);
+  }, [state]);
   return [state?.value, (value) => setState({ value })];
 }
 

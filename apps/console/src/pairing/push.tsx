@@ -44,14 +44,15 @@ export async function offerPush(): Promise<void> {
   }
 }
 
-/** Requests permission and subscribes. Must be called from a user gesture. */
-export async function turnPushOn(): Promise<void> {
+/** Rejects unless the user allows notifications. Must be called from a user gesture. */
+export async function requestPermission(): Promise<void> {
   if ((await Notification.requestPermission()) !== 'granted') {
-    throw new CodedError(
-      'denied',
-      'allow notifications for this page in the settings of your browser',
-    );
+    throw new CodedError('denied', 'allow notifications for this page in your browser’s settings');
   }
+}
+
+export async function turnPushOn(): Promise<void> {
+  await requestPermission();
   await subscribe();
   extraBanner.value = undefined;
   pushProblem.value = undefined;
@@ -69,7 +70,7 @@ export async function turnPushOff(): Promise<void> {
 async function subscribe(): Promise<void> {
   const subscription = await findSubscription().catch((error: unknown) => {
     const reason = (error as Error).message;
-    throw new CodedError('no-subscription', `this browser cannot get notifications: ${reason}`);
+    throw new CodedError('no-subscription', `this browser can’t receive notifications: ${reason}`);
   });
   const { endpoint = '', keys: { p256dh = '', auth = '' } = {} } = subscription.toJSON();
   await api.call('PUT /api/push', { body: { endpoint, keys: { p256dh, auth } } });

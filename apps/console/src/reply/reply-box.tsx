@@ -16,8 +16,9 @@ import { useAction } from '../ui/action.js';
 import { Button, CopyButton, LinkButton } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
 import { useKeys } from '../ui/keys.js';
-import { useReply } from './use-reply.js';
+import { useReply, type WithdrawMode } from './use-reply.js';
 
+const MAX_ROWS = 8;
 const STATE_NAMES: Readonly<Record<Reply['state'], string>> = {
   queued: 'Queued',
   sending: 'Sending…',
@@ -48,13 +49,13 @@ export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxPro
   return (
     <div class="reply" aria-busy={isBusy}>
       <span class="sr-only" role="status">
-        {reply.isOwn && latest && STATE_NAMES[latest.state]}
+        {reply.delivery !== 'foreign' && latest && STATE_NAMES[latest.state]}
       </span>
       {latest && (
         <Pending
           reply={latest}
           sessionId={session.sessionId}
-          onTakeBack={(keepsText) => run(() => reply.takeBack(latest, keepsText))}
+          onTakeBack={(mode) => run(() => reply.takeBack(latest, mode))}
         />
       )}
       {isClosed ? (
@@ -113,7 +114,7 @@ function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: F
       <div class="field">
         <textarea
           ref={field}
-          rows={Math.min(8, text.split('\n').length)}
+          rows={Math.min(MAX_ROWS, text.split('\n').length)}
           aria-label={label}
           aria-describedby={`${id}-when ${id}-warning`}
           placeholder={isQueued ? 'Queue a follow-up…' : `${label}…`}
@@ -171,20 +172,20 @@ function describeWarning({ channel, obstacle, latest }: ReplyState, agent: strin
 interface PendingProps {
   readonly reply: Reply;
   readonly sessionId: number;
-  readonly onTakeBack: (keepsText: boolean) => void;
+  readonly onTakeBack: (mode: WithdrawMode) => void;
 }
 
 /** Shows a reply that hasn't reached the agent yet. */
 function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: PendingProps) {
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';
-  const action = (icon: string, label: string, keepsText: boolean) => (
+  const action = (icon: string, label: string, mode: WithdrawMode) => (
     <Button
       variant="ghost"
       icon={icon}
       label={label}
       disabledReason={findOfflineReason()}
-      onClick={() => onTakeBack(keepsText)}
+      onClick={() => onTakeBack(mode)}
     />
   );
   return (
@@ -192,9 +193,9 @@ function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: Pe
       <span class={hasFailed ? 'number bad' : 'number dim'}>{STATE_NAMES[state]}</span>
       <p>{obstacle?.message ?? visible(text ?? '')}</p>
       {state === 'unconfirmed' && <OpenTerminal sessionId={sessionId} />}
-      {state === 'queued' && action(icons.pencil, 'Edit', true)}
-      {state === 'queued' && action(icons.x, 'Remove from queue', false)}
-      {state === 'not-sent' && action(icons.x, 'Dismiss', true)}
+      {state === 'queued' && action(icons.pencil, 'Edit', 'restore')}
+      {state === 'queued' && action(icons.x, 'Remove from queue', 'discard')}
+      {state === 'not-sent' && action(icons.x, 'Dismiss', 'restore')}
     </div>
   );
 }

@@ -1,108 +1,116 @@
-// The state of the reply box: what the collector says, and the draft of the person.
+// A draft that's sent from this tab goes through these states:
+//
+//     pending → arrived, once the agent starts a turn with it
+//     pending → returned, if it can't be delivered. Its text goes back into the draft
+//     pending → withdrawn, if the user takes it out of the queue
+//
+// A reply from anywhere else is `foreign`, and only enters the draft if the user asks for it.
 import type { Reply, ReplyState, Session } from '@aepkit/api';
-import { ignoreErrors } from '@aepkit/utils';
-import { type Signal, signal } from '@preact/signals';
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 
 import { now } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { useLatest } from '../lib/hooks.js';
-import { ROOT } from '../lib/route.js';
-import { randomId } from '../lib/utils.js';
+import {
+  getDraft,
+  isTracked,
+  prependToDraft,
+  setDraft,
+  trackReply,
+  untrackReply,
+} from './drafts.js';
 
-/** No Event says that a terminal has a draft now, so the box asks this often, in milliseconds. */
-const RELOAD_MS = 5000;
-/** The same while a reply is in flight, or something keeps the agent from taking one. */
-const QUICK_RELOAD_MS = 1000;
-const MAX_OWN_IDS = 100;
-const PASSING = ['sending', 'draft', 'no-input'];
+type Delivery = 'pending' | 'arrived' | 'returned' | 'withdrawn' | 'foreign';
+type Polling = 'fast' | 'slow' | 'off';
 
-/** The content of the box. Its `id` is the idempotency key, so a second click sends nothing new. */
-interface Draft {
-  readonly id: string;
-  readonly text: string;
-}
+/** Whether a withdrawn reply's text goes back into the draft. */
+export type WithdrawMode = 'restore' | 'discard';
 
-/** Returns a signal that survives a reload, and goes away with the tab. */
-function tabSignal<T>(name: string, initial: T): Signal<T> {
-  const key = `${name} ${ROOT}`;
-  const saved = ignoreErrors(() => JSON.parse(sessionStorage.getItem(key) ?? '') as T);
-  const value = signal(saved ?? initial);
-  value.subscribe((each) => ignoreErrors(() => sessionStorage.setItem(key, JSON.stringify(each))));
-  return value;
-}
+const OWN_DELIVERY: Readonly<Record<Reply['state'], Delivery>> = {
+  queued: 'pending',
+  sending: 'pending',
+  unconfirmed: 'pending',
+  arrived: 'arrived',
+  'not-sent': 'returned',
+  'taken-back': 'withdrawn',
+};
+const POLL_INTERVAL_MS = { fast: 1000, slow: 5000 };
+const TRANSIENT_OBSTACLES = ['sending', 'draft', 'no-input'];
 
-/** By session id. */
-const drafts = tabSignal<Readonly<Record<number, Draft | undefined>>>('drafts', {});
-/** Ids of the replies that this tab has sent, until they arrive or return to the box. */
-const ownIds = tabSignal<readonly string[]>('replies', []);
-
-function setDraft(sessionId: number, text: string): void {
-  const draft = text === '' ? undefined : { id: randomId(), text };
-  drafts.value = { ...drafts.value, [sessionId]: draft };
-}
-
-/** Puts text before the draft. */
-function restore(sessionId: number, text: string | null): void {
-  setDraft(sessionId, [text, drafts.value[sessionId]?.text].filter(Boolean).join('\n\n'));
-}
-
-function findPace(state: ReplyState | undefined): number {
-  const isPassing =
-    state?.latest?.state === 'queued' || PASSING.includes(state?.obstacle?.code ?? '');
-  return isPassing ? QUICK_RELOAD_MS : RELOAD_MS;
-}
-
-/** Loads how a reply would arrive. `send` and `takeBack` reject with the error of the API. */
-export function useReply({ sessionId, state, turns }: Session, onArrival?: () => void) {
-  const pace = useRef(RELOAD_MS);
-  const input = isPaired() ? { sessionId } : undefined;
-  // A queued reply is given up shortly after its session has ended.
-  const isFinal = state === 'ended' && pace.current === RELOAD_MS;
-  const revision = `${state} ${turns} ${isFinal || Math.floor(now.value / pace.current)}`;
-  const { data, error, reload } = useLoad('GET /api/sessions/{sessionId}/replies', input, {
-    revision,
-  });
+/** Manages a session's draft and latest reply. `send` and `withdraw` reject if the API call fails. */
+export function useReply(session: Session, onArrival?: () => void) {
+  const { sessionId } = session;
+  const { data, error, reload } = useReplyState(session);
   const latest = data?.latest ?? undefined;
-  pace.current = findPace(data);
+  const delivery = useDelivery(sessionId, latest, onArrival);
+  const draft = getDraft(sessionId);
 
-  const isOwn = useMemo(() => ownIds.peek().includes(latest?.id ?? ''), [latest?.id]);
-  const arrive = useLatest(onArrival);
-  useEffect(() => {
-    const hasEnded = latest?.state === 'arrived' || latest?.state === 'not-sent';
-    if (!hasEnded || !ownIds.peek().includes(latest.id)) return;
-    ownIds.value = ownIds.peek().filter((id) => id !== latest.id);
-    if (latest.state === 'arrived') arrive.current?.();
-    else restore(sessionId, latest.text);
-  }, [latest, sessionId, arrive]);
-
-  const draft = drafts.value[sessionId];
   const send = async (): Promise<void> => {
     if (draft === undefined || !data?.channel) return;
     const body = { ...draft, kind: data.channel.kind, turn: data.turn, after: latest?.id ?? null };
-    ownIds.value = [...ownIds.peek().slice(-MAX_OWN_IDS), draft.id];
+    trackReply(draft.id);
     try {
       await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
-      // A person may have typed on in the meantime.
-      const text = drafts.value[sessionId]?.text ?? '';
+      // Keep anything that was typed while the request was in flight.
+      const text = getDraft(sessionId)?.text ?? '';
       setDraft(sessionId, text.startsWith(draft.text) ? text.slice(draft.text.length) : text);
     } finally {
       await reload();
     }
   };
 
-  const takeBack = async ({ id, state: before }: Reply, keepsText: boolean): Promise<void> => {
+  const withdraw = async ({ id }: Reply, mode: WithdrawMode): Promise<void> => {
     try {
       const route = 'DELETE /api/sessions/{sessionId}/replies/{id}';
       const { text } = await api.call(route, { sessionId, id });
-      // The text of an own reply that was not sent is in the box already.
-      if (keepsText && (before === 'queued' || !isOwn)) restore(sessionId, text);
+      if (mode === 'restore' && delivery !== 'returned') prependToDraft(sessionId, text);
     } finally {
       await reload();
     }
   };
 
   const write = (text: string): void => setDraft(sessionId, text);
-  return { data, error, isOwn, text: draft?.text ?? '', write, send, takeBack, reload };
+  return { data, error, delivery, text: draft?.text ?? '', write, send, withdraw, reload };
+}
+
+/** Polls, because no Event announces obstacles such as text typed into the terminal. */
+function useReplyState(session: Session) {
+  const { sessionId, state, turns } = session;
+  const previous = useRef<ReplyState | undefined>(undefined);
+  const polling = choosePolling(session, previous.current);
+  const tick = polling === 'off' ? 0 : Math.floor(now.value / POLL_INTERVAL_MS[polling]);
+  const input = isPaired() ? { sessionId } : undefined;
+  const revision = `${state} ${turns} ${tick}`;
+  const loaded = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
+  previous.current = loaded.data;
+  return loaded;
+}
+
+function choosePolling(session: Session, replies: ReplyState | undefined): Polling {
+  // This includes ended sessions, since their queued reply only fails a moment later.
+  if (replies?.latest?.state === 'queued') return 'fast';
+  if (TRANSIENT_OBSTACLES.includes(replies?.obstacle?.code ?? '')) return 'fast';
+  return session.state === 'ended' ? 'off' : 'slow';
+}
+
+/** Returns a reply's state, and handles its arrival or return exactly once. */
+function useDelivery(sessionId: number, reply: Reply | undefined, onArrival?: () => void) {
+  // Remember the id, so that our own reply doesn't turn foreign once it's untracked.
+  const ownId = useRef<string | undefined>(undefined);
+  if (reply !== undefined && isTracked(reply.id)) ownId.current = reply.id;
+  const delivery = reply && (reply.id === ownId.current ? OWN_DELIVERY[reply.state] : 'foreign');
+
+  const onArrivalRef = useLatest(onArrival);
+  useEffect(() => {
+    if (reply === undefined || !isTracked(reply.id)) return;
+    if (delivery === 'arrived') {
+      untrackReply(reply.id);
+      onArrivalRef.current?.();
+    } else if (delivery === 'returned') {
+      untrackReply(reply.id);
+      prependToDraft(sessionId, reply.text);
+    }
+  }, [delivery, reply, sessionId, onArrivalRef]);
+  return delivery;
 }

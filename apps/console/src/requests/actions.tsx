@@ -23,7 +23,7 @@ export const Card = createContext<CardState | undefined>(undefined);
 
 export function useCard(): CardState {
   const card = useContext(Card);
-  if (card === undefined) throw new Error('this belongs inside a request card');
+  if (card === undefined) throw new Error('useCard() must be called inside a request card');
   return card;
 }
 

@@ -19,13 +19,12 @@ import { OpenTerminal } from '../steering/terminal.js';
 import { Button } from '../ui/button.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
-import { MarkedText } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
 import { Actions, useCard } from './actions.js';
 import { Fields, readItems } from './fields.js';
-import { Options } from './options.js';
+import { Options, type ShowMore } from './options.js';
 import { type Part, toParts, truncateParts } from './parts.js';
-import { PreviewView } from './preview-view.js';
+import { Argument, PreviewView } from './preview-view.js';
 import { mayDecide, toRealRequest } from './use-preview.js';
 
 /** The agent controls this text, and could use a long reason to push the input out of view. */
@@ -86,7 +85,7 @@ interface AnswersProps {
   readonly request: SessionRequest;
   readonly preview: MaybePreview;
   readonly isBlocked: boolean;
-  readonly more: Parameters<typeof Options>[0]['more'];
+  readonly more: ShowMore | undefined;
 }
 
 function Answers({ request, preview, isBlocked, more }: AnswersProps) {
@@ -103,7 +102,7 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   if (isBlocked || more !== undefined) {
     const options = offered.filter(({ id }) => id === 'deny');
     return (
-      <Options {...{ options, isPlan }} rule={undefined} more={isBlocked ? undefined : more}>
+      <Options {...{ options, isPlan }} more={isBlocked ? undefined : more}>
         {isBlocked && preview !== undefined && <OpenTerminal sessionId={request.sessionId} />}
       </Options>
     );
@@ -190,16 +189,7 @@ function Warnings({ request, preview }: { request: SessionRequest; preview: Mayb
         </p>
       ))}
       {preview?.detours?.map(({ text, path }, index) => (
-        <dl key={index} class="argument">
-          <dt class="dim">
-            <MarkedText text={text === '' ? 'Runs in' : `${text} leads to`} />
-          </dt>
-          <dd>
-            <pre>
-              <MarkedText text={path} />
-            </pre>
-          </dd>
-        </dl>
+        <Argument key={index} name={text === '' ? 'Runs in' : `${text} leads to`} value={path} />
       ))}
     </>
   );

@@ -47,7 +47,7 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
           <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
         )}
       </div>
-      <Options options={options} isPlan={false} rule={undefined} more={undefined} />
+      <Options options={options} />
     </>
   );
 }

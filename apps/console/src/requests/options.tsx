@@ -25,13 +25,18 @@ const PLAN_WORDS = {
 /** The confirmation step for a choice that takes a second click. */
 type Step = 'note' | 'rule';
 
+export interface ShowMore {
+  readonly label: string;
+  readonly show: () => void;
+}
+
 interface OptionsProps {
   readonly options: readonly Item[];
-  readonly isPlan: boolean;
+  readonly isPlan?: boolean;
   /** The rule behind "Always allow…", if it may be offered. */
-  readonly rule: Rule | undefined;
+  readonly rule?: Rule | undefined;
   /** The "Show more" button, which is primary while the input is truncated. */
-  readonly more: { readonly label: string; readonly show: () => void } | undefined;
+  readonly more?: ShowMore | undefined;
   /** Extra buttons to show before the options. */
   readonly children?: ComponentChildren;
 }

@@ -31,20 +31,7 @@ function PartView({ block: { type, name }, lines, shown }: Part) {
       </pre>
     );
   }
-  if (type === 'argument') {
-    return (
-      <dl class="argument">
-        <dt class="dim">
-          <MarkedText text={name} />
-        </dt>
-        <dd>
-          <pre>
-            <MarkedText text={text === '' ? '""' : text} />
-          </pre>
-        </dd>
-      </dl>
-    );
-  }
+  if (type === 'argument') return <Argument name={name} value={text === '' ? '""' : text} />;
   return (
     <div class="file">
       <header>
@@ -56,6 +43,21 @@ function PartView({ block: { type, name }, lines, shown }: Part) {
       </header>
       <Diff lines={shown} path={name} />
     </div>
+  );
+}
+
+export function Argument({ name, value }: { name: string; value: string }) {
+  return (
+    <dl class="argument">
+      <dt class="dim">
+        <MarkedText text={name} />
+      </dt>
+      <dd>
+        <pre>
+          <MarkedText text={value} />
+        </pre>
+      </dd>
+    </dl>
   );
 }
 

@@ -59,7 +59,7 @@ export async function decide(request: SessionRequest, decision: Payload): Promis
 /** Returns the queue, oldest first, optionally limited to one session. */
 export function useSlots(sessionId?: number): Slot[] {
   const isWanted = (each: SessionRequest): boolean =>
-    (sessionId ?? each.sessionId) === each.sessionId;
+    sessionId === undefined || each.sessionId === sessionId;
   const waiting = openRequests.value.filter(isWanted);
   // Drop old unconfirmed decisions, or an unresponsive agent would clutter the list forever.
   const unconfirmed = sent.value.filter(
@@ -69,13 +69,14 @@ export function useSlots(sessionId?: number): Slot[] {
   const entries = useRef<readonly Entry[]>([]);
   entries.current = updateEntries(entries.current, waiting, unconfirmed);
 
-  const [, render] = useState({});
+  // Re-render when the next result expires.
+  const [, rerender] = useState({});
   const isFresh = (time: number | undefined): boolean => Date.now() - (time ?? 0) < RESULT_MS;
   const times = entries.current.flatMap(({ answeredAt, settledAt }) => [answeredAt, settledAt]);
   const oldestFresh = Math.min(...times.filter(isFresh).map(Number));
   useEffect(() => {
     if (oldestFresh === Infinity) return undefined;
-    const timer = setTimeout(() => render({}), oldestFresh + RESULT_MS - Date.now() + 1);
+    const timer = setTimeout(() => rerender({}), oldestFresh + RESULT_MS - Date.now() + 1);
     return () => clearTimeout(timer);
   }, [oldestFresh]);
 

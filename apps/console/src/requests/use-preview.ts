@@ -1,4 +1,4 @@
-import { findToolAction, readPermission } from '@aepkit/activity';
+import { describeWant, findToolAction, readPermission } from '@aepkit/activity';
 import { describeBlocks, type Preview, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
@@ -7,7 +7,6 @@ import { useRef } from 'preact/hooks';
 import { now, type SessionRequest } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { isPaired } from '../data/source.js';
-import { describeWant } from './wording.js';
 
 const RETRY_MS = 1000;
 

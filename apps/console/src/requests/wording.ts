@@ -6,8 +6,6 @@ import { now, type SessionRequest } from '../data/live.js';
 import { team } from '../data/senders.js';
 import { formatAge } from '../lib/format.js';
 
-export { describeWant } from '@aepkit/activity';
-
 /** Returns the time left to answer, such as `42s left`, or undefined if no deadline is pending. */
 export function describeDeadline({ expiresAt }: SessionRequest): string | undefined {
   const left = (expiresAt ?? 0) - now.value;

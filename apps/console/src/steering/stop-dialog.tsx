@@ -15,10 +15,12 @@ export function StopDialog({ session, onClose }: { session: Session; onClose: ()
   const canStop = isOpen && abilities !== undefined && abilities.stop !== null;
   const isPaused = session.phase?.name === 'paused';
 
-  let explanation =
-    abilities?.stop === null ? 'This session can only be stopped in its terminal.' : '';
-  if (canStop) explanation = describeStop(session, abilities);
-  if (!isOpen) explanation = 'This turn has already ended.';
+  const explain = (): string => {
+    if (!isOpen) return 'This turn has already ended.';
+    if (abilities === undefined) return '';
+    if (abilities.stop === null) return 'This session can only be stopped in its terminal.';
+    return describeStop(session, abilities);
+  };
 
   const actions = (
     <>
@@ -40,7 +42,7 @@ export function StopDialog({ session, onClose }: { session: Session; onClose: ()
   const title = `${isPaused ? 'Resume or stop' : 'Stop'} “${visible(session.name)}”`;
   return (
     <Dialog title={title} actions={actions} onClose={onClose}>
-      <p>{explanation}</p>
+      <p>{explain()}</p>
       {alert}
     </Dialog>
   );

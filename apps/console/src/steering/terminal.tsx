@@ -11,12 +11,14 @@ import { Button, CopyButton } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
 import * as icons from '../ui/icons.js';
 
+const RELOAD_MS = 1000;
+
 /**
  * `open` focuses the session's terminal, and is undefined if that's unknown. Callers must render
  * `feedback`, which shows errors, or how to attach to a detached pane.
  */
 export function useTerminal(sessionId: number | undefined, revision?: unknown) {
-  const refresh = { revision, pauseMs: 1000 };
+  const refresh = { revision, pauseMs: RELOAD_MS };
   const input = sessionId === undefined ? undefined : { sessionId };
   const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/terminal', input, refresh);
   const { run, alert } = useAction();

@@ -18,7 +18,7 @@ export function useSteering(session: Session) {
   const input = isPaired() && state !== 'ended' ? { sessionId } : undefined;
   const repetition = { revision: lastAt, pauseMs: ABILITIES_RELOAD_MS };
   const { data } = useLoad('GET /api/sessions/{sessionId}/commands', input, repetition);
-  const { run, isBusy, alert } = useAction();
+  const { run, alert } = useAction();
 
   /** Each command names its turn, so that a late click can't affect the next one. */
   const send = (command: 'stop' | 'pause' | 'resume', number: number, onSent?: () => void): void =>
@@ -30,7 +30,7 @@ export function useSteering(session: Session) {
 
   const openTurn = turn?.outcome === 'working' ? turn.number : undefined;
   const disabledReason = findOfflineReason();
-  return { abilities: input && data, openTurn, disabledReason, send, isBusy, alert };
+  return { abilities: input && data, openTurn, disabledReason, send, alert };
 }
 
 /** Whether a stop has to wait for the running call to finish. */

@@ -15,15 +15,14 @@ export function useAction() {
     if (isRunning.current) return;
     isRunning.current = true;
     setState({ isBusy: true });
-    work()
+    void work()
       .then(
         () => setState({ isBusy: false }),
         (error: unknown) => setState({ isBusy: false, error: errorText(error) }),
       )
       .finally(() => {
         isRunning.current = false;
-      })
-      .catch(() => undefined);
+      });
   };
 
   const alert = state.error !== undefined && (

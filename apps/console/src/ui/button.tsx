@@ -60,16 +60,21 @@ export function LinkButton({
   return <a href={href} target={target} onClick={onClick} {...toAttributes(look)} />;
 }
 
-/** Copies text to the clipboard, and briefly shows the result as its label. */
-export function CopyButton({ text, children = 'Copy', ...look }: Look & { readonly text: string }) {
+/** `copyText` writes to the clipboard, and `result` briefly says whether that worked. */
+export function useCopy() {
   const [result, flash] = useFlash<string>();
-  const onClick = async (): Promise<void> => {
-    const words = (await copy(text)) ? 'Copied' : 'Couldn’t copy';
-    flash(words);
-    announce(words);
+  const copyText = async (text: string | Promise<string>): Promise<void> => {
+    const message = (await copy(text)) ? 'Copied' : 'Couldn’t copy';
+    flash(message);
+    announce(message);
   };
+  return { copyText, result };
+}
+
+export function CopyButton({ text, children = 'Copy', ...look }: Look & { readonly text: string }) {
+  const { copyText, result } = useCopy();
   return (
-    <Button variant="ghost" {...look} onClick={() => void onClick()}>
+    <Button variant="ghost" {...look} onClick={() => void copyText(text)}>
       {result ?? children}
     </Button>
   );

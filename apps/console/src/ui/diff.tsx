@@ -113,9 +113,9 @@ function LineText({ line, tokens }: { line: Line; tokens: readonly Token[] | und
   if (isRedacted) return <Redacted text={text} />;
   // Highlighting would distract from a suspicious character.
   const isSuspicious = isOnCard && markText(text).some((segment) => segment.type !== 'text');
+  if (isSuspicious) return <MarkedText text={text} />;
   // Only use the tokens if they reproduce the line exactly.
   const isExact = tokens?.map((token) => token.text).join('') === text;
-  if (isSuspicious) return <MarkedText text={text} />;
 
   const all = isExact ? tokens : [{ text }];
   if (change === undefined) return drawRange(all, 0, text.length);

@@ -2,18 +2,17 @@ import { h, type VNode } from 'preact';
 
 import { classes } from '../lib/utils.js';
 
-const drawn = new Map<string, readonly VNode[]>();
+const SHAPE = /<(\w+) ([^<>]*)\/>/g;
+const ATTRIBUTE = /([\w-]+)="([^"]*)"/g;
+
+const cache = new Map<string, readonly VNode[]>();
 
 /** Parses an icon into virtual nodes, since the content security policy forbids `innerHTML`. */
 function toShapes(svg: string): readonly VNode[] {
-  const shapes =
-    drawn.get(svg) ??
-    [...svg.matchAll(/<(\w+) ([^<>]*)\/>/g)].map(([, tag = '', attributes = '']) => {
-      const pairs = [...attributes.matchAll(/([\w-]+)="([^"]*)"/g)];
-      return h(tag, Object.fromEntries(pairs.map(([, name = '', value]) => [name, value])));
-    });
-  drawn.set(svg, shapes);
-  return shapes;
+  return Array.from(svg.matchAll(SHAPE), ([, tag = '', attributes = '']) => {
+    const pairs = [...attributes.matchAll(ATTRIBUTE)];
+    return h(tag, Object.fromEntries(pairs.map(([, name = '', value]) => [name, value])));
+  });
 }
 
 interface IconProps {
@@ -25,6 +24,7 @@ interface IconProps {
 }
 
 export function Icon({ svg, label, class: name }: IconProps) {
+  if (!cache.has(svg)) cache.set(svg, toShapes(svg));
   return (
     <svg
       class={classes('icon', name)}
@@ -33,7 +33,7 @@ export function Icon({ svg, label, class: name }: IconProps) {
       aria-label={label}
       aria-hidden={label === undefined}
     >
-      {toShapes(svg)}
+      {cache.get(svg)}
     </svg>
   );
 }

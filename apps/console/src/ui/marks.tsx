@@ -1,6 +1,7 @@
 // Icons for states and agents. Each state has its own shape, so nothing relies on color alone.
 import { findListState, LIST_STATE_NAMES } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
+import { ownString } from '@aepkit/utils';
 import type { VNode } from 'preact';
 
 import { classes } from '../lib/utils.js';
@@ -62,7 +63,7 @@ export function StateMark({ state, isDecorative }: { state: State; isDecorative?
 
 /** Falls back to the agent's initial if it isn't in agent-marks.json. */
 export function AgentMark({ agent, name }: { agent: string; name: string }) {
-  const path = new Map(Object.entries(AGENT_MARKS)).get(agent);
+  const path = ownString(AGENT_MARKS, agent);
   return (
     <svg class="agent" viewBox="0 0 14 14" aria-hidden="true">
       {path === undefined ? (

@@ -91,8 +91,10 @@ function findNextItem(items: readonly HTMLElement[], key: string): HTMLElement |
   if (/^\w$/.test(key)) {
     return following.find(({ textContent }) => textContent.toLowerCase().startsWith(key));
   }
-  const byKey = { ArrowDown: following[0], ArrowUp: following.at(-2), Home: items[0] };
-  return new Map(Object.entries({ ...byKey, End: items.at(-1) })).get(key);
+  if (key === 'ArrowDown') return following[0];
+  if (key === 'ArrowUp') return following.at(-2);
+  if (key === 'Home') return items[0];
+  return key === 'End' ? items.at(-1) : undefined;
 }
 
 interface MenuItemProps {

@@ -1,6 +1,8 @@
 // The demo's agents and their usage limits.
 import type { KnownAgent, Limits } from '@aepkit/api';
 
+import { HOUR_MS } from '../../lib/format.js';
+
 export const CLAUDE = { agent: 'claude-code', title: 'Claude Code', model: 'claude-opus-4-5' };
 export const CODEX = { agent: 'codex', title: 'Codex', model: 'gpt-5-codex' };
 export const OPENCODE = { agent: 'opencode', title: 'OpenCode', model: 'claude-sonnet-4-5' };
@@ -13,8 +15,6 @@ export const AGENTS: KnownAgent[] = [CLAUDE, CODEX, OPENCODE].map(({ agent, titl
   canStop: true,
   untried: false,
 }));
-
-const HOUR_MS = 3_600_000;
 
 /** @param start when the demo began */
 export function createLimits(start: number): Omit<Limits, 'now'> {

@@ -14,6 +14,7 @@ import {
   formatDate,
   formatNumber,
   formatSeconds,
+  joinParts,
   sentence,
   startOfDay,
   visible,
@@ -70,7 +71,7 @@ export function Events() {
   const [isPaused, setPaused] = useState(false);
   const given = readQuery('filter');
   const filter = given !== undefined && findProblem(given) === undefined ? given : undefined;
-  const feed = useFeed(filter, isPaused);
+  const feed = useFeed(filter, { isPaused });
   const { isInUse, handlers } = useInUse();
   const { shown, waiting } = useShown(feed.data, isInUse, isPaused);
   const held = waiting > 0 && `${formatNumber(waiting)} new, shown when you leave the list`;
@@ -113,7 +114,7 @@ export function Events() {
 /** A session's Events, oldest first, for a program that has no conversation to show. */
 export function SessionEvents({ session: { source, session } }: { session: Session }) {
   // A filter has no way to express a literal `*`.
-  const feed = useFeed(session.includes('*') ? undefined : JSON.stringify({ session }), false);
+  const feed = useFeed(session.includes('*') ? undefined : JSON.stringify({ session }));
   const entries = (feed.data?.entries ?? [])
     .filter((entry) => 'event' in entry)
     .filter(({ event }) => event.source === source && event.session === session)
@@ -208,7 +209,7 @@ function summarize({ subject, data = {} }: AepEvent): string {
   const members = Object.entries(data).flatMap(([name, value]) =>
     typeof value === 'object' ? [] : `${name}: ${value}`,
   );
-  return [subject, ...members].filter(Boolean).join(' · ').slice(0, MAX_SUMMARY_CHARS);
+  return joinParts([subject, ...members]).slice(0, MAX_SUMMARY_CHARS);
 }
 
 function Row({ entry }: { entry: Entry }) {

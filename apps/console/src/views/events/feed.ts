@@ -35,12 +35,13 @@ export interface Feed {
 }
 
 /** Returns the latest Events that pass a filter. */
-export function useFeed(filter: string | undefined, isPaused: boolean) {
+export function useFeed(filter: string | undefined, { isPaused = false } = {}) {
   const key = `${deletions.value} ${filter ?? ''}`;
   const latest = useMemo((): { key: string; feed?: Feed } => ({ key }), [key]);
   const load = async (): Promise<Feed> => {
     const feed = await (latest.feed ? readNew(latest.feed, filter) : readLatest(key, filter));
-    return Object.assign(latest, { feed }).feed;
+    latest.feed = feed;
+    return feed;
   };
   // Every stream message replaces this map, even if no session has changed.
   const revision = useHeld(sessions.value, isPaused);
@@ -128,7 +129,8 @@ export function withGaps(entries: readonly Entry[]): Entry[] {
     for (const [index, entry] of sequence.slice(1).entries()) {
       const from = Number(sequence[index]?.event.seq) + 1;
       const to = Number(entry.event.seq) - 1;
-      const gap = `Missing seq ${from === to ? from : `${from} to ${to}`} of session ${entry.event.session ?? ''}`;
+      const range = from === to ? from : `${from} to ${to}`;
+      const gap = `Missing seq ${range} of session ${entry.event.session ?? ''}`;
       if (to >= from) gaps.set(entry, { key: -entry.key, gap });
     }
   }

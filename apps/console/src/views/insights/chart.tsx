@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { minute } from '../../data/live.js';
 import { formatDate } from '../../lib/format.js';
 import { go } from '../../lib/route.js';
-import { clamp, classes } from '../../lib/utils.js';
+import { clamp, classes, sum } from '../../lib/utils.js';
 
 /** Longer periods are grouped into bars of one or more weeks. */
 const MAX_BARS = 92;
@@ -35,10 +35,6 @@ interface ChartProps {
   /** The daily average of the previous period. */
   readonly average?: number | undefined;
   readonly href: (period: Period) => string;
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 function toBars(days: readonly Period[], series: readonly Series[]) {

@@ -5,7 +5,7 @@ import { formatCount } from '@aepkit/utils';
 import { findProject } from '../../data/projects.js';
 import { formatCost, visible } from '../../lib/format.js';
 import { readChoice, setQuery } from '../../lib/route.js';
-import { classes } from '../../lib/utils.js';
+import { classes, sum } from '../../lib/utils.js';
 import { Segmented } from '../../ui/button.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
@@ -121,12 +121,10 @@ function toRows(cost: Insights['cost'], grouping: Grouping): Row[] {
     values: row.dailyUsd,
   }));
   if (others === null) return named;
-  const values = cost.days.map((day, index) =>
-    Math.max(
-      0,
-      rows.reduce((rest, row) => rest - (row.dailyUsd[index] ?? 0), day.cost.usd ?? 0),
-    ),
-  );
+  const values = cost.days.map((day, index) => {
+    const namedUsd = sum(rows.map((row) => row.dailyUsd[index] ?? 0));
+    return Math.max(0, (day.cost.usd ?? 0) - namedUsd);
+  });
   return [...named, { ...others, name: formatCount(others.groups, 'other'), values }];
 }
 

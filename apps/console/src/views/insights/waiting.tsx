@@ -1,3 +1,4 @@
+import { OWNER } from '@aepkit/access/principal';
 import type { Insights, OftenAllowed } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
@@ -57,7 +58,7 @@ export function Waiting({ data }: { data: Insights }) {
 /** The requests that the collector's owner has always allowed. */
 function Approved({ data }: { data: Insights }) {
   const { project, agent = [], person = preferences.value.person } = readFilter();
-  const input = ['', 'owner'].includes(person) ? { since: data.since, folder: project } : undefined;
+  const input = ['', OWNER].includes(person) ? { since: data.since, folder: project } : undefined;
   const all = useLoad('GET /api/allowed', input).data?.rows ?? [];
   const rows = all.filter((row) => agent.length === 0 || agent.includes(row.agent));
   if (input === undefined || rows.length === 0) return null;

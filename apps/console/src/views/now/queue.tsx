@@ -1,7 +1,7 @@
 // The "Needs you" group, where each request is shown as its session's expanded row.
 import '../../requests/request.css';
 
-import { shortenPaths } from '@aepkit/activity';
+import { describeWant, shortenPaths } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { connection, now, type SessionRequest, sessions } from '../../data/live.js';
@@ -9,11 +9,13 @@ import { formatAge, visible } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
 import { classes } from '../../lib/utils.js';
 import { reviewWanted, type Slot } from '../../requests/queue-state.js';
-import { describeDeadline, describeWant } from '../../requests/wording.js';
+import { describeDeadline } from '../../requests/wording.js';
 import { Button } from '../../ui/button.js';
 import { lazy } from '../../ui/lazy.js';
 import { toPlainLine } from '../../ui/text.js';
 import { Row } from './session-row.js';
+
+const MAX_SUMMARY_CHARS = 300;
 
 const RequestBody = lazy(async () => (await import('../../requests/request-body.js')).RequestBody);
 const RequestSheet = lazy(
@@ -128,5 +130,5 @@ function findInput({ command, text, folder = null }: SessionRequest, isOpen: boo
   const stored = command ?? text;
   // An expanded card shows the original text, so a redacted copy above it would be confusing.
   if (stored === null || (isOpen && stored.includes('[REDACTED:'))) return undefined;
-  return visible(shortenPaths(stored.slice(0, 300), folder));
+  return visible(shortenPaths(stored.slice(0, MAX_SUMMARY_CHARS), folder));
 }

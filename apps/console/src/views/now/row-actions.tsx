@@ -1,4 +1,5 @@
 // A row's buttons, which appear on hover or focus if the agent supports them.
+import { OWNER } from '@aepkit/access/principal';
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
@@ -23,7 +24,7 @@ type Action = keyof typeof DIALOGS;
 
 function findAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
   // Only the owner's sessions run on the collector's machine.
-  const known = sender === 'owner' ? agents.value.get(agent) : undefined;
+  const known = sender === OWNER ? agents.value.get(agent) : undefined;
   if (state === 'working' && known?.canStop) return phase?.name === 'paused' ? 'Resume' : 'Stop';
   const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
   return isIdle && known ? 'Reply' : undefined;

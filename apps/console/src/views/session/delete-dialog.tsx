@@ -1,6 +1,7 @@
 import type { Session } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
+import { isMidTurn } from '../../data/live.js';
 import { api } from '../../data/source.js';
 import { visible } from '../../lib/format.js';
 import { useAction } from '../../ui/action.js';
@@ -37,7 +38,7 @@ export function DeleteDialog({ sessions, onClose, onDeleted }: DeleteDialogProps
         This permanently deletes {formatCount(turns, 'turn')} from aepkit, including text, tool
         calls and costs. Your files and the agent’s own transcripts aren’t touched.
       </p>
-      {sessions.some(({ state }) => state === 'working' || state === 'asks-you') && (
+      {sessions.some(isMidTurn) && (
         <p class="dim">A running agent keeps going, and aepkit records what it does next.</p>
       )}
       {alert}

@@ -10,9 +10,8 @@ import {
   ResumeButton,
   useCarryOn,
 } from '../../launch/session-actions.js';
-import { copy } from '../../lib/clipboard.js';
 import { visible } from '../../lib/format.js';
-import { isNarrow, isPhone, useFlash } from '../../lib/hooks.js';
+import { isNarrow, isPhone } from '../../lib/hooks.js';
 import { goBack, withQuery } from '../../lib/route.js';
 import { usePageTitle } from '../../shell/page.js';
 import { StopDialog } from '../../steering/stop-dialog.js';
@@ -24,8 +23,7 @@ import {
   waitsForCall,
 } from '../../steering/use-steering.js';
 import { takeFocus, useAction, withValues } from '../../ui/action.js';
-import { announce } from '../../ui/announce.js';
-import { Button, Key } from '../../ui/button.js';
+import { Button, Key, useCopy } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
@@ -165,13 +163,8 @@ function SessionMenu(props: SessionMenuProps) {
   const { sessionId, pinned } = session;
   const { resumeCommand } = terminal;
   const { run, alert } = useAction();
-  const [result, flash] = useFlash<string>();
-  const copyText = (text: string | Promise<string>): void =>
-    run(async () => {
-      const words = (await copy(text)) ? 'Copied' : 'Couldn’t copy';
-      flash(words);
-      announce(words);
-    });
+  const { copyText, result } = useCopy();
+  const copyMarkdown = (): void => run(() => copyText(fetchMarkdown(session)));
   const togglePin = async (): Promise<void> => {
     await api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body: { pinned: !pinned } });
     onChange();
@@ -201,7 +194,7 @@ function SessionMenu(props: SessionMenuProps) {
           </MenuItem>
         )}
         <hr />
-        <MenuItem icon={icons.copy} onChoose={() => copyText(fetchMarkdown(session))} {...offline}>
+        <MenuItem icon={icons.copy} onChoose={copyMarkdown} {...offline}>
           Copy as Markdown
         </MenuItem>
         <MenuItem
@@ -212,7 +205,7 @@ function SessionMenu(props: SessionMenuProps) {
           Export as HTML
         </MenuItem>
         {resumeCommand !== undefined && (
-          <MenuItem icon={icons.prompt} onChoose={() => copyText(resumeCommand)}>
+          <MenuItem icon={icons.prompt} onChoose={() => run(() => copyText(resumeCommand))}>
             Copy resume command
           </MenuItem>
         )}

@@ -17,6 +17,7 @@ import { Await, Boundary, Empty } from '../../ui/states.js';
 import { LineCounts } from '../../ui/work.js';
 import { Conversation } from './conversation/conversation.js';
 import { Back, Header } from './header.js';
+import { MAX_CHANGED_FILES } from './shared/tab.js';
 
 const Changes = lazy(async () => (await import('./changes/changes.js')).Changes);
 const Timeline = lazy(async () => (await import('./timeline/timeline.js')).Timeline);
@@ -102,7 +103,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
   const { changedFiles, linesAdded, linesRemoved, toolMs } = session;
   const files = useLoad(
     'GET /api/sessions/{sessionId}/files',
-    { sessionId, count: 5000 },
+    { sessionId, count: MAX_CHANGED_FILES },
     { revision: [changedFiles, linesAdded, linesRemoved, toolMs, session.state].join() },
   );
   const contents = {

@@ -3,6 +3,7 @@ import './filter-menus.css';
 
 import type { Facets } from '@aepkit/api';
 import { NO_PROJECT, PLACES } from '@aepkit/api/client';
+import { ownString } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 
 import { agentName, minute } from '../../data/live.js';
@@ -27,7 +28,7 @@ const FACETS = {
   agent: { label: 'Agent', name: agentName },
   outcome: {
     label: 'Outcome',
-    name: (value: string) => new Map(Object.entries(STATE_NAMES)).get(value) ?? value,
+    name: (value: string) => ownString(STATE_NAMES, value) ?? value,
   },
   person: { label: 'Person', name: (value: string) => team.value?.nameSender(value) ?? value },
 };
@@ -126,8 +127,7 @@ export function FacetFilter(props: FacetProps & { name: keyof typeof FACETS }) {
 }
 
 export function PlaceFilter() {
-  const toName = (value: string): string =>
-    new Map(Object.entries(PLACE_NAMES)).get(value) ?? value;
+  const toName = (value: string): string => ownString(PLACE_NAMES, value) ?? value;
   return (
     <ListFilter
       name="place"

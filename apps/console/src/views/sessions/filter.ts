@@ -38,8 +38,20 @@ export function readFilter(): SessionFilter {
   };
 }
 
-const FILTER_NAMES =
-  'project branch agent outcome person days since until place finding about changed'.split(' ');
+const FILTER_NAMES = [
+  'project',
+  'branch',
+  'agent',
+  'outcome',
+  'person',
+  'days',
+  'since',
+  'until',
+  'place',
+  'finding',
+  'about',
+  'changed',
+];
 
 export function isFiltered(): boolean {
   return FILTER_NAMES.some((name) => readQuery(name) !== undefined);

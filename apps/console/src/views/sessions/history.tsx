@@ -5,7 +5,7 @@ import { formatCount } from '@aepkit/utils';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 
 import { minute, sessions as liveSessions } from '../../data/live.js';
-import { usePages } from '../../data/pages.js';
+import { uniqueSessions, usePages } from '../../data/pages.js';
 import { findProject } from '../../data/projects.js';
 import { api, isPaired } from '../../data/source.js';
 import { formatCost, formatDate, formatNumber, startOfDay, visible } from '../../lib/format.js';
@@ -25,7 +25,9 @@ const PAGE_SESSIONS = 200;
 const PER_PROJECT = 5;
 /** The next page loads when the end of the list is this many rows away. */
 const NEAR_ROWS = 60;
-const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
+const ROW_PX = 36;
+const NARROW_ROW_PX = 58;
+const WEEKDAY = new Intl.DateTimeFormat('en', { weekday: 'long' });
 
 type Entry =
   | { kind: 'session'; session: Session }
@@ -62,8 +64,7 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
   const today = startOfDay(minute.value);
   const rows = useMemo(() => {
     // Deduplicate, since a session that becomes active while paging can appear twice.
-    const all = pages.data?.flatMap((page) => page.sessions) ?? [];
-    return [...new Map(all.map((each) => [each.sessionId, each])).values()];
+    return uniqueSessions(pages.data?.flatMap((page) => page.sessions) ?? []);
   }, [pages.data]);
   const total = pages.data?.[0]?.total;
   const entries = useMemo(
@@ -77,7 +78,10 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
   useEffect(() => onSummary(summary), [onSummary, summary]);
 
   const place = usePlace(pages.isStale ? undefined : key);
-  const columns = useMemo(() => findColumns(rows, isByProject), [rows, isByProject]);
+  const columns = useMemo(
+    () => findColumns(rows).filter((column) => !isByProject || column !== 'in-project'),
+    [rows, isByProject],
+  );
   const listed = entries.flatMap((entry) => (entry.kind === 'session' ? entry.session : []));
   const drawRow = (index: number) => {
     const entry = entries[index];
@@ -117,7 +121,7 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
                 label="Sessions"
                 scroller={place.ref}
                 total={entries.length}
-                rowHeight={isNarrow.value ? 58 : 36}
+                rowHeight={isNarrow.value ? NARROW_ROW_PX : ROW_PX}
                 row={drawRow}
                 onVisibleRange={(_first, last) => {
                   if (last > entries.length - NEAR_ROWS) pages.loadMore?.();
@@ -152,7 +156,7 @@ function groupByDay(rows: readonly Session[], facets: Facets | undefined, today:
 function nameDay(day: number, today: number): string {
   if (day === today) return 'Today';
   if (day === startOfDay(today, -1)) return 'Yesterday';
-  return `${WEEKDAYS[new Date(day).getDay()] ?? ''}, ${formatDate(day, today)}`;
+  return `${WEEKDAY.format(day)}, ${formatDate(day, today)}`;
 }
 
 function groupByProject(rows: readonly Session[], facets: Facets | undefined, total = 0): Entry[] {

@@ -34,11 +34,11 @@ const CELLS = {
 } satisfies Record<string, (session: Session) => ComponentChildren>;
 type Column = keyof typeof CELLS;
 
-/** Returns the columns that have any content, omitting the project when grouped by project. */
-export function findColumns(sessions: readonly Session[], isByProject = false): Column[] {
-  return (Object.keys(CELLS) as Column[])
-    .filter((column) => !isByProject || column !== 'in-project')
-    .filter((column) => sessions.some((session) => CELLS[column](session) !== false));
+/** Returns the columns that have any content. */
+export function findColumns(sessions: readonly Session[]): Column[] {
+  return (Object.keys(CELLS) as Column[]).filter((column) =>
+    sessions.some((session) => CELLS[column](session) !== false),
+  );
 }
 
 interface LineProps {

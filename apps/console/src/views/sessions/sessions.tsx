@@ -6,7 +6,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { deletions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
-import { useChangeCount } from '../../data/pages.js';
+import { isSearchable, useChangeCount } from '../../data/pages.js';
 import { isPaired } from '../../data/source.js';
 import { NewSessionButton } from '../../launch/entry.js';
 import { isPhone } from '../../lib/hooks.js';
@@ -66,10 +66,6 @@ export function Sessions() {
       )}
     </>
   );
-}
-
-function isSearchable(text: string): boolean {
-  return /[^\s"]/.test(text);
 }
 
 function SearchBox() {

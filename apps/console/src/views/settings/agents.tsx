@@ -18,6 +18,7 @@ import { ChangeDialog, FileChangeView } from './change-dialog.js';
 import { Card, Row, SettingSwitch, Switch } from './rows.js';
 import { settingStates } from './values.js';
 
+const SETUP = '/api/setup/agents/{agent}';
 const RELOAD_MS = 1000;
 /** How long a request waits here before the terminal shows it, in seconds. */
 const HOLD_S = 60;
@@ -159,14 +160,13 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
   const canHide = change === CHANGES.connect && isHidden === false;
   const [hides, setHides] = useState(canHide);
   const apply = async (): Promise<void> => {
-    await api.call(`POST /api/setup/agents/{agent}/${change.route}`, { agent });
-    if (hides) await api.call('POST /api/setup/agents/{agent}/hide', { agent });
+    await api.call(`POST ${SETUP}/${change.route}`, { agent });
+    if (hides) await api.call(`POST ${SETUP}/hide`, { agent });
     await onChange();
   };
-  const rules = useLoad('GET /api/setup/agents/{agent}/hide', canHide ? { agent } : undefined).data;
+  const rules = useLoad(`GET ${SETUP}/hide`, canHide ? { agent } : undefined).data;
   const extra = canHide && (
     <>
-      {' '}
       <label class="inline">
         <input type="checkbox" checked={hides} onChange={() => setHides(!hides)} />
         Also add rules that keep {title} out of aepkit’s data folder
@@ -178,7 +178,7 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
     <ChangeDialog
       title={`${change.action} ${title}`}
       action={change.action}
-      preview={() => api.call(`GET /api/setup/agents/{agent}/${change.route}`, { agent })}
+      preview={() => api.call(`GET ${SETUP}/${change.route}`, { agent })}
       {...{ apply, extra, onClose }}
     >
       {change.text}
@@ -215,6 +215,14 @@ function Extras({
 }: AgentProps & { onPropose: (change: Change) => void }) {
   const { agent, title, connected, outdated, isHidden, holdS, addOns } = setup;
   const disabledReason = findOfflineReason();
+  const setHold = (isOn: boolean) =>
+    api.call(`POST ${SETUP}/connect`, { agent, holdS: isOn ? HOLD_S : 0 }).then(onChange);
+  const setAddOn = (addOn: keyof typeof ADD_ONS, isOn: boolean) =>
+    api
+      .call(`${isOn ? 'PUT' : 'DELETE'} ${SETUP}/add-ons/{addOn}`, { agent, addOn })
+      .then(onChange);
+  const setHidden = (isOn: boolean) =>
+    api.call(`${isOn ? 'POST' : 'DELETE'} ${SETUP}/hide`, { agent }).then(onChange);
   const update = () => (
     <Button disabledReason={disabledReason} onClick={() => onPropose(CHANGES.update)}>
       Update…
@@ -232,11 +240,7 @@ function Extras({
           label="Approve from here"
           isOn={holdS !== undefined}
           disabledReason={disabledReason}
-          onChange={(isOn) =>
-            api
-              .call('POST /api/setup/agents/{agent}/connect', { agent, holdS: isOn ? HOLD_S : 0 })
-              .then(onChange)
-          }
+          onChange={setHold}
         >
           {title} waits up to {holdS ?? HOLD_S} seconds for your answer here before asking in the
           terminal.
@@ -250,14 +254,7 @@ function Extras({
             label={ADD_ONS[name][0]}
             isOn={installed}
             disabledReason={disabledReason}
-            onChange={(isOn) =>
-              api
-                .call(`${isOn ? 'PUT' : 'DELETE'} /api/setup/agents/{agent}/add-ons/{addOn}`, {
-                  agent,
-                  addOn: name,
-                })
-                .then(onChange)
-            }
+            onChange={(isOn) => setAddOn(name, isOn)}
           >
             {ADD_ONS[name][1]}
           </Switch>
@@ -267,11 +264,7 @@ function Extras({
           label="Hide aepkit’s files"
           isOn={isHidden}
           disabledReason={disabledReason}
-          onChange={(isOn) =>
-            api
-              .call(`${isOn ? 'POST' : 'DELETE'} /api/setup/agents/{agent}/hide`, { agent })
-              .then(onChange)
-          }
+          onChange={setHidden}
         >
           Adds rules that keep the agent out of aepkit’s data folder.
         </Switch>

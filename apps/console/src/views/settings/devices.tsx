@@ -11,7 +11,7 @@ import { useAction } from '../../ui/action.js';
 import { Button, CopyButton } from '../../ui/button.js';
 import { Failure } from '../../ui/states.js';
 import { sendTest } from './notifications.js';
-import { Card, Row, SettingField, useSaving } from './rows.js';
+import { Card, disabledProps, Row, SettingField, useSaving } from './rows.js';
 import { findSetting, loadSettings, saveSettings } from './values.js';
 
 /** The poll interval for the browser list while a phone is being paired. */
@@ -187,11 +187,7 @@ function Browser({
   const saving = useSaving();
   const remove = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
   const control = () => (
-    <fieldset
-      class="inline"
-      disabled={findOfflineReason() !== undefined}
-      title={findOfflineReason()}
-    >
+    <fieldset class="inline" {...disabledProps(findOfflineReason())}>
       <Button variant="ghost" label={`Remove ${visible(name)}`} onClick={() => saving.save(remove)}>
         Remove
       </Button>

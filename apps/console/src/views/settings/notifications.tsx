@@ -5,12 +5,19 @@ import { useState } from 'preact/hooks';
 import { findOfflineReason } from '../../data/live.js';
 import { changePreferences, preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
-import { pushProblem, turnPushOff, turnPushOn, vapidKey } from '../../pairing/push.js';
+import {
+  pushProblem,
+  requestPermission,
+  turnPushOff,
+  turnPushOn,
+  vapidKey,
+} from '../../pairing/push.js';
 import { useAction, withValues } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import {
   Card,
+  disabledProps,
   findDisabledReason,
   Row,
   SettingChoice,
@@ -111,12 +118,7 @@ export function BrowserNotifications() {
   const label = 'Notify me when an agent needs me';
   const isBlocked = !('Notification' in globalThis) || Notification.permission === 'denied';
   const toggleInTab = async (isOn: boolean): Promise<void> => {
-    if (isOn && (await Notification.requestPermission()) !== 'granted') {
-      throw new CodedError(
-        'denied',
-        'allow notifications for this page in your browser’s settings',
-      );
-    }
+    if (isOn) await requestPermission();
     changePreferences({ notify: isOn });
   };
   return (
@@ -206,11 +208,7 @@ function ChannelRow({ channel }: { channel: Channel }) {
     );
 
   const control = () => (
-    <fieldset
-      class="inline"
-      disabled={findOfflineReason() !== undefined}
-      title={findOfflineReason()}
-    >
+    <fieldset class="inline" {...disabledProps(findOfflineReason())}>
       {isOn && (
         <Button variant="ghost" label={`Turn off ${title}`} onClick={turnOff}>
           Turn off

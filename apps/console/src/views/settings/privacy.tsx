@@ -12,7 +12,15 @@ import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { Failure } from '../../ui/states.js';
 import { ImportStatus, useImport } from '../sessions/import-banner.js';
-import { Card, findDisabledReason, Row, SettingField, SettingSwitch, useSaving } from './rows.js';
+import {
+  Card,
+  disabledProps,
+  findDisabledReason,
+  Row,
+  SettingField,
+  SettingSwitch,
+  useSaving,
+} from './rows.js';
 import { findSetting, saveSettings, settingStates } from './values.js';
 
 const LEVELS = [
@@ -42,10 +50,7 @@ function Capture() {
   if (state === undefined) return null;
   return (
     <Card title="What’s saved">
-      <fieldset
-        disabled={findDisabledReason(state) !== undefined}
-        title={findDisabledReason(state)}
-      >
+      <fieldset {...disabledProps(findDisabledReason(state))}>
         {LEVELS.map((level) => (
           <Level key={level[0]} level={level} current={state.value} />
         ))}

@@ -112,8 +112,7 @@ export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) 
       type="checkbox"
       role="switch"
       checked={saving.isBusy ? wanted : isOn}
-      disabled={disabledReason !== undefined}
-      title={disabledReason}
+      {...disabledProps(disabledReason)}
       onClick={toggle}
       {...names}
     />
@@ -129,6 +128,11 @@ interface SettingProps extends RowProps {
 export function findDisabledReason(state: SettingState | undefined): string | undefined {
   const isFixed = state?.origin === 'flag' || state?.origin === 'environment';
   return isFixed ? 'A flag or environment variable sets this.' : findOfflineReason();
+}
+
+/** Returns the attributes that disable a control, with the reason as its tooltip. */
+export function disabledProps(reason: string | undefined) {
+  return { disabled: reason !== undefined, title: reason };
 }
 
 export function SettingSwitch({ setting, ...row }: SettingProps) {
@@ -152,7 +156,7 @@ export function SettingChoice(
   const state = findSetting(setting);
   if (state === undefined) return null;
   const control = () => (
-    <fieldset disabled={findDisabledReason(state) !== undefined} title={findDisabledReason(state)}>
+    <fieldset {...disabledProps(findDisabledReason(state))}>
       <Segmented
         label={row.label}
         choices={choices}
@@ -201,8 +205,7 @@ export function SettingField({
         inputMode={isNumber ? 'decimal' : undefined}
         autoComplete="off"
         placeholder={state.isSecret && state.origin !== 'default' ? 'Set' : placeholder}
-        disabled={findDisabledReason(state) !== undefined}
-        title={findDisabledReason(state)}
+        {...disabledProps(findDisabledReason(state))}
         value={draft ?? saved}
         onInput={({ currentTarget }) => setDraft(currentTarget.value)}
         onKeyDown={(event) => {

@@ -1,9 +1,11 @@
 // Plans the first-run setup. Nothing is written until a step runs.
-import type { AgentSetup } from '@aepkit/api';
+import type { AgentSetup, CommandSetup } from '@aepkit/api';
+import type { Output } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 
 import { aep } from '../../data/aep-command.js';
 import { api } from '../../data/source.js';
+import { formatList } from '../../lib/format.js';
 import type { FileChange } from '../settings/change-dialog.js';
 import { toggleDesktop } from '../settings/notifications.js';
 import { countNew } from '../settings/privacy.js';
@@ -64,33 +66,9 @@ export async function loadPlan(): Promise<Plan> {
   ]);
   const found = agents.filter((each) => each.found);
   const limited = found.filter((agent) => findStatusLines([agent]).length > 0);
+  const exposed = findExposed(found).map(({ title }) => title);
   const past = countNew(transcripts);
 
-  // Containers and WSL often have no service manager. Agents can still start aepkit there.
-  const atLogin = service?.installed === true || service?.text !== undefined;
-  const newService = service?.installed === false ? service.text : undefined;
-  const keepRunning: Step = {
-    id: 'running',
-    label: 'Keep aepkit running',
-    text: `Starts ${atLogin ? 'at login' : 'with your agents'}${command?.state === 'missing' ? ' and installs the aep command' : ''}.`,
-    settings: { autostart: true },
-    files: () =>
-      [
-        service && newService !== undefined && addLines(service.file, newService),
-        command?.state === 'missing' && {
-          file: command.file,
-          preview: () => Promise.resolve('A small script that runs aepkit.'),
-        },
-        command?.profile && addLines(command.profile.file, command.profile.line),
-      ].filter((each) => typeof each === 'object'),
-    async run() {
-      if (command?.state === 'missing') {
-        await api.call('POST /api/setup/command');
-        aep.value = 'aep';
-      }
-      if (newService !== undefined) await api.call('PUT /api/setup/service');
-    },
-  };
   const extras: (Step | false)[] = [
     {
       id: 'capture',
@@ -99,9 +77,9 @@ export async function loadPlan(): Promise<Plan> {
       settings: { capture: 'redacted' },
       otherwise: { capture: 'default' },
     },
-    findExposed(found).length > 0 && {
+    exposed.length > 0 && {
       ...HIDE_FILES,
-      text: `Adds rules that keep ${new Intl.ListFormat('en').format(findExposed(found).map(({ title }) => title))} out of aepkit’s data folder.`,
+      text: `Adds rules that keep ${formatList(exposed)} out of aepkit’s data folder.`,
     },
     past > 0 && {
       id: 'import',
@@ -133,13 +111,43 @@ export async function loadPlan(): Promise<Plan> {
           ];
         }),
     },
-    keepRunning,
+    keepRunningStep(service, command),
   ];
   return {
     agents: found,
     untried: known.agents.filter(({ untried }) => untried).map(({ agent }) => agent),
     supported: agents.map(({ title }) => title),
     extras: extras.filter((step) => step !== false).filter(isPossible),
+  };
+}
+
+function keepRunningStep(service?: Output<'GET /api/setup/service'>, command?: CommandSetup): Step {
+  // Containers and WSL often have no service manager. Agents can still start aepkit there.
+  const atLogin = service?.installed === true || service?.text !== undefined;
+  const newService = service?.installed === false ? service.text : undefined;
+  const needsCommand = command?.state === 'missing';
+  const when = atLogin ? 'at login' : 'with your agents';
+  return {
+    id: 'running',
+    label: 'Keep aepkit running',
+    text: `Starts ${when}${needsCommand ? ' and installs the aep command' : ''}.`,
+    settings: { autostart: true },
+    files: () =>
+      [
+        service && newService !== undefined && addLines(service.file, newService),
+        needsCommand && {
+          file: command.file,
+          preview: () => Promise.resolve('A small script that runs aepkit.'),
+        },
+        command?.profile && addLines(command.profile.file, command.profile.line),
+      ].filter((each) => typeof each === 'object'),
+    async run() {
+      if (needsCommand) {
+        await api.call('POST /api/setup/command');
+        aep.value = 'aep';
+      }
+      if (newService !== undefined) await api.call('PUT /api/setup/service');
+    },
   };
 }
 

@@ -9,8 +9,9 @@ import { connection, findOfflineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { changePreferences } from '../../data/preferences.js';
 import { errorText } from '../../data/source.js';
-import { visible } from '../../lib/format.js';
+import { formatList, visible } from '../../lib/format.js';
 import { go } from '../../lib/route.js';
+import { toggleItem } from '../../lib/utils.js';
 import { Banners } from '../../shell/banners.js';
 import { Logo } from '../../shell/logo.js';
 import { usePageTitle } from '../../shell/page.js';
@@ -86,7 +87,7 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
     <>
       <div>
         <h2>No agents found on this machine</h2>
-        <p class="dim">aepkit works with {new Intl.ListFormat('en').format(plan.supported)}.</p>
+        <p class="dim">aepkit works with {formatList(plan.supported)}.</p>
       </div>
       <div class="wrap big">
         <TryDemo variant="primary" />
@@ -142,11 +143,7 @@ function Form({ plan }: { plan: Plan }) {
         type="checkbox"
         checked={!unticked.includes(id)}
         disabled={isBusy}
-        onChange={() =>
-          setUnticked(
-            unticked.includes(id) ? unticked.filter((each) => each !== id) : [...unticked, id],
-          )
-        }
+        onChange={() => setUnticked(toggleItem(unticked, id))}
       />
     );
   const problem = ({ id, label }: Step) =>

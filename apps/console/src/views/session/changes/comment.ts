@@ -69,11 +69,13 @@ export function findPlace(
   );
   const isDistinct = lines.some(({ text }) => text.trim().length >= DISTINCT_CHARS);
   if (matches.length === 1 && isDistinct) return matches[0];
-  const distance = ({ part, start }: Place): number =>
-    Math.abs(part - place.part) * 1e6 + Math.abs(start - place.start);
+  const distance = (match: Place, axis: keyof Place): number => Math.abs(match[axis] - place[axis]);
   return matches
     .filter(({ part, start }) => diffs[part]?.[start - 1]?.text === above)
-    .sort((a, b) => distance(a) - distance(b))[0];
+    .sort(
+      (a, b) =>
+        distance(a, 'part') - distance(b, 'part') || distance(a, 'start') - distance(b, 'start'),
+    )[0];
 }
 
 /** Treats added and unchanged lines alike, since additions become context after a review. */

@@ -7,6 +7,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { visible } from '../../../lib/format.js';
 import { isTouch } from '../../../lib/hooks.js';
+import { clamp } from '../../../lib/utils.js';
 import { Button } from '../../../ui/button.js';
 import { Diff } from '../../../ui/diff.js';
 import { Icon } from '../../../ui/icon.js';
@@ -17,6 +18,8 @@ import { editing, type OpenDraft } from './draft.js';
 /** Line indexes in selection order, so `from` can be greater than `to`. */
 type Range = readonly [from: number, to: number];
 
+const MIN_ROWS = 2;
+const MAX_ROWS = 8;
 const ARROWS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
 
 interface CommentedDiffProps {
@@ -214,7 +217,7 @@ function Editor({ text, where, onInput, onClose, onDelete }: EditorProps) {
       <div class="field">
         <textarea
           ref={field}
-          rows={Math.min(8, Math.max(2, text.split('\n').length))}
+          rows={clamp(text.split('\n').length, MIN_ROWS, MAX_ROWS)}
           aria-label={`Comment on ${where}`}
           placeholder={`Comment on ${where}…`}
           value={text}

@@ -3,6 +3,7 @@ import type { Session } from '@aepkit/api';
 import { ignoreErrors } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 
+import { HOUR_MS } from '../../../lib/format.js';
 import { ROOT } from '../../../lib/route.js';
 import { randomId } from '../../../lib/utils.js';
 import type { Comment, Quote } from './comment.js';
@@ -24,7 +25,7 @@ type Drafts = Readonly<Record<string, Draft | undefined>>;
 
 const STORAGE_KEY = `reviews ${ROOT}`;
 /** Drafts contain code, so abandoned ones expire. */
-const KEEP_MS = 14 * 86_400_000;
+const KEEP_MS = 14 * 24 * HOUR_MS;
 const EMPTY: Draft = { id: '', changedAt: 0, message: '', comments: [] };
 
 const drafts = signal(readDrafts());
@@ -93,10 +94,9 @@ export function openDraft({ sessionId, session }: Pick<Session, 'sessionId' | 's
         sent: { ...join(sent, review), ...reply },
       }));
     },
-    /** Clears `sent`, returning its content to the draft unless it has arrived. */
-    settle(hasArrived: boolean): void {
-      change((draft) => ({ ...join(hasArrived ? undefined : draft.sent, draft), sent: undefined }));
-    },
+    clearSent: (): void => change(() => ({ sent: undefined })),
+    /** Moves an undelivered review back into the draft. */
+    restoreSent: (): void => change((draft) => ({ ...join(draft.sent, draft), sent: undefined })),
   };
 }
 

@@ -8,6 +8,7 @@ import { FileDiffs, FileTitle, toLines } from '../../../content/changes.js';
 import { useResource } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
 import { visible } from '../../../lib/format.js';
+import { sum } from '../../../lib/utils.js';
 import { Button, CopyButton } from '../../../ui/button.js';
 import * as icons from '../../../ui/icons.js';
 import { Failure } from '../../../ui/states.js';
@@ -65,7 +66,7 @@ export function File(props: FileProps) {
   const { box, size, count, loaded, shown, diffs, showMore } = useDiffs(props, comments.length > 0);
   const found = comments.map((comment) => ({ comment, place: findPlace(comment, diffs) }));
   const isLoading = !shown && count > 0 && loaded.error === undefined;
-  const missing = shown?.diffs.reduce((sum, diff) => sum + countMissingLines(diff), 0) ?? 0;
+  const missing = sum(shown?.diffs.map(countMissingLines) ?? []);
   const renderDiff = (part: number) => (
     <CommentedDiff
       {...{ review, part }}

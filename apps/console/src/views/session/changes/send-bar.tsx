@@ -75,7 +75,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
         <Pending
           count={sent.comments.length}
           reply={data?.latest?.id === sent.id ? data.latest : undefined}
-          onTakeBack={(reply) => run(() => takeBack(reply, false))}
+          onTakeBack={(reply) => run(() => takeBack(reply, 'discard'))}
         />
       )}
       {alert}
@@ -151,8 +151,12 @@ function useDelivery(
   const end = sent && data && loadedFor === sentId ? findEnd(sent, data, turns) : undefined;
   useEffect(() => {
     if (end === undefined) return;
-    review.settle(end === 'arrived');
-    if (end === 'arrived') announce('Comments sent');
+    if (end === 'arrived') {
+      review.clearSent();
+      announce('Comments sent');
+    } else {
+      review.restoreSent();
+    }
     setProblem(describeEnd(end, data?.latest));
   }, [end, review, data]);
   return [problem, setProblem] as const;

@@ -8,6 +8,7 @@ import { type Loaded, useResource } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
 import { readNumber, readQuery, setQuery } from '../../../lib/route.js';
 import { announce } from '../../../ui/announce.js';
+import { MAX_CHANGED_FILES } from '../shared/tab.js';
 import type { Scope } from './file.js';
 
 export interface View {
@@ -69,7 +70,7 @@ async function loadChanges(
   until: string | undefined,
 ): Promise<Pick<View, 'scope' | 'changes' | 'reviewedFiles'>> {
   const read = (input: Scope & { until?: string | undefined }) =>
-    api.call('GET /api/sessions/{sessionId}/files', { ...input, count: 5000 });
+    api.call('GET /api/sessions/{sessionId}/files', { ...input, count: MAX_CHANGED_FILES });
   const whole = { ...scope, after: undefined };
   const changes = await read({ ...scope, until }).catch(ignoreNotFound);
   // A session that was imported again may no longer have these edits.

@@ -28,6 +28,7 @@ import { CONVERSATION, FIRST_CHARS, type Window } from './window.js';
 
 const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };
 const FIRST_CALLS = 30;
+const MAX_TURN_COSTS = 1000;
 const COSTS_RELOAD_MS = 5000;
 
 /** Renders exactly one element per item, which is empty if the item is folded or hidden. */
@@ -75,7 +76,7 @@ export function Items({ session, loaded: { items, start } }: { session: Session;
 function useTurnCosts({ sessionId, inputTokens, outputTokens, turn }: Session) {
   // An agent can state a cost without tokens when a turn ends.
   const revision = `${inputTokens + outputTokens} ${turn?.endedAt}`;
-  const input = { by: 'turn', sessionId, limit: 1000 } as const;
+  const input = { by: 'turn', sessionId, limit: MAX_TURN_COSTS } as const;
   const { data } = useLoad('GET /api/usage', input, { revision, pauseMs: COSTS_RELOAD_MS });
   return useMemo(() => new Map(data?.rows.map((row) => [row.turn ?? null, row.cost])), [data]);
 }

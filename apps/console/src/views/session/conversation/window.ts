@@ -65,7 +65,9 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
       if (isBusy) return;
       isBusy = true;
       work()
-        .catch((error: unknown) => isStopped || setState((old) => ({ ...old, error })))
+        .catch((error: unknown) => {
+          if (!isStopped) setState((old) => ({ ...old, error }));
+        })
         .finally(() => {
           isBusy = false;
         });

@@ -139,6 +139,7 @@ const TASK_ICONS: Readonly<Record<Todo['status'], readonly [svg: string, label: 
 };
 
 function Tasks({ session }: { session: Session }) {
+  // Every page of the conversation includes the task list, so ask for a minimal one.
   const input = { sessionId: session.sessionId, count: 1, chars: 2 };
   const refresh = { revision: session, pauseMs: TASKS_RELOAD_MS };
   const tasks = useLoad('GET /api/sessions/{sessionId}/conversation', input, refresh).data?.todos;

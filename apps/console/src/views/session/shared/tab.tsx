@@ -1,4 +1,6 @@
 // Components shared by a session's tabs.
+import { OWNER } from '@aepkit/access/principal';
+import { describeWant } from '@aepkit/activity';
 import type { ChangedFiles, Conversation, Session, Turn } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
@@ -7,12 +9,13 @@ import { openRequests } from '../../../data/live.js';
 import type { Loaded } from '../../../data/load.js';
 import { go, sessionHref } from '../../../lib/route.js';
 import { ReplyBox } from '../../../reply/reply-box.js';
-import { describeWant } from '../../../requests/wording.js';
 import { Button, LinkButton } from '../../../ui/button.js';
 import * as icons from '../../../ui/icons.js';
 import { useKeys } from '../../../ui/keys.js';
 import { StateMark } from '../../../ui/marks.js';
 import { Empty } from '../../../ui/states.js';
+
+export const MAX_CHANGED_FILES = 5000;
 
 export interface TabProps {
   /** A new object means that the session has changed. */
@@ -76,7 +79,7 @@ export function Footer({ session, children }: { session?: Session; children: Com
     <div class="session-footer">
       <div class="floating">{children}</div>
       {/* Only the owner's sessions run on the collector's machine. */}
-      {session?.sender === 'owner' && <ReplyBox session={session} />}
+      {session?.sender === OWNER && <ReplyBox session={session} />}
     </div>
   );
 }

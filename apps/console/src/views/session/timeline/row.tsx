@@ -15,7 +15,7 @@ import {
   visible,
 } from '../../../lib/format.js';
 import { readNumber, readQuery, sessionHref } from '../../../lib/route.js';
-import { clamp, classes } from '../../../lib/utils.js';
+import { clamp, classes, toggleItem } from '../../../lib/utils.js';
 import { describeApprover } from '../../../requests/wording.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
@@ -111,8 +111,7 @@ function FoldRow({
 }: RowProps<'fold'>) {
   const isOpen = openFolds.value.includes(number);
   const toggle = (): void => {
-    const others = openFolds.value.filter((each) => each !== number);
-    openFolds.value = isOpen ? others : [...others, number];
+    openFolds.value = toggleItem(openFolds.value, number);
   };
   const names = calls.flatMap(({ text }) =>
     text === null ? [] : text.replace(/^\S+$/, (path) => splitPath(path).base),

@@ -1,12 +1,11 @@
 // Loads the rows of a turn page by page, because a turn can have thousands of calls.
 import type { RowFilter, TurnRow, TurnRows } from '@aepkit/api';
-import type { Input } from '@aepkit/api/client';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
 import { api } from '../../../data/source.js';
 import { useLatest } from '../../../lib/hooks.js';
 
-const ROUTE = 'GET /api/sessions/{sessionId}/turns/{turn}/rows';
+export const ROWS_ROUTE = 'GET /api/sessions/{sessionId}/turns/{turn}/rows';
 const PAGE_ROWS = 200;
 /** The size of the page cache. */
 const MAX_PAGES = 10;
@@ -33,10 +32,6 @@ interface Totals extends Partial<Pick<TurnRows, 'total' | 'counts'>> {
 
 /** Requests are numbered because their responses can arrive out of order. */
 let requests = 0;
-
-export function fetchRows(input: Input<typeof ROUTE>): Promise<TurnRows> {
-  return api.call(ROUTE, input);
-}
 
 /**
  * Loads the visible rows, and keeps showing them while they reload. No page is ever final, since an
@@ -70,7 +65,7 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
     evictDownTo(MAX_PAGES);
 
     const input = { ...selection, open, from: number * PAGE_ROWS, count: PAGE_ROWS };
-    const result = await fetchRows(input).catch((error: unknown) => ({ error }));
+    const result = await api.call(ROWS_ROUTE, input).catch((error: unknown) => ({ error }));
     // Accept a response even if a newer request is in flight, or a busy session would never render.
     if (request < page.request) return;
     Object.assign(page, { error: undefined, ...result, request });

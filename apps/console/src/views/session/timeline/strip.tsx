@@ -16,6 +16,8 @@ const RELOAD_MS = 5000;
 const BAR_WIDTH = 4;
 const BAR_HEIGHT = 26;
 const MIN_SPAN_WIDTH = 6;
+const WAIT_HEIGHT = 10;
+const FAILURE_HEIGHT = 8;
 /** The minimum number of calls for a full-height bar, so that a quiet session doesn't look busy. */
 const FULL_BAR_CALLS = 4;
 const TURNS_BY_KEY = new Map([
@@ -55,11 +57,8 @@ export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: Str
   const toBar = (index: number, height: number): string =>
     `M${index * BAR_WIDTH} 0v${-height}h${BAR_WIDTH - 1}V0z`;
   const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...calls.map(([, count]) => count));
-  const drawWaits = (isOpen: boolean): string =>
-    waits
-      .filter(([, until]) => (until === null) === isOpen)
-      .map(([from, until]) => toBlock([from, until ?? Infinity], -10, 0))
-      .join('');
+  const waitPath = (spans: typeof waits): string =>
+    spans.map(([from, until]) => toBlock([from, until ?? Infinity], -WAIT_HEIGHT, 0)).join('');
 
   const seek = ({ currentTarget, clientX, pointerId }: TargetedPointerEvent<Element>): void => {
     currentTarget.setPointerCapture(pointerId);
@@ -95,15 +94,17 @@ export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: Str
           d={`M0 .5h${width}${turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-52`).join('')}`}
         />
         <Marker visibleSpan={visibleSpan} draw={(span) => toBlock(span, -32, 12)} />
-        <path class="waits" d={drawWaits(false)} />
-        <path class="waiting" d={drawWaits(true)} />
+        <path class="waits" d={waitPath(waits.filter(([, until]) => until !== null))} />
+        <path class="waiting" d={waitPath(waits.filter(([, until]) => until === null))} />
         <path
           class="calls"
           d={calls.map(([index, count]) => toBar(index, Math.max(2, count * scale))).join('')}
         />
         <path
           class="failures"
-          d={calls.map(([index, , failed]) => (failed > 0 ? toBar(index, -8) : '')).join('')}
+          d={calls
+            .map(([index, , failed]) => (failed > 0 ? toBar(index, -FAILURE_HEIGHT) : ''))
+            .join('')}
         />
       </svg>
       <TurnTimes turns={turns} axis={axis} />
@@ -145,7 +146,7 @@ function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['ax
 }
 
 /** Returns the turn that was current at a given time. `turns` must be sorted newest first. */
-export function turnAt(turns: readonly Turn[], moment = Infinity): Turn | undefined {
+export function turnAt(turns: readonly Turn[], moment: number): Turn | undefined {
   return turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
 }
 
