@@ -1,9 +1,9 @@
 import type { ConversationItem } from '@aepkit/api';
 import { expect, it } from 'vitest';
 
-import { append, MAX_ITEMS, type Part, prepend } from '../src/views/session/conversation/items.js';
+import { append, MAX_ITEMS, prepend, type Slice } from '../src/views/session/conversation/items.js';
 
-function part(from: number, ids: Iterable<string>): Part {
+function part(from: number, ids: Iterable<string>): Slice {
   const toItem = (id: string): ConversationItem => ({
     kind: 'text',
     id,

@@ -4,10 +4,10 @@ import '../shell/shell.css';
 import type { ComponentType } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-import { isCodeWaiting } from '../data/browser-key.js';
+import { isPairingDeferred } from '../data/browser-key.js';
 import { needsPairing } from '../data/live.js';
 import { Launcher } from '../launch/entry.js';
-import { address, IS_DEMO } from '../lib/route.js';
+import { currentUrl, IS_DEMO } from '../lib/route.js';
 import { Banners } from '../shell/banners.js';
 import { overlay, showOverlay } from '../shell/overlays.js';
 import { announcement } from '../ui/announce.js';
@@ -38,14 +38,14 @@ const OVERLAYS = {
 };
 
 export function App() {
-  const { pathname } = address.value;
+  const { pathname } = currentUrl.value;
   const sessionId = /^\/s\/(\d+)$/.exec(pathname)?.[1];
   // A session belongs to the section that it was opened from.
   const section = useRef<Section>(SECTIONS[0]);
   section.current = SECTIONS.find(({ path }) => path === pathname) ?? section.current;
   const main = useFocusAfterNavigation(pathname);
 
-  if (needsPairing.value || isCodeWaiting) return <Pairing />;
+  if (needsPairing.value || isPairingDeferred) return <Pairing />;
   if (pathname === '/welcome' && !IS_DEMO) return <Welcome />;
   const View = VIEWS[section.current.path];
   const Overlay = overlay.value && OVERLAYS[overlay.value];

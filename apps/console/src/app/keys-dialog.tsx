@@ -5,7 +5,9 @@ import { Dialog } from '../ui/dialog.js';
 import { MOD } from '../ui/keys.js';
 import { SECTIONS } from './sections.js';
 
-const KEYS: Readonly<Record<string, readonly (readonly [does: string, ...keys: string[]])[]>> = {
+const KEYS: Readonly<
+  Record<string, readonly (readonly [description: string, ...keys: string[]])[]>
+> = {
   Anywhere: [
     ['Command palette', `${MOD} K`],
     ['Search sessions', '/'],
@@ -34,13 +36,13 @@ export function KeysDialog({ onClose }: { onClose: () => void }) {
   const { keys } = preferences.value;
   return (
     <Dialog title="Keyboard shortcuts" class="shortcuts" onClose={onClose}>
-      {Object.entries(KEYS).map(([place, rows]) => (
-        <section key={place}>
-          <h3 class="caption">{place}</h3>
+      {Object.entries(KEYS).map(([scope, rows]) => (
+        <section key={scope}>
+          <h3 class="caption">{scope}</h3>
           <dl>
-            {rows.map(([does, ...names]) => (
-              <div key={does}>
-                <dt>{does}</dt>
+            {rows.map(([description, ...names]) => (
+              <div key={description}>
+                <dt>{description}</dt>
                 <dd>
                   {names.map((name) => (
                     <kbd key={name}>{name}</kbd>

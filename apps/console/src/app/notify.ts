@@ -7,13 +7,13 @@ import { effect, untracked } from '@preact/signals';
 import { hasLoaded, openRequests, type SessionRequest, sessions } from '../data/live.js';
 import { preferences } from '../data/preferences.js';
 import { joinParts, visible } from '../lib/format.js';
-import { go } from '../lib/route.js';
+import { navigate } from '../lib/route.js';
 import { pageTitle } from '../shell/page.js';
 import { announce } from '../ui/announce.js';
 import { projectName } from '../ui/labels.js';
 
 /** The minimum interval between screen reader announcements. */
-const MIN_SPEECH_MS = 5000;
+const ANNOUNCE_INTERVAL_MS = 5000;
 /** The highest number that the tab's icon can show. */
 const MAX_ICON = 9;
 
@@ -35,12 +35,12 @@ function updateTab(): void {
 
 function watchRequests(): void {
   let known: ReadonlySet<string> | undefined;
-  let spokenAt = 0;
+  let announcedAt = 0;
   const report = (added: readonly SessionRequest[]): void => {
     const [first] = added;
     if (first === undefined) return;
-    if (Date.now() - spokenAt >= MIN_SPEECH_MS) {
-      spokenAt = Date.now();
+    if (Date.now() - announcedAt >= ANNOUNCE_INTERVAL_MS) {
+      announcedAt = Date.now();
       announce(added.length === 1 ? describe(first) : `${added.length} new requests`);
     }
     for (const request of added) {
@@ -93,7 +93,7 @@ function notify(sessionId: number, { name, lines, tag }: Notice): void {
     const notification = new Notification(visible(name), { body, tag, icon: 'assets/icon.svg' });
     notification.onclick = () => {
       focus();
-      go('./');
+      navigate('./');
       notification.close();
     };
   } catch {

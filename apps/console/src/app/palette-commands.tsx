@@ -9,7 +9,7 @@ import { isSearchable, uniqueSessions } from '../data/pages.js';
 import { changePreferences } from '../data/preferences.js';
 import { projects } from '../data/projects.js';
 import { errorText, isPaired } from '../data/source.js';
-import { type CarryOnActions, useCarryOn } from '../launch/session-actions.js';
+import { type LaunchActions, useLaunchActions } from '../launch/session-actions.js';
 import { formatWhen, visible } from '../lib/format.js';
 import { sessionHref, withQuery } from '../lib/route.js';
 import { showOverlay } from '../shell/overlays.js';
@@ -44,7 +44,7 @@ export function useGroups(text: string) {
   const { found, isLoading, error } = useSessions(text, matches);
   const [best] = text === '' ? [] : found;
   const terminal = useTerminal(best?.sessionId);
-  const carryOn = useCarryOn(best);
+  const launchActions = useLaunchActions(best);
   const start = startableAgents.value.length > 0 ? [NEW_SESSION] : [];
   const open = (session: Session): Command => openSession(session, words);
   const asking = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
@@ -58,7 +58,9 @@ export function useGroups(text: string) {
     ({ sessionId }) => !asking.some((each) => each.sessionId === sessionId),
   );
   const matchingProjects = projects.value.filter(({ name }) => matches(name));
-  const bestActions = best ? [...findActions(best, terminal.open), ...listCarryOn(carryOn)] : [];
+  const bestActions = best
+    ? [...findActions(best, terminal.open), ...launchCommands(launchActions)]
+    : [];
 
   const suggestions: Group[] = [
     ['Needs you', asking.sort((a, b) => a.since - b.since).map(open)],
@@ -194,7 +196,7 @@ function findActions(session: Session, openTerminal: (() => void) | undefined): 
   ].filter((each) => each !== false);
 }
 
-function listCarryOn({ resume, handOff }: CarryOnActions): Command[] {
+function launchCommands({ resume, handOff }: LaunchActions): Command[] {
   return [
     resume && command(icons.play, 'Resume', resume),
     handOff && command(icons.arrowRight, 'Continue in another agent…', handOff),

@@ -4,7 +4,7 @@ import './palette.css';
 import { useId, useLayoutEffect, useState } from 'preact/hooks';
 
 import { useLatest } from '../lib/hooks.js';
-import { go } from '../lib/route.js';
+import { navigate } from '../lib/route.js';
 import { revealOnMount } from '../lib/utils.js';
 import { Key } from '../ui/button.js';
 import { Modal } from '../ui/dialog.js';
@@ -18,7 +18,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
   const [text, setText] = useState('');
   // Track the selection by id, since late results can shift the indexes.
   const [chosen, setChosen] = useState<string>();
-  const [isEntered, setEntered] = useState(false);
+  const [isEnterPending, setEnterPending] = useState(false);
   const { groups, isLoading, note } = useGroups(text.trim());
   const commands = groups.flatMap(([, members]) => members);
   const selected = commands.find((each) => each.id === chosen) ?? commands[0];
@@ -26,23 +26,23 @@ export function Palette({ onClose }: { onClose: () => void }) {
 
   const run = ({ action, staysOpen }: Command): void => {
     if (!staysOpen) onClose();
-    if (typeof action === 'string') go(action);
+    if (typeof action === 'string') navigate(action);
     else action();
   };
   // If Enter is pressed while results are loading, wait for them and run the best match.
   const isWaiting = isLoading && chosen === undefined;
   const runSelected = useLatest(() => selected && run(selected));
   useLayoutEffect(() => {
-    if (!isEntered || isWaiting) return;
-    setEntered(false);
+    if (!isEnterPending || isWaiting) return;
+    setEnterPending(false);
     runSelected.current();
-  }, [isEntered, isWaiting, runSelected]);
+  }, [isEnterPending, isWaiting, runSelected]);
 
   const onKeyDown = (event: KeyboardEvent): void => {
     const key = nameKey(event);
     if (key === 'ArrowDown') setChosen(commands[(index + 1) % commands.length]?.id);
     else if (key === 'ArrowUp') setChosen(commands.at(index - 1)?.id);
-    else if (key === 'Enter' && !event.isComposing) setEntered(true);
+    else if (key === 'Enter' && !event.isComposing) setEnterPending(true);
     else if (key === 'Mod+k') onClose();
     else return;
     event.preventDefault();
@@ -65,7 +65,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
           onInput={({ currentTarget }) => {
             setText(currentTarget.value);
             setChosen(undefined);
-            setEntered(false);
+            setEnterPending(false);
           }}
           onKeyDown={onKeyDown}
         />

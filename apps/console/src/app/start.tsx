@@ -8,8 +8,8 @@ import { followProjects } from '../data/projects.js';
 import { loadTeam } from '../data/senders.js';
 import { setSource, type Source } from '../data/source.js';
 import { followChanges } from '../data/stream.js';
-import { address, followLinks, go, goBack } from '../lib/route.js';
-import { reviewOldest } from '../requests/queue-state.js';
+import { currentUrl, goBack, navigate, startRouter } from '../lib/route.js';
+import { focusOldest } from '../requests/queue-state.js';
 import { showOverlay } from '../shell/overlays.js';
 import { listenForKeys } from '../ui/keys.js';
 import { Boundary } from '../ui/states.js';
@@ -22,16 +22,16 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
   setSource(source);
 
   applyPreferences();
-  followLinks();
+  startRouter();
   listenForKeys({
-    ...Object.fromEntries(SECTIONS.map(({ key, path }) => [key, () => go(`.${path}`)])),
+    ...Object.fromEntries(SECTIONS.map(({ key, path }) => [key, () => navigate(`.${path}`)])),
     'Mod+k': () => showOverlay('palette'),
     '?': () => showOverlay('keys'),
-    '/': () => go('sessions#search'),
-    a: reviewOldest,
+    '/': () => navigate('sessions#search'),
+    a: focusOldest,
     n: newSession,
     Escape: () => {
-      if (address.peek().pathname !== '/') goBack();
+      if (currentUrl.peek().pathname !== '/') goBack();
     },
   });
   announceRequests();

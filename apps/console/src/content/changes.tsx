@@ -9,7 +9,7 @@ import { useMemo } from 'preact/hooks';
 
 import { formatClock, shortHash, visible } from '../lib/format.js';
 import { Diff, FilePath } from '../ui/diff.js';
-import { Address } from '../ui/marked-text.js';
+import { ExternalLink } from '../ui/marked-text.js';
 import { toPlainLine } from '../ui/text.js';
 import { LineCounts } from '../ui/work.js';
 
@@ -106,7 +106,7 @@ export function Commits({ commits, pullRequests }: Pick<ChangedFiles, 'commits' 
       {pullRequests.map(({ url, title }, index) => (
         <div key={index}>
           <p>{toPlainLine(title ?? 'Pull request')}</p>
-          <p class="small dim">{url !== null && <Address href={url} />}</p>
+          <p class="small dim">{url !== null && <ExternalLink href={url} />}</p>
         </div>
       ))}
     </section>

@@ -20,7 +20,7 @@ import {
 } from '../lib/format.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
-import { Address } from '../ui/marked-text.js';
+import { ExternalLink } from '../ui/marked-text.js';
 import { StateMark } from '../ui/marks.js';
 import { Text, toPlainLine } from '../ui/text.js';
 import { LineCounts, TestResult } from '../ui/work.js';
@@ -165,8 +165,8 @@ export function Decision({ request, approver, isPlan = false }: DecisionProps) {
   const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'answered';
   const answered = approver ? `${sentence(decision)} ${approver}` : `You ${decision}`;
   const rule = !isPlan && request.decision === 'always-allow' ? ', rule saved' : '';
-  const words = request.outcome === 'answered' ? answered + rule : UNANSWERED[request.outcome];
-  return words === undefined ? null : <span class="tag">{words}</span>;
+  const label = request.outcome === 'answered' ? answered + rule : UNANSWERED[request.outcome];
+  return label === undefined ? null : <span class="tag">{label}</span>;
 }
 
 export function FoldLine({ steps }: { steps: number }) {
@@ -190,7 +190,7 @@ export function StepLine({ item, approver, time }: StepLineProps) {
   const ms = item.kind === 'call' || item.kind === 'subagent' ? item.ms : null;
   return (
     <>
-      <StepWords item={item} />
+      <StepLabel item={item} />
       {'request' in item && <Decision request={item.request} approver={approver} />}
       <time>{time ?? formatStepTime(ms)}</time>
     </>
@@ -202,11 +202,11 @@ function formatStepTime(ms: number | null): string | undefined {
   return ms !== null && ms >= 50 ? formatCallDuration(ms) : undefined;
 }
 
-function StepWords({ item }: { item: StepItem }) {
+function StepLabel({ item }: { item: StepItem }) {
   switch (item.kind) {
     case 'call':
       return (
-        <CallWords
+        <CallLabel
           call={item.call}
           count={item.count}
           isDecided={item.request?.outcome === 'answered'}
@@ -218,39 +218,39 @@ function StepWords({ item }: { item: StepItem }) {
       return <Edits item={item} />;
     case 'commit':
       return (
-        <Words icon={icons.commit} verb="Committed" text={item.title}>
+        <Label icon={icons.commit} verb="Committed" text={item.title}>
           {item.hash !== null && <code>{shortHash(item.hash)}</code>}
-        </Words>
+        </Label>
       );
     case 'pull-request':
       return (
-        <Words icon={icons.commit} verb="Opened a pull request">
-          <span class="cut">{item.url !== null && <Address href={item.url} />}</span>
-        </Words>
+        <Label icon={icons.commit} verb="Opened a pull request">
+          <span class="cut">{item.url !== null && <ExternalLink href={item.url} />}</span>
+        </Label>
       );
     case 'subagent':
       return (
-        <Words
+        <Label
           icon={icons.bot}
           verb="Subagent"
           text={joinParts([item.title, item.count > 0 && formatCount(item.count, 'tool call')])}
         />
       );
     case 'thinking':
-      return <Words icon={icons.brain} verb="Thought" text={item.text} />;
+      return <Label icon={icons.brain} verb="Thought" text={item.text} />;
     case 'notice':
-      return <Words icon={icons.info} text={item.text ?? 'Notice'} />;
+      return <Label icon={icons.info} text={item.text ?? 'Notice'} />;
   }
 }
 
-interface WordsProps {
+interface LabelProps {
   readonly icon: string;
   readonly verb?: string;
   readonly text?: string | null;
   readonly children?: ComponentChildren;
 }
 
-function Words({ icon, verb, text, children }: WordsProps) {
+function Label({ icon, verb, text, children }: LabelProps) {
   return (
     <>
       <Icon svg={icon} />
@@ -276,9 +276,9 @@ function Lookups({ item: { action, names, nameCount, count } }: { item: Item<'ca
   const isRead = action === 'read';
   const fallback = isRead ? formatCount(nameCount, 'file') : formatCount(count, 'time');
   return (
-    <Words icon={isRead ? icons.file : icons.search} verb={isRead ? 'Read' : 'Searched'}>
+    <Label icon={isRead ? icons.file : icons.search} verb={isRead ? 'Read' : 'Searched'}>
       <Names names={names} total={nameCount} fallback={fallback} />
-    </Words>
+    </Label>
   );
 }
 
@@ -294,14 +294,14 @@ function Edits({ item }: { item: Item<'edits'> }) {
       ({ change }) => files.length === fileCount && files.every((file) => file.change === change),
     ) ?? {};
   return (
-    <Words icon={icon} verb={verb}>
+    <Label icon={icon} verb={verb}>
       <Names
         names={files.map(({ name }) => name)}
         total={fileCount}
         fallback={formatCount(fileCount, 'file')}
       />{' '}
       <LineCounts {...item} />
-    </Words>
+    </Label>
   );
 }
 
@@ -319,13 +319,13 @@ const TOOL_ICONS: Partial<Record<ToolAction, string>> = {
 export function CallLine({ call }: { call: Call }) {
   return (
     <>
-      <CallWords call={call} />
+      <CallLabel call={call} />
       <time>{formatStepTime(call.ms)}</time>
     </>
   );
 }
 
-interface CallWordsProps {
+interface CallLabelProps {
   readonly call: Call;
   /** The number of consecutive repeats. */
   readonly count?: number;
@@ -333,7 +333,7 @@ interface CallWordsProps {
   readonly isDecided?: boolean;
 }
 
-export function CallWords({ call, count = 1, isDecided = false }: CallWordsProps) {
+export function CallLabel({ call, count = 1, isDecided = false }: CallLabelProps) {
   const { tool, text, outcome, tests } = call;
   const action = findToolAction(tool);
   const status = {

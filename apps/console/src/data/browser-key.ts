@@ -17,7 +17,7 @@ interface BrowserKey {
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
 /** The sign-in routes don't require a token. */
-const openApi = createClient({ url: ROOT });
+const anonymousApi = createClient({ url: ROOT });
 /**
  * Only IndexedDB can store a non-extractable key. Don't rename the database or the store, or every
  * browser will have to pair again.
@@ -27,7 +27,7 @@ const keyStore = idb.createStore('aepkit', 'keys');
 const KEY_NAME = `key${new URL(ROOT).pathname.slice(0, -1)}`;
 const browserKey = signal<BrowserKey | undefined>(undefined);
 /** The error to show if pairing with the code in the URL failed. */
-export const codeError = signal<string | undefined>(undefined);
+export const pairingError = signal<string | undefined>(undefined);
 /** The access token is short-lived, so it's only kept in memory. */
 let token: string | undefined;
 let signingIn: Promise<string | undefined> | undefined;
@@ -38,7 +38,7 @@ const fragment = new URLSearchParams(location.hash.slice(1));
  * Whether to leave the URL's pairing code unused for now. On an iPhone, Web Push only works in a
  * Home Screen app, which shares no storage with Safari and so has to redeem the code itself.
  */
-export const isCodeWaiting =
+export const isPairingDeferred =
   fragment.has('code') &&
   !fragment.has('here') &&
   'standalone' in navigator &&
@@ -62,9 +62,9 @@ export async function loadBrowserKey(): Promise<void> {
 
   const code = fragment.get('code');
   try {
-    if (code !== null && !isCodeWaiting) await tradeCode(code);
+    if (code !== null && !isPairingDeferred) await redeemCode(code);
   } catch (error) {
-    codeError.value = hasCode(error, 'invalid-code')
+    pairingError.value = hasCode(error, 'invalid-code')
       ? `This link has expired or was already used. Run ${aep.value} access pair to get a new one.`
       : sentence((error as Error).message);
   }
@@ -76,7 +76,7 @@ export async function loadBrowserKey(): Promise<void> {
   }
 }
 
-async function tradeCode(code: string): Promise<void> {
+async function redeemCode(code: string): Promise<void> {
   // Keep the code out of the browser history. The `new` parameter is only a cache buster.
   history.replaceState(null, '', withQuery(location.pathname + location.search, { new: null }));
   if (!isSecureContext) {
@@ -88,7 +88,7 @@ async function tradeCode(code: string): Promise<void> {
   const pair = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
   const publicKey = base64(await crypto.subtle.exportKey('spki', pair.publicKey));
   const body = { code, publicKey, name: browserName() };
-  const { id } = await openApi.call('POST /api/browser-keys', { body });
+  const { id } = await anonymousApi.call('POST /api/browser-keys', { body });
   await idb.set(KEY_NAME, { id, privateKey: pair.privateKey }, keyStore);
 }
 
@@ -128,7 +128,7 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
   );
   const body = { nonce, signature: base64(signed) };
   try {
-    const granted = await openApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
+    const granted = await anonymousApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
     return granted.token;
   } catch (error) {
     // Only delete the browser key if the collector no longer recognizes it.
@@ -140,7 +140,7 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
 }
 
 async function createNonce(): Promise<string> {
-  const { nonce } = await openApi.call('POST /api/browser-keys/nonces');
+  const { nonce } = await anonymousApi.call('POST /api/browser-keys/nonces');
   return nonce;
 }
 

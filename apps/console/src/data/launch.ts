@@ -11,7 +11,7 @@ const RELOAD_MS = 10_000;
 /**
  * Obstacles that the user can fix, so a dialog explains how. Any other obstacle hides the button.
  */
-const REMOVABLE: readonly LaunchObstacle['code'][] = ['starting-off', 'no-tmux', 'too-many'];
+const FIXABLE: readonly LaunchObstacle['code'][] = ['starting-off', 'no-tmux', 'too-many'];
 
 export type LaunchDialog =
   | { readonly kind: 'new' | 'reopen' }
@@ -30,7 +30,7 @@ export const startableAgents = computed(() => {
 });
 
 export function isOffered(obstacle: LaunchObstacle | null): boolean {
-  return obstacle === null || REMOVABLE.includes(obstacle.code);
+  return obstacle === null || FIXABLE.includes(obstacle.code);
 }
 
 export function showLaunchDialog(dialog: LaunchDialog | null): void {

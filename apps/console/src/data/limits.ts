@@ -7,7 +7,7 @@ import { onChange } from './live.js';
 import { api } from './source.js';
 
 /** An agent's report can lag this far behind the session change that caused it. */
-const LATE_MS = 2000;
+const REPORT_LAG_MS = 2000;
 
 export const limits = signal<Limits>();
 
@@ -15,7 +15,7 @@ export function followLimits(): void {
   onChange(
     coalesced(async () => {
       await load();
-      await delay(systemTimers, LATE_MS);
+      await delay(systemTimers, REPORT_LAG_MS);
       await load();
     }),
   );

@@ -11,7 +11,7 @@ import type { ApiError, Input } from '@aepkit/api/client';
 import { computed, effect, signal, untracked } from '@preact/signals';
 
 import { MINUTE_MS, visible } from '../lib/format.js';
-import { noticeSenders } from './senders.js';
+import { registerSenders } from './senders.js';
 import { api, asErrorResponse, getSource, isPaired } from './source.js';
 
 /** The state of the change stream. */
@@ -69,7 +69,7 @@ export function onChange(listener: () => Promise<void>): void {
 }
 
 /** Returns the `disabledReason` for actions that need a connection, or undefined while online. */
-export function findOfflineReason(): string | undefined {
+export function offlineReason(): string | undefined {
   return connection.value.live ? undefined : 'You’re offline. Reconnect to do this.';
 }
 
@@ -104,7 +104,7 @@ export function withAgentName(prompt: string, agent: string): string {
  * right after the machine wakes up.
  */
 const REFRESH_MS = 60_000;
-const PAGE_SESSIONS = 200;
+const SESSIONS_PER_PAGE = 200;
 const REQUESTS_PER_PAGE = 200;
 const MAX_SETTLED = 20;
 /** The page limit for both sessions and open requests, which are loaded newest first. */
@@ -156,7 +156,11 @@ async function fetchSessionsAndRequests(): Promise<SessionList> {
 }
 
 async function fetchSessions(pages: number, before?: string): Promise<SessionList> {
-  const loading = api.call('GET /api/sessions', { current: true, limit: PAGE_SESSIONS, before });
+  const loading = api.call('GET /api/sessions', {
+    current: true,
+    limit: SESSIONS_PER_PAGE,
+    before,
+  });
   const page = await loading.catch((error: unknown) => {
     listError.value = asErrorResponse(error);
     throw error;
@@ -171,14 +175,14 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
 export async function applyUpdate(update: Changes): Promise<void> {
   for (const updates of updatesDuringLoads) updates.push(update);
   // Check for open requests both before and after the update.
-  const concernsRequests = update.sessions.some(
+  const affectsRequests = update.sessions.some(
     ({ sessionId, openRequests }) =>
       openRequests > 0 || sessions.value.get(sessionId)?.openRequests,
   );
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;
   // A request must never be missed, so a failure forces a full reload on the next tick.
-  if (concernsRequests || update.deleted.length > 0) {
+  if (affectsRequests || update.deleted.length > 0) {
     await loadRequests().catch(() => {
       loadedAt = 0;
     });
@@ -194,7 +198,7 @@ function setSessions(
   now.value = list.now;
   appliedRevision = list.revision;
   const all = [...known, ...list.sessions].filter(({ sessionId }) => !deleted.has(sessionId));
-  noticeSenders(list.sessions.map(({ sender }) => sender));
+  registerSenders(list.sessions.map(({ sender }) => sender));
   sessions.value = new Map(all.map((session) => [session.sessionId, session]));
 }
 
@@ -212,7 +216,7 @@ async function loadRequests(): Promise<void> {
   if (number < requestLoads.shown) return;
 
   requestLoads.shown = number;
-  noticeSenders(past.map(({ approver }) => approver));
+  registerSenders(past.map(({ approver }) => approver));
   settled.value = past;
   sent.value = unconfirmed;
   openRequests.value = waiting.reverse();

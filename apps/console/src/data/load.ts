@@ -18,18 +18,18 @@ export interface Loaded<T> {
   readonly reload: () => Promise<void>;
 }
 
-interface Refresh {
+interface RefreshOptions {
   /** Changing this value triggers a reload. Changes during a load are coalesced into one. */
   readonly revision?: unknown;
   /** The minimum interval between loads. */
-  readonly pauseMs?: number;
+  readonly throttleMs?: number;
 }
 
 /** Loads a route while the tab is visible. Pass an undefined input to skip loading. */
 export function useLoad<Name extends keyof Routes>(
   name: Name,
   input: Input<Name> | undefined,
-  refresh?: Refresh,
+  refresh?: RefreshOptions,
 ): Loaded<Output<Name>> {
   const key = input && JSON.stringify([name, input]);
   return useResource(key, () => api.call(name, (input ?? {}) as Input<Name>), refresh);
@@ -43,29 +43,29 @@ export function useLoad<Name extends keyof Routes>(
 export function useResource<T>(
   key: string | undefined,
   load: () => Promise<T>,
-  { revision, pauseMs = 0 }: Refresh = {},
+  { revision, throttleMs = 0 }: RefreshOptions = {},
 ): Loaded<T> {
   const [state, setState] = useState<{ data?: T; error?: unknown; key?: string }>({});
   const latestLoad = useLatest(load);
 
   const job = useMemo(() => {
     const stop = new AbortController();
-    const isWanted = (): boolean => !stop.signal.aborted;
+    const isActive = (): boolean => !stop.signal.aborted;
     const run: () => Promise<void> = coalesced(async () => {
       await untilVisible();
-      if (key === undefined || !isWanted()) return;
+      if (key === undefined || !isActive()) return;
       try {
         const data = await latestLoad.current();
-        if (isWanted()) setState({ data, key });
+        if (isActive()) setState({ data, key });
       } catch (error) {
-        if (isWanted()) setState((previous) => ({ ...previous, error }));
+        if (isActive()) setState((previous) => ({ ...previous, error }));
         // The collector waits 5 seconds before it sends this error, so a retry needs no backoff.
         if (asErrorResponse(error)?.code === 'catching-up') void run();
       }
-      await delay(systemTimers, pauseMs);
+      await delay(systemTimers, throttleMs);
     });
     return { run, stop };
-  }, [key, pauseMs, latestLoad]);
+  }, [key, throttleMs, latestLoad]);
 
   useEffect(() => () => job.stop.abort(), [job]);
   useEffect(() => void job.run(), [job, revision]);

@@ -11,7 +11,7 @@ const RELOAD_MS = 2000;
 const MAX_LIVE_PAGES = 2;
 
 /** The page count of the last extended list, which is restored on returning from a session. */
-let longest = { key: '', wanted: 1 };
+let lastExtended = { key: '', pageCount: 1 };
 
 export interface Pages<Page> extends Loaded<readonly Page[]> {
   /** Undefined once the last page is loaded. */
@@ -30,14 +30,14 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
   isHeld: boolean,
 ): Pages<Page> {
   const list = useMemo(() => {
-    const wanted = longest.key === key ? longest.wanted : 1;
-    return { pages: [] as readonly Page[], wanted, revision: '' };
+    const pageCount = lastExtended.key === key ? lastExtended.pageCount : 1;
+    return { pages: [] as readonly Page[], pageCount, revision: '' };
   }, [key]);
-  const revision = `${useChangeCount(isHeld || list.wanted > MAX_LIVE_PAGES)} ${deletions.value}`;
+  const revision = `${useChangeCount(isHeld || list.pageCount > MAX_LIVE_PAGES)} ${deletions.value}`;
 
   const load = async (): Promise<readonly Page[]> => {
     const pages = list.revision === revision ? [...list.pages] : [];
-    while (pages.length < list.wanted) {
+    while (pages.length < list.pageCount) {
       const last = pages.at(-1);
       if (last !== undefined && last.next === undefined) break;
       pages.push(await loadPage(last?.next));
@@ -48,9 +48,9 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
   const loaded = useResource(key, load, { revision });
 
   const loadMore = (): void => {
-    if (list.wanted > list.pages.length) return;
-    list.wanted = list.pages.length + 1;
-    longest = { key, wanted: list.wanted };
+    if (list.pageCount > list.pages.length) return;
+    list.pageCount = list.pages.length + 1;
+    lastExtended = { key, pageCount: list.pageCount };
     void loaded.reload();
   };
   const hasMore = !loaded.isStale && loaded.data?.at(-1)?.next !== undefined;

@@ -9,7 +9,7 @@ import type * as Team from './team.js';
 export const team = signal<typeof Team | undefined>(undefined);
 
 /** Loads {@link team} and the senders' names, if any sender is someone other than the owner. */
-export function noticeSenders(senders: readonly (string | null)[]): void {
+export function registerSenders(senders: readonly (string | null)[]): void {
   const others = senders.filter(
     (sender) => sender !== null && sender !== OWNER && sender !== UNKNOWN,
   );

@@ -17,9 +17,9 @@ import { api, getSource } from './source.js';
 const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 10_000;
 /** A hidden tab disconnects after this long, unless notifications are on. */
-const HIDDEN_MS = 60_000;
+const HIDDEN_TIMEOUT_MS = 60_000;
 /** The stream's idle timeout. The collector sends a heartbeat every 15 seconds. */
-const SILENCE_MS = 40_000;
+const IDLE_TIMEOUT_MS = 40_000;
 
 /** Messages go from the leader to the other tabs, except for `retry`, which goes to the leader. */
 type Message =
@@ -49,7 +49,7 @@ export function followChanges(): void {
     clearTimeout(timer);
     if (!document.hidden && stream.signal.aborted) stream = connect(tabs);
     if (document.hidden && !preferences.value.notify) {
-      timer = setTimeout(() => stream.abort(), HIDDEN_MS);
+      timer = setTimeout(() => stream.abort(), HIDDEN_TIMEOUT_MS);
     }
   };
   document.addEventListener('visibilitychange', onVisibilityChange);
@@ -119,11 +119,11 @@ async function readForAllTabs(
     }
     if (isStopped()) return;
 
-    const pauseMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
+    const retryMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
     const since = connection.value.live ? Date.now() : connection.value.since;
     await broadcast({ connection: { live: false, since, hasFailed: true } });
     backoff = new AbortController();
-    await delay(systemTimers, pauseMs, AbortSignal.any([stop, backoff.signal]));
+    await delay(systemTimers, retryMs, AbortSignal.any([stop, backoff.signal]));
   }
 }
 
@@ -132,12 +132,12 @@ async function readForAllTabs(
  * heartbeat arrives immediately.
  */
 async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
-  const silence = new AbortController();
+  const timeout = new AbortController();
   const withTimeout = <T>(waiting: Promise<T>): Promise<T> => {
-    const timer = setTimeout(() => silence.abort(), SILENCE_MS);
+    const timer = setTimeout(() => timeout.abort(), IDLE_TIMEOUT_MS);
     return waiting.finally(() => clearTimeout(timer));
   };
-  const signal = AbortSignal.any([stop, silence.signal]);
+  const signal = AbortSignal.any([stop, timeout.signal]);
   const opening = api.send('GET /api/changes', { after: appliedRevision }, { signal });
   const response = await withTimeout(opening);
 
@@ -153,6 +153,6 @@ async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
     }
   } finally {
     // Close the connection even if the consumer throws.
-    silence.abort();
+    timeout.abort();
   }
 }

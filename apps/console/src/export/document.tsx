@@ -50,7 +50,7 @@ function Document({ session, agent, items, changes }: Content) {
               <p class="dim">The text of this session isn’t available.</p>
             )}
             <section class="thread" aria-label="Conversation">
-              {[...Map.groupBy(items, ({ id, fold }) => fold?.id ?? id).values()].map(drawGroup)}
+              {[...Map.groupBy(items, ({ id, fold }) => fold?.id ?? id).values()].map(renderGroup)}
             </section>
             {changes.textState === 'shown' && changes.total > 0 && <Changes {...changes} />}
           </HasScript>
@@ -61,20 +61,20 @@ function Document({ session, agent, items, changes }: Content) {
 }
 
 /** Renders a single item, or a collapsed group of steps. */
-function drawGroup(items: readonly ConversationItem[]) {
+function renderGroup(items: readonly ConversationItem[]) {
   const fold = items[0]?.fold;
-  if (fold === undefined) return items.map(drawItem);
+  if (fold === undefined) return items.map(renderItem);
   return (
     <details data-item="step">
       <summary class="step">
         <FoldLine steps={fold.steps} />
       </summary>
-      {items.map(drawItem)}
+      {items.map(renderItem)}
     </details>
   );
 }
 
-function drawItem(item: ConversationItem) {
+function renderItem(item: ConversationItem) {
   const text = 'text' in item && item.text !== null && <Markdown text={item.text} />;
   if (!isStep(item)) {
     return (

@@ -10,11 +10,11 @@ import { Button } from '../ui/button.js';
 import { Await } from '../ui/states.js';
 import { useStarter } from './launches.js';
 import {
-  About,
   AgentChoice,
   openStarted,
   PromptField,
-  rank,
+  rankAgents,
+  SessionSummary,
   StartDialog,
   useDraft,
 } from './start-dialog.js';
@@ -27,7 +27,7 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
   const id = useId();
   const [quotas] = useState(() => {
     const isCurrent = (quota: Quota): number => Number(quota.agent === session.agent);
-    return rank(startableAgents.value).sort((a, b) => isCurrent(a) - isCurrent(b));
+    return rankAgents(startableAgents.value).sort((a, b) => isCurrent(a) - isCurrent(b));
   });
   const first = quotas.find((each) => each.agent === wanted) ?? quotas[0];
   const [agent, setAgent] = useState(first?.agent ?? '');
@@ -54,11 +54,12 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
       title="Continue in another agent"
       note={`Sent to ${name}’s model provider. Known secrets are removed.`}
       action={`Start ${name}`}
-      {...{ starter, onStart }}
+      starter={starter}
+      onStart={onStart}
     >
-      <About session={session} />
+      <SessionSummary session={session} />
       <AgentChoice quotas={quotas} value={agent} disabled={starter.isBusy} onChoose={setAgent} />
-      <Fate session={session} successor={name} canEnd={canEnd} />
+      <HandoffNote session={session} successor={name} canEnd={canEnd} />
       <Await what="the handoff" loaded={handoff}>
         {({ hasConversation }) => (
           <div class="handoff">
@@ -92,7 +93,7 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
 }
 
 /** Explains what happens to the original session after the handoff. */
-function Fate(props: { session: Session; successor: string; canEnd: boolean | undefined }) {
+function HandoffNote(props: { session: Session; successor: string; canEnd: boolean | undefined }) {
   const { session, successor, canEnd } = props;
   if (session.state === 'ended' || canEnd === undefined) return null;
   if (canEnd) return <p class="dim">This session ends once {successor} has started.</p>;

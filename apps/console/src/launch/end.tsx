@@ -1,6 +1,6 @@
 import type { Session } from '@aepkit/api';
 
-import { agentName, findOfflineReason, isMidTurn } from '../data/live.js';
+import { agentName, isMidTurn, offlineReason } from '../data/live.js';
 import { api } from '../data/source.js';
 import { visible } from '../lib/format.js';
 import { useAction } from '../ui/action.js';
@@ -18,7 +18,7 @@ export function End({ session }: { session: Session }) {
     announce('Session ended');
   };
   const confirm = (
-    <Button variant="primary" disabledReason={findOfflineReason()} onClick={() => run(end)}>
+    <Button variant="primary" disabledReason={offlineReason()} onClick={() => run(end)}>
       {isBusy ? 'Ending…' : 'End session'}
     </Button>
   );

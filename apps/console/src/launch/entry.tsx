@@ -2,7 +2,7 @@
 import type { Session } from '@aepkit/api';
 
 import { launchDialog, launchOptions, newSession, startableAgents } from '../data/launch.js';
-import { findOfflineReason } from '../data/live.js';
+import { offlineReason } from '../data/live.js';
 import { isPhone } from '../lib/hooks.js';
 import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
@@ -20,13 +20,13 @@ export function Launcher() {
 /** Collapses to an icon in a phone's header. */
 export function NewSessionButton({ isInHeader = false }: { isInHeader?: boolean }) {
   if (startableAgents.value.length === 0) return null;
-  const props = { icon: icons.plus, disabledReason: findOfflineReason(), onClick: newSession };
+  const props = { icon: icons.plus, disabledReason: offlineReason(), onClick: newSession };
   if (isInHeader && isPhone.value) return <Button {...props} variant="ghost" label="New session" />;
   return <Button {...props}>New session</Button>;
 }
 
 /** Offers "Continue in…" or Resume on the row of a session that was cut short. */
-export function CarryOn({ session }: { session: Session }) {
+export function RowLaunchButton({ session }: { session: Session }) {
   const { state, outcome } = session;
   if (startableAgents.value.length === 0) return null;
   const isGone = state === 'ended' && (outcome === 'crashed' || outcome === 'interrupted');

@@ -10,10 +10,10 @@ import {
   loadLaunchOptions,
   showLaunchDialog,
 } from '../data/launch.js';
-import { agentName, findOfflineReason } from '../data/live.js';
+import { agentName, offlineReason } from '../data/live.js';
 import { api } from '../data/source.js';
 import { splitPath, visible } from '../lib/format.js';
-import { address } from '../lib/route.js';
+import { currentUrl } from '../lib/route.js';
 import { useAction } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
@@ -23,7 +23,7 @@ import { End } from './end.js';
 import { forgetLaunch, launches } from './launches.js';
 import { NewSession } from './new-session.js';
 import { Reopen, Resume } from './resume.js';
-import { Report } from './start-dialog.js';
+import { LaunchReport } from './start-dialog.js';
 
 export function Host() {
   const dialog = launchDialog.value;
@@ -32,7 +32,7 @@ export function Host() {
   const unsettled = [...launches.value.values()].filter(({ state }) => state !== 'started');
   return (
     <>
-      {address.value.pathname === '/' && <Interrupted />}
+      {currentUrl.value.pathname === '/' && <Interrupted />}
       {dialog ? (
         <OpenDialog dialog={dialog} />
       ) : (
@@ -67,7 +67,7 @@ function Progress({ launch }: { launch: Launch }) {
     <Banner icon={icons.warning} role="alert" action={dismiss}>
       <div class="report">
         <b>{launch.state === 'failed' ? `Couldn’t start ${what}` : `${what} hasn’t started yet`}</b>
-        <Report launch={launch} />
+        <LaunchReport launch={launch} />
       </div>
     </Banner>
   );
@@ -78,7 +78,7 @@ function Interrupted() {
   const { run, alert } = useAction();
   if (count === 0) return null;
 
-  const offline = { disabledReason: findOfflineReason() };
+  const offline = { disabledReason: offlineReason() };
   const dismiss = () => api.call('DELETE /api/launch-options/interrupted').then(loadLaunchOptions);
   const actions = (
     <>

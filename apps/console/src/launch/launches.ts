@@ -25,16 +25,16 @@ export function forgetLaunch(id: string): void {
   launches.value = new Map([...launches.value].filter(([each]) => each !== id));
 }
 
-function keep(launch: Launch): void {
+function storeLaunch(launch: Launch): void {
   launches.value = new Map(launches.value).set(launch.id, launch);
 }
 
 /** Polls a launch until it settles or is forgotten. Never rejects. */
-export async function follow(first: Launch): Promise<void> {
+export async function pollLaunch(first: Launch): Promise<void> {
   const { id } = first;
   const lost: Launch = { ...first, state: 'failed', message: LOST, attachCommand: null };
   let launch = first;
-  keep(launch);
+  storeLaunch(launch);
   for (let polls = 1; isUnderway(launch); polls += 1) {
     await delay(systemTimers, POLL_INTERVAL_MS);
     const latest = await api
@@ -42,7 +42,7 @@ export async function follow(first: Launch): Promise<void> {
       .catch((error: unknown) => (asErrorResponse(error)?.status === 404 ? lost : undefined));
     if (!launches.peek().has(id)) return;
     launch = polls < MAX_POLLS ? (latest ?? launch) : lost;
-    keep(launch);
+    storeLaunch(launch);
   }
   await loadLaunchOptions();
 }
@@ -79,7 +79,7 @@ export function useStarter(onStarted: (sessionId: number) => void) {
         forgetLaunch(id);
         attempt.current = { id: randomId(), input };
       }
-      void follow(await post(attempt.current.id));
+      void pollLaunch(await post(attempt.current.id));
       setId(attempt.current.id);
     });
   return { start, launch, isBusy: isBusy || isUnderway(launch), alert };

@@ -17,7 +17,7 @@ import {
   AgentChoice,
   openStarted,
   PromptField,
-  rank,
+  rankAgents,
   StartDialog,
   useDraft,
 } from './start-dialog.js';
@@ -27,7 +27,7 @@ type Worktree = LaunchOptions['worktrees'][number];
 export function NewSession() {
   const worktrees = launchOptions.value?.worktrees ?? [];
   const [prompt = '', setPrompt] = useDraft('new');
-  const [quotas] = useState(() => rank(startableAgents.value));
+  const [quotas] = useState(() => rankAgents(startableAgents.value));
   const [agent, setAgent] = useState(quotas[0]?.agent ?? '');
   // Pin the initial choice, since the list can load late and is reordered as agents work.
   const first = worktrees.find(({ project }) => project === readQuery('project')) ?? worktrees[0];
@@ -49,7 +49,8 @@ export function NewSession() {
       title="New session"
       note="Runs in tmux, in a mode that asks for permission."
       action={`Start ${agentName(agent)}`}
-      {...{ starter, onStart }}
+      starter={starter}
+      onStart={onStart}
     >
       <PromptField
         autofocus
@@ -65,21 +66,21 @@ export function NewSession() {
           <code>{aep.value} new</code> in its folder once, and it shows up here.
         </p>
       ) : (
-        <Place {...{ worktrees, worktree, disabled }} onChoose={setChosen} />
+        <WorktreePicker {...{ worktrees, worktree, disabled }} onChoose={setChosen} />
       )}
-      <AgentChoice {...{ quotas, disabled }} value={agent} onChoose={setAgent} />
+      <AgentChoice quotas={quotas} disabled={disabled} value={agent} onChoose={setAgent} />
     </StartDialog>
   );
 }
 
-interface PlaceProps {
+interface WorktreePickerProps {
   readonly worktrees: readonly Worktree[];
   readonly worktree: Worktree | undefined;
   readonly disabled: boolean;
   readonly onChoose: (id: string | undefined) => void;
 }
 
-function Place({ worktrees, worktree, disabled, onChoose }: PlaceProps) {
+function WorktreePicker({ worktrees, worktree, disabled, onChoose }: WorktreePickerProps) {
   const byProject = Map.groupBy(worktrees, ({ project }) => project);
   const project = worktree?.project ?? '';
   return (

@@ -11,8 +11,15 @@ import { randomId, toggleItem } from '../lib/utils.js';
 import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Await } from '../ui/states.js';
-import { follow, useStarter } from './launches.js';
-import { About, close, openStarted, PromptField, StartDialog, useDraft } from './start-dialog.js';
+import { pollLaunch, useStarter } from './launches.js';
+import {
+  close,
+  openStarted,
+  PromptField,
+  SessionSummary,
+  StartDialog,
+  useDraft,
+} from './start-dialog.js';
 
 function resume(sessionId: number, body: { id: string; prompt?: string }): Promise<Launch> {
   return api.call('POST /api/sessions/{sessionId}/launch', { sessionId, body });
@@ -35,7 +42,7 @@ export function Resume({ session }: { session: Session }) {
       starter={starter}
       onStart={start}
     >
-      <About session={session} />
+      <SessionSummary session={session} />
       <PromptField
         autofocus
         rows={3}
@@ -65,7 +72,7 @@ export function Reopen() {
   const reopen = async (): Promise<void> => {
     // Resume in parallel, so that one failure doesn't block the others.
     await Promise.all(
-      chosen.map(async ([sessionId, id]) => void follow(await resume(sessionId, { id }))),
+      chosen.map(async ([sessionId, id]) => void pollLaunch(await resume(sessionId, { id }))),
     );
     await api.call('DELETE /api/launch-options/interrupted');
     close();
@@ -84,7 +91,7 @@ export function Reopen() {
           <fieldset class="stack" aria-label="Sessions" disabled={isBusy}>
             {sessions.map((session) => (
               <label key={session.sessionId} class="option">
-                <About session={session} />
+                <SessionSummary session={session} />
                 <input
                   type="checkbox"
                   checked={!skipped.includes(session.sessionId)}

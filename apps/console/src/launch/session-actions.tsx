@@ -7,7 +7,7 @@ import { useEffect, useMemo } from 'preact/hooks';
 
 import { isOffered, launchOptions, showLaunchDialog, startableAgents } from '../data/launch.js';
 import { limits } from '../data/limits.js';
-import { agentName, findOfflineReason, isMidTurn, minute } from '../data/live.js';
+import { agentName, isMidTurn, minute, offlineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { visible } from '../lib/format.js';
 import { isPhone, useLatest } from '../lib/hooks.js';
@@ -19,7 +19,7 @@ import { MenuItem } from '../ui/menu.js';
 import { Banner } from '../ui/states.js';
 
 /** The actions available for a session. Each function opens a dialog. */
-export interface CarryOnActions {
+export interface LaunchActions {
   readonly resume?: (() => void) | undefined;
   readonly handOff?: ((agent?: string) => void) | undefined;
   readonly end?: (() => void) | undefined;
@@ -27,7 +27,7 @@ export interface CarryOnActions {
   readonly suggested?: string | undefined;
 }
 
-export function useCarryOn(session: Session | undefined): CarryOnActions {
+export function useLaunchActions(session: Session | undefined): LaunchActions {
   const options = launchOptions.value;
   const input = session && options && { sessionId: session.sessionId };
   const revision = useMemo(() => [session?.state, options], [session?.state, options]);
@@ -39,7 +39,7 @@ export function useCarryOn(session: Session | undefined): CarryOnActions {
   };
 }
 
-function listActions(session: Session, launch: SessionLaunch): CarryOnActions {
+function listActions(session: Session, launch: SessionLaunch): LaunchActions {
   const { agent, state, outcome, continuedIn } = session;
   const agents = startableAgents.value;
   const canResume = state === 'ended' && agents.includes(agent) && isOffered(launch.resumeObstacle);
@@ -55,7 +55,7 @@ function listActions(session: Session, launch: SessionLaunch): CarryOnActions {
 }
 
 export function RowButton({ session }: { session: Session }) {
-  const actions = useCarryOn(session);
+  const actions = useLaunchActions(session);
   const { continuedIn, name } = session;
   if (continuedIn) {
     return (
@@ -68,13 +68,9 @@ export function RowButton({ session }: { session: Session }) {
   return isPhone.value ? null : <ResumeButton actions={actions} about={visible(name)} />;
 }
 
-function ContinueButton({ actions: { suggested = '', handOff } }: { actions: CarryOnActions }) {
+function ContinueButton({ actions: { suggested = '', handOff } }: { actions: LaunchActions }) {
   return (
-    <Button
-      class="continue"
-      disabledReason={findOfflineReason()}
-      onClick={() => handOff?.(suggested)}
-    >
+    <Button class="continue" disabledReason={offlineReason()} onClick={() => handOff?.(suggested)}>
       <Agent agent={suggested} isDecorative />
       Continue in {agentName(suggested)}
     </Button>
@@ -82,13 +78,13 @@ function ContinueButton({ actions: { suggested = '', handOff } }: { actions: Car
 }
 
 /** Pass the session's name as `about` to tell several of these buttons apart. */
-export function ResumeButton({ actions, about }: { actions: CarryOnActions; about?: string }) {
+export function ResumeButton({ actions, about }: { actions: LaunchActions; about?: string }) {
   if (actions.resume === undefined) return null;
   return (
     <Button
       variant={isPhone.value ? 'ghost' : 'secondary'}
       label={about && `Resume: ${about}`}
-      disabledReason={findOfflineReason()}
+      disabledReason={offlineReason()}
       onClick={actions.resume}
     >
       Resume
@@ -96,14 +92,10 @@ export function ResumeButton({ actions, about }: { actions: CarryOnActions; abou
   );
 }
 
-export function ContinueItem({ actions: { handOff } }: { actions: CarryOnActions }) {
+export function ContinueItem({ actions: { handOff } }: { actions: LaunchActions }) {
   if (handOff === undefined) return null;
   return (
-    <MenuItem
-      icon={icons.arrowRight}
-      disabledReason={findOfflineReason()}
-      onChoose={() => handOff()}
-    >
+    <MenuItem icon={icons.arrowRight} disabledReason={offlineReason()} onChoose={() => handOff()}>
       Continue in another agent…
     </MenuItem>
   );
@@ -111,7 +103,7 @@ export function ContinueItem({ actions: { handOff } }: { actions: CarryOnActions
 
 /** Links the two sessions of a handoff, or offers one at a usage limit. */
 export function HandoffBanner({ session }: { session: Session }) {
-  const actions = useCarryOn(session);
+  const actions = useLaunchActions(session);
   useContinueLink(actions);
   const { agent, continues, continuedIn } = session;
   const link = ({ sessionId }: { sessionId: number }) => (
@@ -145,7 +137,7 @@ export function HandoffBanner({ session }: { session: Session }) {
 /**
  * Handles a notification's `?continue=codex` link, which opens the dialog once but starts nothing.
  */
-function useContinueLink({ handOff, suggested }: CarryOnActions): void {
+function useContinueLink({ handOff, suggested }: LaunchActions): void {
   const wanted = suggested === undefined ? undefined : readQuery('continue');
   const open = useLatest(handOff);
   useEffect(() => {

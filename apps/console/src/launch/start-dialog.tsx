@@ -9,10 +9,10 @@ import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 
 import { launchOptions, showLaunchDialog } from '../data/launch.js';
 import { limits } from '../data/limits.js';
-import { agentName, findOfflineReason, minute } from '../data/live.js';
+import { agentName, minute, offlineReason } from '../data/live.js';
 import { sentence, visible } from '../lib/format.js';
 import { isTouch, useListener } from '../lib/hooks.js';
-import { go, sessionHref } from '../lib/route.js';
+import { navigate, sessionHref } from '../lib/route.js';
 import { revealOnMount } from '../lib/utils.js';
 import { settingHref } from '../shell/settings-tabs.js';
 import { announce } from '../ui/announce.js';
@@ -38,11 +38,11 @@ export function close(): void {
 
 export function openStarted(sessionId: number, agent: string): void {
   close();
-  go(sessionHref(sessionId));
+  navigate(sessionHref(sessionId));
   announce(`Started ${agentName(agent)}`);
 }
 
-export function rank(agents: readonly string[]): Quota[] {
+export function rankAgents(agents: readonly string[]): Quota[] {
   return rankByQuota(agents, limits.value?.agents ?? [], minute.value);
 }
 
@@ -71,7 +71,7 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
         variant="primary"
         aria-disabled={isBusy}
         disabled={onStart === undefined}
-        disabledReason={findOfflineReason()}
+        disabledReason={offlineReason()}
         onClick={isBusy ? undefined : onStart}
       >
         {isBusy ? 'Starting…' : action}
@@ -90,7 +90,7 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
       {children}
       {launch?.message && (
         <div class="report well" role="alert" ref={revealOnMount}>
-          <Report launch={launch} />
+          <LaunchReport launch={launch} />
         </div>
       )}
       {alert && <div ref={revealOnMount}>{alert}</div>}
@@ -99,7 +99,7 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
 }
 
 /** Explains why an agent hasn't started, and how to attach to its terminal. */
-export function Report({ launch: { state, message, attachCommand } }: { launch: Launch }) {
+export function LaunchReport({ launch: { state, message, attachCommand } }: { launch: Launch }) {
   return (
     <>
       <p class={state === 'failed' ? 'bad' : undefined}>{sentence(message ?? '')}</p>
@@ -123,27 +123,31 @@ function Blocked({ title, obstacle }: { title: string; obstacle: LaunchObstacle 
   }
   const openSettings = (): void => {
     close();
-    go(settingHref('Start sessions from here'));
+    navigate(settingHref('Start sessions from here'));
   };
   // A paired phone comes through a proxy, and can't change settings.
-  const isAtMachine = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
+  const isLocal = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
   const action = (
     <Button variant="primary" onClick={openSettings}>
       Open Settings
     </Button>
   );
   return (
-    <Dialog title={title} actions={isAtMachine ? action : undefined} onClose={close}>
+    <Dialog title={title} actions={isLocal ? action : undefined} onClose={close}>
       <p>
         Starting sessions from here is off, because it lets any paired browser run an agent on your
         machine. Turn on <b>Start sessions from here</b> in Settings
-        {isAtMachine ? '' : ', on the machine where your agents run'}.
+        {isLocal ? '' : ', on the machine where your agents run'}.
       </p>
     </Dialog>
   );
 }
 
-export function About({ session: { name, project, branch, agent } }: { session: Session }) {
+export function SessionSummary({
+  session: { name, project, branch, agent },
+}: {
+  session: Session;
+}) {
   return (
     <span class="about">
       <b class="cut">{visible(name)}</b>

@@ -11,9 +11,9 @@ export const ROOT = document.baseURI;
 export const IS_DEMO = import.meta.env.MODE === 'demo';
 
 /** The current URL, with the base path stripped. */
-export const address = signal(readAddress());
+export const currentUrl = signal(readUrl());
 
-function readAddress(): URL {
+function readUrl(): URL {
   if (IS_DEMO) return new URL(`${location.origin}/${location.hash.slice('#/'.length)}`);
   return new URL(location.origin + location.href.slice(ROOT.length - 1));
 }
@@ -24,7 +24,7 @@ export function toLocation(href: string): string {
 }
 
 export function readQuery(name: string): string | undefined {
-  return address.value.searchParams.get(name) ?? undefined;
+  return currentUrl.value.searchParams.get(name) ?? undefined;
 }
 
 /** Returns a query parameter if it's one of `choices`, and otherwise the first choice. */
@@ -42,32 +42,32 @@ export function sessionHref(sessionId: number, query: QueryChanges = {}): string
   return withQuery(`s/${sessionId}`, query);
 }
 
-/** Marks the history entries that `go` pushes, from which going back stays within the app. */
+/** Marks the history entries that `navigate` pushes, from which going back stays within the app. */
 const HAS_BACK = 'has-back';
 
 /** Navigates without a page load. */
-export function go(href: string, { replace = false } = {}): void {
+export function navigate(href: string, { replace = false } = {}): void {
   if (replace) history.replaceState(history.state, '', toLocation(href));
   else history.pushState(HAS_BACK, '', toLocation(href));
-  address.value = readAddress();
+  currentUrl.value = readUrl();
 }
 
 /** Returns to the previous view, or to Now if there isn't one. */
 export function goBack(): void {
   if (history.state === HAS_BACK) history.back();
-  else go('./', { replace: true });
+  else navigate('./', { replace: true });
 }
 
 /** Changes query parameters of the current view, without adding a history entry. */
 export function setQuery(changes: QueryChanges): void {
-  const { pathname, search } = address.peek();
-  go(withQuery(`.${pathname}${search}`, changes), { replace: true });
+  const { pathname, search } = currentUrl.peek();
+  navigate(withQuery(`.${pathname}${search}`, changes), { replace: true });
 }
 
 /** Handles link clicks, Back and Forward. A link with `data-replace` replaces the history entry. */
-export function followLinks(): void {
+export function startRouter(): void {
   addEventListener('popstate', () => {
-    address.value = readAddress();
+    currentUrl.value = readUrl();
   });
 
   addEventListener('click', (event) => {
@@ -79,7 +79,7 @@ export function followLinks(): void {
     if (!new URL(href, ROOT).href.startsWith(ROOT) || link.matches('[download], [target]')) return;
 
     event.preventDefault();
-    go(href, { replace: link.dataset.replace !== undefined });
+    navigate(href, { replace: link.dataset.replace !== undefined });
   });
 }
 

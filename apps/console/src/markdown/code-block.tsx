@@ -25,12 +25,12 @@ export function CodeBlock({ code, info }: { code: string; info: string }) {
         </span>
         {hasScript && !isOnCard && <CopyButton text={code} class="not-phone" />}
       </p>
-      <pre>{lines?.map(drawLine) ?? <MarkedText text={code} />}</pre>
+      <pre>{lines?.map(renderLine) ?? <MarkedText text={code} />}</pre>
     </div>
   );
 }
 
-function drawLine(tokens: readonly Token[], index: number) {
+function renderLine(tokens: readonly Token[], index: number) {
   const spans = tokens.map(({ text, kind }) => (
     <span class={kind}>
       <Text text={text} />

@@ -12,14 +12,14 @@ import {
 import type { ComponentChildren } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 
-import { Address, MarkedText, OnCard } from '../ui/marked-text.js';
+import { ExternalLink, MarkedText, OnCard } from '../ui/marked-text.js';
 import { CodeBlock } from './code-block.js';
 
 /** Renders an agent's Markdown. The parent element needs the `markdown` class. */
 export function Markdown({ text }: { text: string }) {
   return useMemo(() => {
     const tokens = parseMarkdown(text);
-    return tokens === undefined ? <p>{plain(text)}</p> : <>{draw(tokens)}</>;
+    return tokens === undefined ? <p>{plain(text)}</p> : <>{render(tokens)}</>;
   }, [text]);
 }
 
@@ -27,25 +27,25 @@ function plain(text: string): ComponentChildren {
   return <MarkedText text={text} />;
 }
 
-function draw(tokens: readonly Token[]): ComponentChildren {
-  return tokens.map((token) => drawBlock(token as MarkedToken));
+function render(tokens: readonly Token[]): ComponentChildren {
+  return tokens.map((token) => renderBlock(token as MarkedToken));
 }
 
-function drawBlock(token: MarkedToken): ComponentChildren {
+function renderBlock(token: MarkedToken): ComponentChildren {
   switch (token.type) {
     case 'space':
       return null;
     // Keep an agent's headings out of the page's outline.
     case 'heading':
-      return <b class="heading">{draw(token.tokens)}</b>;
+      return <b class="heading">{render(token.tokens)}</b>;
     case 'paragraph':
-      return <p>{draw(token.tokens)}</p>;
+      return <p>{render(token.tokens)}</p>;
     case 'blockquote':
-      return <blockquote>{draw(token.tokens)}</blockquote>;
+      return <blockquote>{render(token.tokens)}</blockquote>;
     case 'list':
-      return drawList(token);
+      return renderList(token);
     case 'table':
-      return drawTable(token);
+      return renderTable(token);
     case 'code':
       return <CodeBlock code={token.text} info={token.lang ?? ''} />;
     case 'def':
@@ -55,25 +55,25 @@ function drawBlock(token: MarkedToken): ComponentChildren {
     case 'hr':
       return <hr />;
     default:
-      return drawInline(token);
+      return renderInline(token);
   }
 }
 
-function drawInline(token: MarkedToken): ComponentChildren {
+function renderInline(token: MarkedToken): ComponentChildren {
   switch (token.type) {
     case 'text':
-      return token.tokens === undefined ? plain(token.raw) : draw(token.tokens);
+      return token.tokens === undefined ? plain(token.raw) : render(token.tokens);
     case 'escape':
       return plain(token.text);
     case 'strong':
-      return <b>{draw(token.tokens)}</b>;
+      return <b>{render(token.tokens)}</b>;
     case 'em':
-      return <em>{draw(token.tokens)}</em>;
+      return <em>{render(token.tokens)}</em>;
     case 'codespan':
       return <code>{plain(token.text)}</code>;
     // A single tilde usually means the home folder, not strikethrough.
     case 'del':
-      return token.raw.startsWith('~~') ? <s>{draw(token.tokens)}</s> : plain(token.raw);
+      return token.raw.startsWith('~~') ? <s>{render(token.tokens)}</s> : plain(token.raw);
     case 'checkbox':
       return token.checked ? '☑ ' : '☐ ';
     // Don't expand reference links, or one long URL could be repeated thousands of times.
@@ -85,16 +85,16 @@ function drawInline(token: MarkedToken): ComponentChildren {
   }
 }
 
-function drawList({ ordered, start, items }: Tokens.List): ComponentChildren {
+function renderList({ ordered, start, items }: Tokens.List): ComponentChildren {
   const children = items.map(({ tokens, task }, index) => (
     <li key={index} class={task ? 'task' : undefined}>
-      {draw(tokens)}
+      {render(tokens)}
     </li>
   ));
   return ordered ? <ol start={start === '' ? 1 : start}>{children}</ol> : <ul>{children}</ul>;
 }
 
-function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
+function renderTable({ header, align, rows }: Tokens.Table): ComponentChildren {
   return (
     // Wide tables scroll, so the container has to be focusable.
     <div class="table" tabIndex={0} role="group" aria-label="Table">
@@ -103,7 +103,7 @@ function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
           <tr>
             {header.map(({ tokens }, column) => (
               <th key={column} data-align={align[column]}>
-                {draw(tokens)}
+                {render(tokens)}
               </th>
             ))}
           </tr>
@@ -113,7 +113,7 @@ function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
             <tr key={row}>
               {cells.map(({ tokens }, column) => (
                 <td key={column} data-align={align[column]}>
-                  {draw(tokens)}
+                  {render(tokens)}
                 </td>
               ))}
             </tr>
@@ -127,13 +127,13 @@ function drawTable({ header, align, rows }: Tokens.Table): ComponentChildren {
 function Link({ href, text, title, tokens }: Tokens.Link) {
   // File links hide their path in a tooltip, except in a plan that's awaiting approval.
   if (!useContext(OnCard) && !title && isFileLink({ href, text })) {
-    return <span title={href}>{draw(tokens)}</span>;
+    return <span title={href}>{render(tokens)}</span>;
   }
-  const address = <Address href={href} />;
+  const address = <ExternalLink href={href} />;
   if (text === href && !title) return address;
   return (
     <>
-      {draw(tokens)} ({address}
+      {render(tokens)} ({address}
       {title && plain(` ${title}`)})
     </>
   );

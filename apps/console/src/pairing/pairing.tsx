@@ -3,7 +3,7 @@ import './pairing.css';
 import { useState } from 'preact/hooks';
 
 import { aep } from '../data/aep-command.js';
-import { codeError, isCodeWaiting } from '../data/browser-key.js';
+import { isPairingDeferred, pairingError } from '../data/browser-key.js';
 import { Logo } from '../shell/logo.js';
 import { TryDemo } from '../shell/try-demo.js';
 import { withValues } from '../ui/action.js';
@@ -14,13 +14,13 @@ export function Pairing() {
   return (
     <main class="pairing">
       <Logo />
-      {isCodeWaiting ? <InstallFirst /> : <EnterCode />}
+      {isPairingDeferred ? <InstallFirst /> : <EnterCode />}
     </main>
   );
 }
 
 /** Setting this fragment reloads the page, which then exchanges the code for a browser key. */
-function tradeHere(code: string): void {
+function redeemHere(code: string): void {
   location.hash = `code=${code}&here`;
 }
 
@@ -43,7 +43,7 @@ function InstallFirst() {
         <li>Open aepkit there. If it asks for the link, paste it.</li>
       </ol>
       <p>
-        <Button variant="ghost" onClick={() => tradeHere(findCode(location.href) ?? '')}>
+        <Button variant="ghost" onClick={() => redeemHere(findCode(location.href) ?? '')}>
           Continue here, without notifications
         </Button>
       </p>
@@ -52,15 +52,15 @@ function InstallFirst() {
 }
 
 function EnterCode() {
-  const [isWrong, setWrong] = useState(false);
+  const [isInvalid, setInvalid] = useState(false);
   const submit = withValues((values) => {
     const code = findCode(values.get('address') as string);
-    setWrong(code === undefined);
-    if (code !== undefined) tradeHere(code);
+    setInvalid(code === undefined);
+    if (code !== undefined) redeemHere(code);
   });
-  const problem = isWrong
+  const problem = isInvalid
     ? 'That link has no code. Copy the whole link and try again.'
-    : codeError.value;
+    : pairingError.value;
   return (
     <>
       <h1>Pair this browser</h1>

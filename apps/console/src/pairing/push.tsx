@@ -25,7 +25,7 @@ const WORKER_URL = `${ROOT}service-worker.js`;
 /** The collector's public key in base64url, or undefined if Web Push is unavailable. */
 export const vapidKey = signal<string>();
 /** The error to show if setting up Web Push failed. */
-export const pushProblem = signal<string>();
+export const pushError = signal<string>();
 
 /**
  * Offers to turn on notifications, or renews the subscription if they're on, since it can expire.
@@ -39,7 +39,7 @@ export async function offerPush(): Promise<void> {
     if (push === 'on' && Notification.permission === 'granted') await subscribe();
     else if (push !== 'off') extraBanner.value = <PushOffer />;
   } catch (error) {
-    pushProblem.value = errorText(error);
+    pushError.value = errorText(error);
     if (push === 'on' && vapidKey.value !== undefined) extraBanner.value = <PushOffer />;
   }
 }
@@ -55,7 +55,7 @@ export async function turnPushOn(): Promise<void> {
   await requestPermission();
   await subscribe();
   extraBanner.value = undefined;
-  pushProblem.value = undefined;
+  pushError.value = undefined;
   changePreferences({ push: 'on' });
 }
 
@@ -68,7 +68,7 @@ export async function turnPushOff(): Promise<void> {
 }
 
 async function subscribe(): Promise<void> {
-  const subscription = await findSubscription().catch((error: unknown) => {
+  const subscription = await createSubscription().catch((error: unknown) => {
     const reason = (error as Error).message;
     throw new CodedError('no-subscription', `this browser can’t receive notifications: ${reason}`);
   });
@@ -76,7 +76,7 @@ async function subscribe(): Promise<void> {
   await api.call('PUT /api/push', { body: { endpoint, keys: { p256dh, auth } } });
 }
 
-async function findSubscription(): Promise<PushSubscription> {
+async function createSubscription(): Promise<PushSubscription> {
   await navigator.serviceWorker.register(trustWorkerUrl());
   const { pushManager } = await navigator.serviceWorker.ready;
   const options = { userVisibleOnly: true, applicationServerKey: vapidKey.value ?? null };

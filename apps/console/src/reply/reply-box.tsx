@@ -6,9 +6,9 @@ import type { Reply, ReplyObstacle, ReplyState, Session } from '@aepkit/api';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { findGauges } from '../data/limits.js';
-import { agentName, connection, findOfflineReason, minute, now } from '../data/live.js';
+import { agentName, connection, minute, now, offlineReason } from '../data/live.js';
 import { isPaired } from '../data/source.js';
-import { useCarryOn } from '../launch/session-actions.js';
+import { useLaunchActions } from '../launch/session-actions.js';
 import { formatClock, formatCost, formatTime, visible } from '../lib/format.js';
 import { isTouch } from '../lib/hooks.js';
 import { OpenTerminal, useTerminal } from '../steering/terminal.js';
@@ -55,14 +55,16 @@ export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxPro
         <Pending
           reply={latest}
           sessionId={session.sessionId}
-          onTakeBack={(mode) => run(() => reply.takeBack(latest, mode))}
+          onWithdraw={(mode) => run(() => reply.withdraw(latest, mode))}
         />
       )}
       {isClosed ? (
         <Closed obstacle={obstacle} session={session} />
       ) : (
         <Field
-          {...{ session, text, takesFocus }}
+          session={session}
+          text={text}
+          takesFocus={takesFocus}
           state={data}
           onInput={reply.write}
           onFocus={setFocus}
@@ -172,11 +174,11 @@ function describeWarning({ channel, obstacle, latest }: ReplyState, agent: strin
 interface PendingProps {
   readonly reply: Reply;
   readonly sessionId: number;
-  readonly onTakeBack: (mode: WithdrawMode) => void;
+  readonly onWithdraw: (mode: WithdrawMode) => void;
 }
 
 /** Shows a reply that hasn't reached the agent yet. */
-function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: PendingProps) {
+function Pending({ reply: { state, text, obstacle }, sessionId, onWithdraw }: PendingProps) {
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';
   const action = (icon: string, label: string, mode: WithdrawMode) => (
@@ -184,8 +186,8 @@ function Pending({ reply: { state, text, obstacle }, sessionId, onTakeBack }: Pe
       variant="ghost"
       icon={icon}
       label={label}
-      disabledReason={findOfflineReason()}
-      onClick={() => onTakeBack(mode)}
+      disabledReason={offlineReason()}
+      onClick={() => onWithdraw(mode)}
     />
   );
   return (
@@ -213,7 +215,7 @@ function Closed({ obstacle, session }: { obstacle: ReplyObstacle; session: Sessi
 
 function Ended({ session }: { session: Session }) {
   const { resumeCommand } = useTerminal(session.sessionId);
-  const { resume } = useCarryOn(session);
+  const { resume } = useLaunchActions(session);
 
   return (
     <div class="closed">

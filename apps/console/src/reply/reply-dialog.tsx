@@ -7,10 +7,10 @@ import { ReplyBox } from './reply-box.js';
 
 /** Shows the agent's last message above the reply box, for replying without opening the session. */
 export function ReplyDialog({ session, onClose }: { session: Session; onClose: () => void }) {
-  const words = session.turn?.error ?? session.turn?.answer ?? null;
+  const message = session.turn?.error ?? session.turn?.answer ?? null;
   return (
     <Dialog title={visible(session.name)} onClose={onClose}>
-      {words !== null && <p>{toPlainLine(words)}</p>}
+      {message !== null && <p>{toPlainLine(message)}</p>}
       <ReplyBox session={session} takesFocus onArrival={onClose} />
     </Dialog>
   );

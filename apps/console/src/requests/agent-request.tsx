@@ -102,14 +102,14 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   if (isBlocked || more !== undefined) {
     const options = offered.filter(({ id }) => id === 'deny');
     return (
-      <Options {...{ options, isPlan }} more={isBlocked ? undefined : more}>
+      <Options options={options} isPlan={isPlan} more={isBlocked ? undefined : more}>
         {isBlocked && preview !== undefined && <OpenTerminal sessionId={request.sessionId} />}
       </Options>
     );
   }
   if (fields.length > 0) {
     return (
-      <Fields {...{ fields, blocks }} onSubmit={(values) => decide({ values })}>
+      <Fields fields={fields} blocks={blocks} onSubmit={(values) => decide({ values })}>
         {offered.map(({ id, label }) => (
           <Button key={id} onClick={() => decide({ option: id })}>
             <Text text={label} />
@@ -123,7 +123,7 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   }
   // A rule can only be saved through the collector that holds the preview.
   const rule = isFromHook && preview ? findRule(payload) : undefined;
-  return <Options options={offered} {...{ isPlan, rule, more }} />;
+  return <Options options={offered} isPlan={isPlan} rule={rule} more={more} />;
 }
 
 /** Explains why a request can't be shown in full, in which case it can only be denied. */

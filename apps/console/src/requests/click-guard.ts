@@ -12,7 +12,7 @@ const GUARD_MS = 500;
  */
 export function useClickGuard() {
   const ref = useRef<HTMLDivElement>(null);
-  const state = useRef({ timer: 0, place: '', clickedAt: -Infinity }).current;
+  const state = useRef({ timer: 0, rect: '', clickedAt: -Infinity }).current;
 
   // Set the attribute directly instead of through state, since a render could be a frame too late.
   const arm = useCallback(() => {
@@ -21,9 +21,9 @@ export function useClickGuard() {
     state.timer = window.setTimeout(() => ref.current?.removeAttribute('aria-disabled'), GUARD_MS);
   }, [state]);
   const hasMoved = useCallback(() => {
-    const before = state.place;
-    state.place = JSON.stringify(ref.current?.getBoundingClientRect());
-    return state.place !== before;
+    const before = state.rect;
+    state.rect = JSON.stringify(ref.current?.getBoundingClientRect());
+    return state.rect !== before;
   }, [state]);
 
   useLayoutEffect(() => {

@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks';
 
 import type { Payload } from '../data/source.js';
 import { visible } from '../lib/format.js';
-import { takeFocus, withValues } from '../ui/action.js';
+import { focusOnMount, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import { MarkedText } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
@@ -156,7 +156,7 @@ function Choices({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
       </div>
       {isOther && (
         <input
-          ref={takeFocus}
+          ref={focusOnMount}
           class="field"
           name={`other-${id}`}
           autoComplete="off"

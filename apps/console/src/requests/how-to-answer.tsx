@@ -13,8 +13,8 @@ interface HowToAnswerProps {
 
 /** Says where else a request can be answered, or why it can't be answered here. */
 export function HowToAnswer({ request, reason }: HowToAnswerProps) {
-  const words = describe(request, reason);
-  if (words !== undefined) return <p class="how">{words}</p>;
+  const hint = describe(request, reason);
+  if (hint !== undefined) return <p class="how">{hint}</p>;
   // Other programs may not have a terminal prompt to fall back on.
   if (!agents.value.has(request.agent)) return null;
   return (

@@ -5,18 +5,18 @@ import { useState } from 'preact/hooks';
 
 import { agentName } from '../data/live.js';
 import { visible } from '../lib/format.js';
-import { takeFocus, withValues } from '../ui/action.js';
+import { focusOnMount, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import { MarkedText } from '../ui/marked-text.js';
 import { Actions, Primary, useCard } from './actions.js';
 import type { Item } from './fields.js';
 
-const CALL_WORDS = {
+const CALL_LABELS = {
   note: 'Deny with a note',
   send: 'Deny',
   placeholder: 'Tell the agent why, or what to do instead',
 };
-const PLAN_WORDS = {
+const PLAN_LABELS = {
   note: 'Request changes',
   send: 'Send',
   placeholder: 'Tell the agent what to change',
@@ -45,7 +45,7 @@ export function Options(props: OptionsProps) {
   const { options, isPlan, rule, more } = props;
   const { decide } = useCard();
   const [step, setStep] = useState<Step>();
-  const words = isPlan ? PLAN_WORDS : CALL_WORDS;
+  const labels = isPlan ? PLAN_LABELS : CALL_LABELS;
   const back = (
     <Button variant="ghost" onClick={() => setStep(undefined)}>
       Back
@@ -57,23 +57,23 @@ export function Options(props: OptionsProps) {
     const text = values.get('note');
     if (text !== null) decide({ option: 'deny', text: text === '' ? undefined : text });
   });
-  const labels = [more?.label, ...options.map(({ id }) => id), rule && ALWAYS_ALLOW];
+  const buttons = [more?.label, ...options.map(({ id }) => id), rule && ALWAYS_ALLOW];
 
   return (
     <form class="stack" onSubmit={denyWithNote}>
       {isRuleStep && <RuleText {...rule} />}
       {step === 'note' && (
         <input
-          ref={takeFocus}
+          ref={focusOnMount}
           class="field"
           name="note"
           autoComplete="off"
           aria-label="Note for the agent"
-          placeholder={words.placeholder}
+          placeholder={labels.placeholder}
         />
       )}
-      <Actions step={[step, ...labels].join()}>
-        {step === 'note' && <Primary>{words.send}</Primary>}
+      <Actions step={[step, ...buttons].join()}>
+        {step === 'note' && <Primary>{labels.send}</Primary>}
         {isRuleStep && (
           <Button onClick={() => decide({ option: ALWAYS_ALLOW })}>Save rule and allow</Button>
         )}
@@ -86,7 +86,7 @@ export function Options(props: OptionsProps) {
 function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
   const { options, isPlan, rule, more, children, onStep } = props;
   const { decide } = useCard();
-  const words = isPlan ? PLAN_WORDS : CALL_WORDS;
+  const labels = isPlan ? PLAN_LABELS : CALL_LABELS;
   // This button's label spells out its rule, so it doesn't need a confirmation step.
   const acceptsEdits = isPlan && rule && formatRule(rule) === formatRule(ACCEPT_EDITS);
   return (
@@ -114,7 +114,7 @@ function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
       )}
       {options.some(({ id }) => id === 'deny') && (
         <Button variant={isPlan ? 'secondary' : 'ghost'} onClick={() => onStep('note')}>
-          {words.note}
+          {labels.note}
         </Button>
       )}
       {rule && !acceptsEdits && (

@@ -6,7 +6,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { minute, openRequests, sent, type SessionRequest, settled } from '../data/live.js';
 import { api, type Payload } from '../data/source.js';
-import { address, go } from '../lib/route.js';
+import { currentUrl, navigate } from '../lib/route.js';
 import { randomId } from '../lib/utils.js';
 import { describeResult } from './wording.js';
 
@@ -58,12 +58,12 @@ export async function decide(request: SessionRequest, decision: Payload): Promis
 
 /** Returns the queue, oldest first, optionally limited to one session. */
 export function useSlots(sessionId?: number): Slot[] {
-  const isWanted = (each: SessionRequest): boolean =>
+  const isInScope = (each: SessionRequest): boolean =>
     sessionId === undefined || each.sessionId === sessionId;
-  const waiting = openRequests.value.filter(isWanted);
+  const waiting = openRequests.value.filter(isInScope);
   // Drop old unconfirmed decisions, or an unresponsive agent would clutter the list forever.
   const unconfirmed = sent.value.filter(
-    (each) => isWanted(each) && minute.value - (each.settledAt ?? 0) < QUIET_AFTER_MS,
+    (each) => isInScope(each) && minute.value - (each.settledAt ?? 0) < QUIET_AFTER_MS,
   );
 
   const entries = useRef<readonly Entry[]>([]);
@@ -128,10 +128,10 @@ function updateEntries(
 }
 
 /** Set to focus the oldest request on Now. The card resets it once it has focus. */
-export const reviewWanted = signal(false);
+export const shouldFocusOldest = signal(false);
 
-export function reviewOldest(): void {
+export function focusOldest(): void {
   if (openRequests.value.length === 0) return;
-  if (address.value.pathname !== '/') go('./');
-  reviewWanted.value = true;
+  if (currentUrl.value.pathname !== '/') navigate('./');
+  shouldFocusOldest.value = true;
 }

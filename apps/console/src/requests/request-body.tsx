@@ -93,6 +93,6 @@ function Sender({ sessionId }: { sessionId: number }) {
   if (!isTrusted(sender)) {
     return <p class="bad">Sent anonymously, so anyone could have written this.</p>;
   }
-  const words = team.value?.describeSender(sender);
-  return words === undefined ? null : <p class="dim">This session is {words}.</p>;
+  const origin = team.value?.describeSender(sender);
+  return origin === undefined ? null : <p class="dim">This session is {origin}.</p>;
 }

@@ -16,14 +16,17 @@ export function mayDecide({ respondVia, expiresAt }: SessionRequest): boolean {
 }
 
 /** Loads a request's preview. Returns undefined until it has loaded, or null if there isn't one. */
-export function usePreview(request: SessionRequest, isWanted: boolean): Preview | null | undefined {
+export function usePreview(
+  request: SessionRequest,
+  isEnabled: boolean,
+): Preview | null | undefined {
   const { session, event } = request;
   const found = useRef<Preview | undefined>(undefined);
   // Keep polling, since a preview arrives after its request, and is resent after a restart.
   const isMissing = found.current === undefined && shownIn(request.payload) === 'preview';
   const { data, error } = useLoad(
     'GET /api/preview',
-    isWanted && session !== undefined ? { session, event } : undefined,
+    isEnabled && session !== undefined ? { session, event } : undefined,
     { revision: isMissing && Math.floor(now.value / RETRY_MS) },
   );
   // Keep the first preview, so that the card can't change while the user is reading it.

@@ -3,7 +3,7 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 
 import { aep } from '../data/aep-command.js';
-import { codeError } from '../data/browser-key.js';
+import { pairingError } from '../data/browser-key.js';
 import { connection, hasLoaded, isOutdated, listError } from '../data/live.js';
 import { dismissNotice, notices } from '../data/notices.js';
 import { isPaired } from '../data/source.js';
@@ -67,10 +67,10 @@ function Offline() {
 
 function ViewOnly() {
   if (isPaired()) return null;
-  if (codeError.value !== undefined) {
+  if (pairingError.value !== undefined) {
     return (
       <Banner icon={icons.warning} role="alert" action={<TryDemo variant="ghost" />}>
-        {codeError.value}
+        {pairingError.value}
       </Banner>
     );
   }

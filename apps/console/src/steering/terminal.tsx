@@ -1,7 +1,7 @@
 // Takes you from a session in the page back to its agent's terminal.
 import { useState } from 'preact/hooks';
 
-import { findOfflineReason } from '../data/live.js';
+import { offlineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { visible } from '../lib/format.js';
@@ -18,7 +18,7 @@ const RELOAD_MS = 1000;
  * `feedback`, which shows errors, or how to attach to a detached pane.
  */
 export function useTerminal(sessionId: number | undefined, revision?: unknown) {
-  const refresh = { revision, pauseMs: RELOAD_MS };
+  const refresh = { revision, throttleMs: RELOAD_MS };
   const input = sessionId === undefined ? undefined : { sessionId };
   const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/terminal', input, refresh);
   const { run, alert } = useAction();
@@ -54,7 +54,7 @@ export function OpenTerminal({ sessionId }: { sessionId: number }) {
   return (
     <>
       {open && (
-        <Button icon={icons.terminal} disabledReason={findOfflineReason()} onClick={open}>
+        <Button icon={icons.terminal} disabledReason={offlineReason()} onClick={open}>
           Open terminal
         </Button>
       )}

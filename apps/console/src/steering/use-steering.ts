@@ -2,7 +2,7 @@
 import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { Abilities, Session } from '@aepkit/api';
 
-import { findOfflineReason, now } from '../data/live.js';
+import { now, offlineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { useAction } from '../ui/action.js';
@@ -16,8 +16,8 @@ export type Steering = ReturnType<typeof useSteering>;
 export function useSteering(session: Session) {
   const { sessionId, state, turn, lastAt } = session;
   const input = isPaired() && state !== 'ended' ? { sessionId } : undefined;
-  const repetition = { revision: lastAt, pauseMs: ABILITIES_RELOAD_MS };
-  const { data } = useLoad('GET /api/sessions/{sessionId}/commands', input, repetition);
+  const refresh = { revision: lastAt, throttleMs: ABILITIES_RELOAD_MS };
+  const { data } = useLoad('GET /api/sessions/{sessionId}/commands', input, refresh);
   const { run, alert } = useAction();
 
   /** Each command names its turn, so that a late click can't affect the next one. */
@@ -29,7 +29,7 @@ export function useSteering(session: Session) {
     });
 
   const openTurn = turn?.outcome === 'working' ? turn.number : undefined;
-  const disabledReason = findOfflineReason();
+  const disabledReason = offlineReason();
   return { abilities: input && data, openTurn, disabledReason, send, alert };
 }
 

@@ -42,7 +42,7 @@ export function withValues(submit: (values: FormData) => void): (event: SubmitEv
 }
 
 /** A ref callback that focuses an input on mount and selects its text. */
-export function takeFocus(input: HTMLInputElement | null): void {
+export function focusOnMount(input: HTMLInputElement | null): void {
   input?.focus();
   input?.select();
 }

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-const SPOKEN_MS = 3000;
+const CLEAR_AFTER_MS = 3000;
 
 /** The content of the page's live region. */
 export const announcement = signal('');
@@ -16,5 +16,5 @@ export function announce(text: string): void {
   clearTimeout(timer);
   timer = setTimeout(() => {
     announcement.value = '';
-  }, SPOKEN_MS);
+  }, CLEAR_AFTER_MS);
 }

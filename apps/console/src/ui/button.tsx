@@ -6,7 +6,7 @@ import { classes } from '../lib/utils.js';
 import { announce } from './announce.js';
 import { Icon } from './icon.js';
 
-interface Look {
+interface BaseProps {
   /**
    * Use at most one `primary` per view, card or dialog.
    *
@@ -20,7 +20,7 @@ interface Look {
   readonly children?: ComponentChildren;
 }
 
-function toAttributes({ variant = 'secondary', icon, label, class: name, children }: Look) {
+function toAttributes({ variant = 'secondary', icon, label, class: name, children }: BaseProps) {
   const isSquare = children === undefined;
   return {
     class: classes('button', variant, isSquare && 'square', name),
@@ -31,8 +31,8 @@ function toAttributes({ variant = 'secondary', icon, label, class: name, childre
   };
 }
 
-type ButtonProps = Look &
-  Omit<ButtonHTMLAttributes, keyof Look | 'ref'> & {
+type ButtonProps = BaseProps &
+  Omit<ButtonHTMLAttributes, keyof BaseProps | 'ref'> & {
     readonly ref?: Ref<HTMLButtonElement>;
     /** Disables the button, with this text as its tooltip. */
     readonly disabledReason?: string | undefined;
@@ -55,9 +55,13 @@ export function LinkButton({
   href,
   target,
   onClick,
-  ...look
-}: Look & { readonly href: string; readonly target?: '_self'; readonly onClick?: () => void }) {
-  return <a href={href} target={target} onClick={onClick} {...toAttributes(look)} />;
+  ...props
+}: BaseProps & {
+  readonly href: string;
+  readonly target?: '_self';
+  readonly onClick?: () => void;
+}) {
+  return <a href={href} target={target} onClick={onClick} {...toAttributes(props)} />;
 }
 
 /** `copyText` writes to the clipboard, and `result` briefly says whether that worked. */
@@ -71,10 +75,14 @@ export function useCopy() {
   return { copyText, result };
 }
 
-export function CopyButton({ text, children = 'Copy', ...look }: Look & { readonly text: string }) {
+export function CopyButton({
+  text,
+  children = 'Copy',
+  ...props
+}: BaseProps & { readonly text: string }) {
   const { copyText, result } = useCopy();
   return (
-    <Button variant="ghost" {...look} onClick={() => void copyText(text)}>
+    <Button variant="ghost" {...props} onClick={() => void copyText(text)}>
       {result ?? children}
     </Button>
   );

@@ -42,7 +42,7 @@ interface DiffProps {
 export function Diff({ lines, path, annotate }: DiffProps) {
   const language = /[^./\\]*$/.exec(path)?.[0].toLowerCase();
   const tokenize = useTokenizer(language);
-  const tokens = useMemo(() => tokenize && colour(lines, tokenize), [lines, tokenize]);
+  const tokens = useMemo(() => tokenize && highlight(lines, tokenize), [lines, tokenize]);
   const highest = lines.reduce(
     (most, line) => Math.max(most, line.number ?? 0, line.oldNumber ?? 0),
     0,
@@ -89,7 +89,7 @@ function Cells({ line, tokens }: { line: Line; tokens: readonly Token[] | undefi
 /**
  * Highlights each hunk's old and new sides separately, since interleaved they aren't valid code.
  */
-function colour(lines: readonly Line[], tokenize: Tokenize): Map<Line, readonly Token[]> {
+function highlight(lines: readonly Line[], tokenize: Tokenize): Map<Line, readonly Token[]> {
   const pieces: Line[][] = [[]];
   for (const line of lines) {
     if (line.type === 'hunk' || pieces.at(-1)?.length === PIECE_LINES) pieces.push([]);
@@ -118,18 +118,18 @@ function LineText({ line, tokens }: { line: Line; tokens: readonly Token[] | und
   const isExact = tokens?.map((token) => token.text).join('') === text;
 
   const all = isExact ? tokens : [{ text }];
-  if (change === undefined) return drawRange(all, 0, text.length);
+  if (change === undefined) return renderRange(all, 0, text.length);
   const Changed = type === 'added' ? 'ins' : 'del';
   return (
     <>
-      {drawRange(all, 0, change.start)}
-      <Changed>{drawRange(all, change.start, change.end)}</Changed>
-      {drawRange(all, change.end, text.length)}
+      {renderRange(all, 0, change.start)}
+      <Changed>{renderRange(all, change.start, change.end)}</Changed>
+      {renderRange(all, change.end, text.length)}
     </>
   );
 }
 
-function drawRange(tokens: readonly Token[], start: number, end: number): ComponentChildren {
+function renderRange(tokens: readonly Token[], start: number, end: number): ComponentChildren {
   let offset = 0;
   return tokens.map(({ text, kind }) => {
     const part = text.slice(Math.max(0, start - offset), Math.max(0, end - offset));

@@ -10,10 +10,10 @@ export const OnCard = createContext(false);
 /** Renders agent text, highlighting misleading characters if it's on a request card. */
 export function MarkedText({ text }: { text: string }) {
   const segments: Segment[] = useContext(OnCard) ? markText(text) : [{ type: 'text', text }];
-  return <>{segments.map(drawSegment)}</>;
+  return <>{segments.map(renderSegment)}</>;
 }
 
-function drawSegment({ type, text }: Segment) {
+function renderSegment({ type, text }: Segment) {
   if (type === 'text') return <Text text={text} />;
   return (
     <span class="suspicious" title="This character is invisible, or looks like another">
@@ -23,7 +23,7 @@ function drawSegment({ type, text }: Segment) {
 }
 
 /** Shows an untrusted URL in full. Only http and https URLs become links. */
-export function Address({ href }: { href: string }) {
+export function ExternalLink({ href }: { href: string }) {
   if (!/^https?:\/\//i.test(href)) return <MarkedText text={href} />;
   return (
     <a class="address" href={href} target="_blank" rel="noreferrer">

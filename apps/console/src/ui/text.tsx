@@ -17,16 +17,16 @@ const LINE_CHARS = 300;
 /** Allows for the Markdown syntax and link targets that get stripped. */
 const SOURCE_CHARS = 1000;
 
-interface Drawers {
+interface Renderers {
   readonly match: (part: string) => VNode;
   readonly between: (part: string) => VNode | string;
 }
 
 /** Renders a pattern's matches and the text between them. The pattern needs one capture group. */
-function split(text: string, pattern: RegExp, draw: Drawers): VNode {
+function split(text: string, pattern: RegExp, render: Renderers): VNode {
   const parts = text.split(pattern);
   return (
-    <>{parts.map((part, index) => (index % 2 === 1 ? draw.match(part) : draw.between(part)))}</>
+    <>{parts.map((part, index) => (index % 2 === 1 ? render.match(part) : render.between(part)))}</>
   );
 }
 
@@ -53,7 +53,7 @@ export interface Size {
   readonly chars: number;
 }
 
-/** Returns how much text to show after {@link More} has been clicked this many times. */
+/** Returns how much text to show after {@link ShowMore} has been clicked this many times. */
 export function sizeAfter(clicks: number, first: Size): Size {
   return {
     lines: first.lines + clicks * NEXT_PAGE.lines,
@@ -65,7 +65,7 @@ export function truncate(text: string, { lines, chars }: Size): string {
   return text.slice(0, chars).split('\n', lines).join('\n');
 }
 
-interface MoreProps {
+interface ShowMoreProps {
   readonly rest: string;
   /** The number of characters beyond `rest` that haven't been loaded. */
   readonly missing?: number;
@@ -73,7 +73,7 @@ interface MoreProps {
 }
 
 /** The button that reveals truncated text, such as `Show 36 more lines`. */
-export function More({ rest, missing = 0, onClick }: MoreProps) {
+export function ShowMore({ rest, missing = 0, onClick }: ShowMoreProps) {
   const chars = rest.length + missing;
   if (chars === 0) return null;
   // Report characters unless we know that several lines remain, since one line can be very long.
@@ -92,7 +92,7 @@ export function Output({ text }: { text: string }) {
   return (
     <>
       <pre>{split(shown, ERROR_LINE, { match: errorLine, between: plainText })}</pre>
-      <More rest={text.slice(shown.length)} onClick={() => setPages(pages + 1)} />
+      <ShowMore rest={text.slice(shown.length)} onClick={() => setPages(pages + 1)} />
     </>
   );
 }

@@ -8,10 +8,10 @@ import { afterEach, expect } from 'vitest';
 import { launchDialog, launchOptions, loadLaunchOptions } from '../../src/data/launch.js';
 import { limits } from '../../src/data/limits.js';
 import { agents } from '../../src/data/live.js';
-import { CarryOn, Launcher, NewSessionButton } from '../../src/launch/entry.js';
+import { Launcher, NewSessionButton, RowLaunchButton } from '../../src/launch/entry.js';
 import { launches } from '../../src/launch/launches.js';
 import { HandoffBanner } from '../../src/launch/session-actions.js';
-import { address, go } from '../../src/lib/route.js';
+import { currentUrl, navigate } from '../../src/lib/route.js';
 import { buildAgent, buildSession, NOW } from './support/builders.js';
 import {
   alertText,
@@ -45,11 +45,13 @@ afterEach(() => {
   launchOptions.value = undefined;
   launches.value = new Map();
   limits.value = undefined;
-  go('/');
+  navigate('/');
 });
 
 function View({ session }: { session?: Session }) {
-  const button = session ? h(CarryOn, { session }) : h(NewSessionButton, { isInHeader: false });
+  const button = session
+    ? h(RowLaunchButton, { session })
+    : h(NewSessionButton, { isInHeader: false });
   return h(Fragment, {}, h(Launcher, {}), button);
 }
 
@@ -108,7 +110,7 @@ it('New session starts one agent, and opens its session once it runs', async ({ 
     { id: expect.any(String), agent: 'codex', worktree: 'w1', prompt: 'Fix the tax' },
   ]);
   await advance({ state: 'started', sessionId: 7 });
-  expect([address.value.pathname, screen.queryByRole('dialog')]).toEqual(['/s/7', null]);
+  expect([currentUrl.value.pathname, screen.queryByRole('dialog')]).toEqual(['/s/7', null]);
 });
 
 it('a project that is only known after the dialog has opened can be used', async ({
@@ -145,7 +147,7 @@ it('a trust dialog is reported with the way to attach, even after the dialog is 
   await click(screen.getByText('Close'));
   expect(alertText()).toMatch(/Codex in shop hasn’t started yet.*tmux a/);
   await advance({ state: 'started', sessionId: 7 });
-  expect([alertText(), address.value.pathname]).toEqual([undefined, '/']);
+  expect([alertText(), currentUrl.value.pathname]).toEqual([undefined, '/']);
 });
 
 it('a launch that a restarted collector has forgotten stops saying “Starting…”', async ({
@@ -255,11 +257,11 @@ it('the link in a notification opens the dialog once, and starts nothing', async
   collector,
 }) => {
   await prepare(collector);
-  go('/s/1?continue=opencode');
+  navigate('/s/1?continue=opencode');
   const session = buildSession(LIMITED);
   await show(() => h(Fragment, {}, h(Launcher, {}), h(HandoffBanner, { session })), {});
   expect(enabledButtons()).toContain('Start OpenCode');
-  expect([address.value.search, collector.writes]).toEqual(['', []]);
+  expect([currentUrl.value.search, collector.writes]).toEqual(['', []]);
 });
 
 it('Resume takes an optional prompt', async ({ collector }) => {

@@ -23,7 +23,7 @@ import {
 
 const READ = 'GET /api/sessions/{sessionId}/replies';
 const SEND = 'POST /api/sessions/{sessionId}/replies';
-const TAKE_BACK = 'DELETE /api/sessions/{sessionId}/replies/{id}';
+const WITHDRAW = 'DELETE /api/sessions/{sessionId}/replies/{id}';
 const LABEL = 'Reply to Claude Code';
 const READY: ReplyState = {
   turn: 3,
@@ -251,7 +251,7 @@ describe('after sending', () => {
     collector,
   }) => {
     const onArrival = vi.fn();
-    collector.respond(TAKE_BACK, { text: 'Ship it' });
+    collector.respond(WITHDRAW, { text: 'Ship it' });
     await show(ReplyBox, { session: idleSession(), onArrival });
     const becomes = await sendReply(collector);
     await becomes('queued');
@@ -271,7 +271,7 @@ describe('after sending', () => {
     await report(collector, { latest: buildReply('not-sent') });
     expect([onArrival.mock.calls, draft()]).toEqual([[], '']);
 
-    collector.respond(TAKE_BACK, { text: 'Ship it' });
+    collector.respond(WITHDRAW, { text: 'Ship it' });
     await click('Dismiss');
     expect(draft()).toBe('Ship it');
   });
@@ -281,17 +281,17 @@ describe('after sending', () => {
     await show(ReplyBox, { session });
     const becomes = await sendReply(collector);
     await becomes('queued');
-    collector.respond(TAKE_BACK, { text: 'Ship it' });
+    collector.respond(WITHDRAW, { text: 'Ship it' });
     collector.respond(READ, READY);
     await click('Edit');
     const id = sentReplies(collector)[0]?.id;
-    expect(collector.writes.at(-1)).toEqual([TAKE_BACK, { sessionId: session.sessionId, id }]);
+    expect(collector.writes.at(-1)).toEqual([WITHDRAW, { sessionId: session.sessionId, id }]);
     expect([draft(), enabledButtons()]).toEqual(['Ship it', ['Send']]);
   });
 
   it('removing a queued reply leaves the box empty', async ({ collector }) => {
     collector.respond(READ, { ...READY, latest: buildReply('queued') });
-    collector.respond(TAKE_BACK, { text: 'Ship it' });
+    collector.respond(WITHDRAW, { text: 'Ship it' });
     await show(ReplyBox, { session: idleSession() });
     await click('Remove from queue');
     expect([collector.writes.length, draft()]).toEqual([1, '']);
@@ -300,7 +300,7 @@ describe('after sending', () => {
   it('an edit that comes too late says so, and restores nothing', async ({ collector }) => {
     collector.respond(READ, { ...READY, latest: buildReply('queued') });
     await show(ReplyBox, { session: idleSession() });
-    collector.refuse(TAKE_BACK, 'it is on its way');
+    collector.refuse(WITHDRAW, 'it is on its way');
     collector.respond(READ, { ...READY, latest: buildReply('sending') });
     await click('Edit');
     expect(alertText()).toMatch(/^It is on its way/);

@@ -4,7 +4,7 @@ import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
 import { now } from '../../src/data/live.js';
-import { go } from '../../src/lib/route.js';
+import { navigate } from '../../src/lib/route.js';
 import { type RowLabel, settingHref, SETTINGS_TABS } from '../../src/shell/settings-tabs.js';
 import { Settings } from '../../src/views/settings/settings.js';
 import { settingStates } from '../../src/views/settings/values.js';
@@ -37,7 +37,7 @@ function withSettings(collector: FakeCollector, settings: Record<string, Setting
 }
 
 function showTab(tab: string): Promise<void> {
-  go(`settings?tab=${tab}`);
+  navigate(`settings?tab=${tab}`);
   return show(Settings, {});
 }
 
@@ -169,7 +169,7 @@ it.for(SETTINGS_TABS)(
     collector.respond('GET /api/setup/command', { state: 'ready' });
     await showTab(id);
     for (const row of Object.keys(rows)) {
-      go(settingHref(row as RowLabel));
+      navigate(settingHref(row as RowLabel));
       await settle();
       expect(document.activeElement?.textContent.startsWith(row), row).toBe(true);
     }

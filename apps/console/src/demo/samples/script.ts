@@ -7,7 +7,7 @@ import type { Preview } from '@aepkit/preview';
 
 import { MINUTE_MS } from '../../lib/format.js';
 
-export interface Setting {
+export interface ScriptOptions {
   readonly agent: string;
   readonly model: string;
   readonly project: string;
@@ -48,7 +48,7 @@ export class Script {
   readonly session = createId().toLowerCase();
   readonly folder: string;
   turn = 0;
-  readonly #setting: Setting;
+  readonly #options: ScriptOptions;
   #time: number;
   #seq = 0;
   /** The id of the latest `run.started`. */
@@ -59,14 +59,14 @@ export class Script {
   /** The size of the conversation, and when the model last read it. */
   #context: { readonly tokens: number; readonly time: number };
 
-  constructor(setting: Setting) {
-    this.#setting = setting;
-    this.#context = { tokens: setting.tokens ?? 24_000, time: 0 };
-    this.#time = Date.now() - setting.minutesAgo * MINUTE_MS;
-    this.folder = `~/code/${setting.project}`;
-    this.#add('session.started', { cwd: this.folder, client: { name: setting.agent } });
-    this.#addVendor('session.branch', { branch: setting.branch ?? 'main' });
-    this.#addVendor('session.named', { name: setting.title });
+  constructor(options: ScriptOptions) {
+    this.#options = options;
+    this.#context = { tokens: options.tokens ?? 24_000, time: 0 };
+    this.#time = Date.now() - options.minutesAgo * MINUTE_MS;
+    this.folder = `~/code/${options.project}`;
+    this.#add('session.started', { cwd: this.folder, client: { name: options.agent } });
+    this.#addVendor('session.branch', { branch: options.branch ?? 'main' });
+    this.#addVendor('session.named', { name: options.title });
   }
 
   get state(): 'working' | 'asking' | 'idle' | 'ended' {
@@ -81,7 +81,7 @@ export class Script {
 
   /** Dequeues the Events that are due by `now`. */
   takeDue(now: number): AepEvent[] {
-    const { agent } = this.#setting;
+    const { agent } = this.#options;
     const { session } = this;
     const source = sourceUri({ host: 'laptop', agent, session });
     const count = this.#unsent.findLastIndex(({ time }) => time <= now) + 1;
@@ -216,12 +216,12 @@ export class Script {
     this.wait(2);
     this.#context = { tokens: input, time: this.#time };
     const usage = { requests: 1, input, output: 520, cache_read: cached };
-    const models = [{ model: this.#setting.model, ...usage, cache_write: input - cached }];
+    const models = [{ model: this.#options.model, ...usage, cache_write: input - cached }];
     this.#addVendor('run.usage', { models });
   }
 
   #addVendor<Name extends VendorName>(name: Name, data: VendorData[Name]): void {
-    this.#add(vendorType(this.#setting.agent, name), data as JsonObject);
+    this.#add(vendorType(this.#options.agent, name), data as JsonObject);
   }
 
   #add(type: string, data: JsonObject, more: Partial<Draft> = {}): string {

@@ -34,7 +34,7 @@ import { type Entry, type Feed, useFeed, withGaps } from './feed.js';
 const SEVERE = ['error', 'critical'];
 const MAX_SUMMARY_CHARS = 200;
 
-function findProblem(filter: string): string | undefined {
+function validateFilter(filter: string): string | undefined {
   try {
     if (filter.trim() !== '') parseFilter(filter);
     return undefined;
@@ -70,7 +70,7 @@ function indent(json: string): string {
 export function Events() {
   const [isPaused, setPaused] = useState(false);
   const given = readQuery('filter');
-  const filter = given !== undefined && findProblem(given) === undefined ? given : undefined;
+  const filter = given !== undefined && validateFilter(given) === undefined ? given : undefined;
   const feed = useFeed(filter, { isPaused });
   const { isInUse, handlers } = useInUse();
   const { shown, waiting } = useShown(feed.data, isInUse, isPaused);
@@ -164,9 +164,9 @@ function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | u
   // Discard the draft if something else changes the URL's filter.
   const [draft, setDraft] = useState({ text: given, given });
   const text = draft.given === given ? draft.text : given;
-  const problem = findProblem(text);
+  const problem = validateFilter(text);
   const onInput = (typed: string): void => {
-    const next = findProblem(typed) === undefined ? typed.trim() : given;
+    const next = validateFilter(typed) === undefined ? typed.trim() : given;
     setDraft({ text: typed, given: next });
     setQuery({ filter: next });
   };

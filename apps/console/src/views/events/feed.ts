@@ -45,7 +45,7 @@ export function useFeed(filter: string | undefined, { isPaused = false } = {}) {
   };
   // Every stream message replaces this map, even if no session has changed.
   const revision = useHeld(sessions.value, isPaused);
-  return useResource(key, load, { revision, pauseMs: UPDATE_MS });
+  return useResource(key, load, { revision, throttleMs: UPDATE_MS });
 }
 
 async function readPage(filter: string | undefined, after: number, through?: number) {

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 
 import { minute } from '../../data/live.js';
 import { formatDate } from '../../lib/format.js';
-import { go } from '../../lib/route.js';
+import { navigate } from '../../lib/route.js';
 import { clamp, classes, sum } from '../../lib/utils.js';
 
 /** Longer periods are grouped into bars of one or more weeks. */
@@ -75,7 +75,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
       ['End', Infinity],
     ]).get(event.key);
     if (next !== undefined) setChosen(clamp(next, 0, bars.length - 1));
-    else if (event.key === 'Enter' && bar) go(href(bar));
+    else if (event.key === 'Enter' && bar) navigate(href(bar));
     else return;
     event.preventDefault();
   };
@@ -105,7 +105,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
             key={each.since}
             class={classes('bar', position === chosen && 'chosen')}
             onPointerEnter={() => setChosen(position)}
-            onClick={() => go(href(each))}
+            onClick={() => navigate(href(each))}
           >
             {each.values.map(
               (value, part) =>

@@ -13,7 +13,7 @@ import {
   nameTool,
   visible,
 } from '../../lib/format.js';
-import { address, readQuery, sessionHref, setQuery, withQuery } from '../../lib/route.js';
+import { currentUrl, readQuery, sessionHref, setQuery, withQuery } from '../../lib/route.js';
 import { Dialog } from '../../ui/dialog.js';
 import { ProjectLabel, projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
@@ -30,7 +30,7 @@ function countHidden({ groups, rows }: { groups: number; rows: readonly unknown[
 }
 
 function toFailure({ finding }: FailureFinding): string {
-  return withQuery(`insights${address.value.search}`, { failure: finding });
+  return withQuery(`insights${currentUrl.value.search}`, { failure: finding });
 }
 
 export function Failures({ data }: { data: Insights }) {

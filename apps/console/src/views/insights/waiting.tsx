@@ -2,7 +2,7 @@ import { OWNER } from '@aepkit/access/principal';
 import type { Insights, OftenAllowed } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
-import { agentName, findOfflineReason } from '../../data/live.js';
+import { agentName, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
@@ -105,11 +105,7 @@ function AlwaysAllow({ row: { agent, text, offer } }: { row: OftenAllowed }) {
   if (step === 'added') return <span role="status">Rule added</span>;
   return (
     <>
-      <Button
-        variant="ghost"
-        disabledReason={findOfflineReason()}
-        onClick={() => setStep('asking')}
-      >
+      <Button variant="ghost" disabledReason={offlineReason()} onClick={() => setStep('asking')}>
         Always allow…
       </Button>
       {step === 'asking' && (

@@ -5,7 +5,7 @@ import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api, isPaired } from '../../data/source.js';
 import { NewSessionButton } from '../../launch/entry.js';
-import { go } from '../../lib/route.js';
+import { navigate } from '../../lib/route.js';
 import { Empty } from '../../ui/states.js';
 
 /** A newcomer may have sent a few Events by hand before opening the page. */
@@ -16,7 +16,7 @@ export function AllClear({ isEmpty }: { isEmpty: boolean }) {
   const mayBeNew = isPaired() && !preferences.value.isWelcomed && preferences.value.person === '';
   const { data: isNew, error } = useResource(mayBeNew ? 'new' : undefined, checkIfNew);
   useEffect(() => {
-    if (isNew) go('welcome', { replace: true });
+    if (isNew) navigate('welcome', { replace: true });
   }, [isNew]);
   if (!isEmpty || (mayBeNew && isNew !== false && error === undefined)) return null;
   return (

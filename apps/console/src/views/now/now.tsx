@@ -130,7 +130,7 @@ function Rows({ name, rows }: { name: string; rows: readonly Session[] }) {
 
 function useCostToday(): string | undefined {
   const input = hasLoaded.value ? { since: startOfDay(minute.value), limit: 1 } : undefined;
-  const refresh = { revision: sessions.value, pauseMs: COST_RELOAD_MS };
+  const refresh = { revision: sessions.value, throttleMs: COST_RELOAD_MS };
   const cost = useLoad('GET /api/usage', input, refresh).data?.total.cost;
   return cost?.usd ? `${formatCost(cost)} today` : undefined;
 }

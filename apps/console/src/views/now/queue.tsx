@@ -8,7 +8,7 @@ import { connection, now, type SessionRequest, sessions } from '../../data/live.
 import { formatAge, visible } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
 import { classes } from '../../lib/utils.js';
-import { reviewWanted, type Slot } from '../../requests/queue-state.js';
+import { shouldFocusOldest, type Slot } from '../../requests/queue-state.js';
 import { describeDeadline } from '../../requests/wording.js';
 import { Button } from '../../ui/button.js';
 import { lazy } from '../../ui/lazy.js';
@@ -51,13 +51,13 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   const isOpen = isActive && !isPhone.value && (isFirst || isChosen);
 
   // Focus the card rather than a button, so that a stray Enter can't answer it.
-  const isWanted = isOldest && reviewWanted.value;
+  const shouldFocus = isOldest && shouldFocusOldest.value;
   useEffect(() => {
-    if (!isWanted) return;
-    reviewWanted.value = false;
+    if (!shouldFocus) return;
+    shouldFocusOldest.value = false;
     setChosen(true);
     card.current?.focus();
-  }, [isWanted]);
+  }, [shouldFocus]);
   const review = (click: Event): void => {
     click.preventDefault();
     setChosen(true);
@@ -78,7 +78,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
         name={request.name}
         state={isActive ? 'needs-you' : 'working'}
         time={<Time slot={slot} />}
-        summary={<Summary {...{ slot, isOpen, fileVerb }} />}
+        summary={<Summary slot={slot} isOpen={isOpen} fileVerb={fileVerb} />}
         onOpen={isPhone.value && isActive ? review : undefined}
       >
         {!isOpen && result === undefined && (

@@ -3,10 +3,10 @@ import { OWNER } from '@aepkit/access/principal';
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
-import { agents, findOfflineReason, minute, now } from '../../data/live.js';
+import { agents, minute, now, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, isPaired } from '../../data/source.js';
-import { CarryOn } from '../../launch/entry.js';
+import { RowLaunchButton } from '../../launch/entry.js';
 import { visible } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
 import { sessionHref } from '../../lib/route.js';
@@ -74,7 +74,7 @@ export function RowActions({ session }: { session: Session }) {
         {action && (
           <Button
             label={`${action}: ${visible(name)}`}
-            disabledReason={findOfflineReason()}
+            disabledReason={offlineReason()}
             onClick={() => setOpen(action)}
           >
             {action}
@@ -85,7 +85,7 @@ export function RowActions({ session }: { session: Session }) {
             variant="ghost"
             icon={icons.x}
             label="Dismiss"
-            disabledReason={findOfflineReason()}
+            disabledReason={offlineReason()}
             onClick={({ currentTarget }) => {
               // This row is about to disappear, so move focus to its neighbor.
               const row = currentTarget.closest('li');
@@ -96,7 +96,7 @@ export function RowActions({ session }: { session: Session }) {
           />
         )}
       </div>
-      <CarryOn session={session} />
+      <RowLaunchButton session={session} />
       {Dialog && <Dialog session={session} onClose={() => setOpen(undefined)} />}
     </>
   );

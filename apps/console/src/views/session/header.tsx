@@ -2,13 +2,13 @@
 import type { Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
-import { findOfflineReason } from '../../data/live.js';
+import { offlineReason } from '../../data/live.js';
 import { api, isPaired } from '../../data/source.js';
 import {
-  type CarryOnActions,
   ContinueItem,
+  type LaunchActions,
   ResumeButton,
-  useCarryOn,
+  useLaunchActions,
 } from '../../launch/session-actions.js';
 import { visible } from '../../lib/format.js';
 import { isNarrow, isPhone } from '../../lib/hooks.js';
@@ -22,7 +22,7 @@ import {
   useSteering,
   waitsForCall,
 } from '../../steering/use-steering.js';
-import { takeFocus, useAction, withValues } from '../../ui/action.js';
+import { focusOnMount, useAction, withValues } from '../../ui/action.js';
 import { Button, Key, useCopy } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { Icon } from '../../ui/icon.js';
@@ -44,7 +44,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
   const [dialog, setDialog] = useState<DialogName>();
   const steering = useSteering(session);
   const terminal = useTerminal(sessionId, `${state} ${folder}`);
-  const carryOn = useCarryOn(session);
+  const launchActions = useLaunchActions(session);
   const canStop = steering.openTurn !== undefined && Boolean(steering.abilities?.stop);
   useKeys({ t: terminal.open, 'Mod+.': canStop ? () => setDialog('stop') : undefined });
 
@@ -55,19 +55,22 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
       <Title session={session} />
       {steering.alert}
       {terminal.feedback}
-      {canStop && <Stop {...{ session, steering }} onAsk={() => setDialog('stop')} />}
+      {canStop && <Stop session={session} steering={steering} onAsk={() => setDialog('stop')} />}
       {!canStop && terminal.open && (
         <Button
           class="not-phone"
           icon={icons.terminal}
-          disabledReason={findOfflineReason()}
+          disabledReason={offlineReason()}
           onClick={terminal.open}
         >
           Open terminal
         </Button>
       )}
-      <ResumeButton actions={carryOn} />
-      <SessionMenu {...{ session, steering, terminal, carryOn, onChange }} onDialog={setDialog} />
+      <ResumeButton actions={launchActions} />
+      <SessionMenu
+        {...{ session, steering, terminal, launchActions, onChange }}
+        onDialog={setDialog}
+      />
 
       {dialog === 'stop' && <StopDialog session={session} onClose={onClose} />}
       {dialog === 'rename' && <RenameDialog {...{ session, onChange, onClose }} />}
@@ -153,13 +156,13 @@ interface SessionMenuProps {
   readonly session: Session;
   readonly steering: Steering;
   readonly terminal: Terminal;
-  readonly carryOn: CarryOnActions;
+  readonly launchActions: LaunchActions;
   readonly onChange: () => unknown;
   readonly onDialog: (name: DialogName) => void;
 }
 
 function SessionMenu(props: SessionMenuProps) {
-  const { session, steering, terminal, carryOn, onChange, onDialog } = props;
+  const { session, steering, terminal, launchActions, onChange, onDialog } = props;
   const { sessionId, pinned } = session;
   const { resumeCommand } = terminal;
   const { run, alert } = useAction();
@@ -169,7 +172,7 @@ function SessionMenu(props: SessionMenuProps) {
     await api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body: { pinned: !pinned } });
     onChange();
   };
-  const offline = { disabledReason: findOfflineReason() };
+  const offline = { disabledReason: offlineReason() };
 
   return (
     <>
@@ -182,9 +185,9 @@ function SessionMenu(props: SessionMenuProps) {
           </MenuItem>
         )}
         <PauseItem session={session} steering={steering} />
-        <ContinueItem actions={carryOn} />
-        {carryOn.end && (
-          <MenuItem icon={icons.x} onChoose={carryOn.end} {...offline}>
+        <ContinueItem actions={launchActions} />
+        {launchActions.end && (
+          <MenuItem icon={icons.x} onChoose={launchActions.end} {...offline}>
             End session…
           </MenuItem>
         )}
@@ -260,7 +263,7 @@ function RenameDialog(props: { session: Session; onChange: () => unknown; onClos
     <Dialog title="Rename session" onClose={onClose}>
       <form class="inline rename" onSubmit={withValues((values) => run(() => rename(values)))}>
         <input
-          ref={takeFocus}
+          ref={focusOnMount}
           autofocus
           class="field"
           name="name"

@@ -8,7 +8,7 @@ import { deletions, isOtherProgram, isPlain, now, sessions } from '../../data/li
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
 import { HandoffBanner } from '../../launch/session-actions.js';
-import { go, readQuery, sessionHref } from '../../lib/route.js';
+import { navigate, readQuery, sessionHref } from '../../lib/route.js';
 import { PageHeader, Tabs } from '../../shell/page.js';
 import { LinkButton } from '../../ui/button.js';
 import { useKeys } from '../../ui/keys.js';
@@ -30,7 +30,7 @@ type Tab = (typeof TABS)[number];
 export function SessionPage({ sessionId }: { sessionId: number }) {
   // An old session isn't in `sessions`. It's reloaded after any deletion, in case it's gone.
   const revision = sessions.value.get(sessionId) ?? deletions.value;
-  const refresh = { revision, pauseMs: RELOAD_MS };
+  const refresh = { revision, throttleMs: RELOAD_MS };
   const details = useLoad('GET /api/sessions/{sessionId}', { sessionId }, refresh);
   useMarkSeen(sessionId);
 
@@ -97,7 +97,7 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
   const tabs = listTabs(session);
   const tab = findTab(tabs, details);
   const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
-  useKeys({ v: () => go(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
+  useKeys({ v: () => navigate(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 
   // `toolMs` catches edits and commits that leave the net line counts unchanged.
   const { changedFiles, linesAdded, linesRemoved, toolMs } = session;

@@ -56,7 +56,7 @@ interface FilterProps {
 }
 
 function Filter({ label, value, clear, children }: FilterProps) {
-  const words = (
+  const summary = (
     <>
       <span class="dim">{label}</span> <span class="cut">{value}</span>
     </>
@@ -65,9 +65,9 @@ function Filter({ label, value, clear, children }: FilterProps) {
   return (
     <div class="filter" data-chosen={value !== '' || undefined}>
       {children === undefined ? (
-        <p>{words}</p>
+        <p>{summary}</p>
       ) : (
-        <Menu label={label} button={{ children: value === '' ? closed : words }}>
+        <Menu label={label} button={{ children: value === '' ? closed : summary }}>
           {children}
         </Menu>
       )}
@@ -123,7 +123,7 @@ export function FacetFilter(props: FacetProps & { name: keyof typeof FACETS }) {
   const { name, facets, hasCounts = true } = props;
   const { label, name: toName } = FACETS[name];
   const choices = (facets?.[name] ?? []).map((each) => (hasCounts ? each : { value: each.value }));
-  return <ListFilter {...{ name, label, toName, choices }} />;
+  return <ListFilter name={name} label={label} toName={toName} choices={choices} />;
 }
 
 export function PlaceFilter() {

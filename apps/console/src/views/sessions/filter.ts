@@ -4,7 +4,7 @@ import { LIST_STATES } from '@aepkit/api/client';
 
 import { minute } from '../../data/live.js';
 import { startOfDay } from '../../lib/format.js';
-import { address, readNumber, readQuery } from '../../lib/route.js';
+import { currentUrl, readNumber, readQuery } from '../../lib/route.js';
 
 export const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -17,7 +17,7 @@ export const PERIODS = new Map([
 ]);
 
 export function readList(name: string): string[] {
-  return address.value.searchParams.getAll(name);
+  return currentUrl.value.searchParams.getAll(name);
 }
 
 /** Returns the start of a period of whole days that ends today. */

@@ -10,7 +10,7 @@ import { findProject } from '../../data/projects.js';
 import { api, isPaired } from '../../data/source.js';
 import { formatCost, formatDate, formatNumber, startOfDay, visible } from '../../lib/format.js';
 import { isNarrow, useInUse } from '../../lib/hooks.js';
-import { address, readChoice, setQuery, withQuery } from '../../lib/route.js';
+import { currentUrl, readChoice, setQuery, withQuery } from '../../lib/route.js';
 import { settingHref } from '../../shell/settings-tabs.js';
 import { Button, LinkButton } from '../../ui/button.js';
 import { ProjectLabel } from '../../ui/labels.js';
@@ -18,13 +18,13 @@ import { Await, Empty, Failure } from '../../ui/states.js';
 import { VirtualList } from '../../ui/virtual-list.js';
 import { isFiltered, NO_FILTERS, readList } from './filter.js';
 import { findColumns, Line } from './line.js';
-import { usePlace } from './scroll-restoration.js';
+import { useScrollRestoration } from './scroll-restoration.js';
 import type { Selection } from './selection.js';
 
 const PAGE_SESSIONS = 200;
 const PER_PROJECT = 5;
 /** The next page loads when the end of the list is this many rows away. */
-const NEAR_ROWS = 60;
+const PREFETCH_ROWS = 60;
 const ROW_PX = 36;
 const NARROW_ROW_PX = 58;
 const WEEKDAY = new Intl.DateTimeFormat('en', { weekday: 'long' });
@@ -77,13 +77,13 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
   const summary = total?.sessions ? formatCount(total.sessions, 'session') + projects : undefined;
   useEffect(() => onSummary(summary), [onSummary, summary]);
 
-  const place = usePlace(pages.isStale ? undefined : key);
+  const scroll = useScrollRestoration(pages.isStale ? undefined : key);
   const columns = useMemo(
     () => findColumns(rows).filter((column) => !isByProject || column !== 'in-project'),
     [rows, isByProject],
   );
   const listed = entries.flatMap((entry) => (entry.kind === 'session' ? entry.session : []));
-  const drawRow = (index: number) => {
+  const renderRow = (index: number) => {
     const entry = entries[index];
     if (entry?.kind !== 'session') return entry && <Heading entry={entry} />;
     // A held list keeps its order, but its rows stay up to date.
@@ -104,7 +104,7 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
       class="scroll history"
       data-by-project={isByProject || undefined}
       aria-busy={pages.isStale}
-      {...place}
+      {...scroll}
     >
       <div {...handlers}>
         <Await what="sessions" loaded={pages}>
@@ -119,12 +119,12 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
               {entries.length === 0 && <NoSessions isImporting={isImporting} />}
               <VirtualList
                 label="Sessions"
-                scroller={place.ref}
+                scroller={scroll.ref}
                 total={entries.length}
                 rowHeight={isNarrow.value ? NARROW_ROW_PX : ROW_PX}
-                row={drawRow}
+                row={renderRow}
                 onVisibleRange={(_first, last) => {
-                  if (last > entries.length - NEAR_ROWS) pages.loadMore?.();
+                  if (last > entries.length - PREFETCH_ROWS) pages.loadMore?.();
                 }}
               />
               {pages.loadMore && <Failure what="older sessions" {...pages} />}
@@ -185,7 +185,10 @@ function toEntry(session: Session): Entry {
 
 function Heading({ entry }: { entry: Exclude<Entry, { kind: 'session' }> }) {
   if (entry.kind === 'more') {
-    const href = withQuery(`sessions${address.value.search}`, { project: entry.path, group: null });
+    const href = withQuery(`sessions${currentUrl.value.search}`, {
+      project: entry.path,
+      group: null,
+    });
     return (
       <a class="show-all" href={href} data-row>
         Show all {formatNumber(entry.count)}

@@ -9,7 +9,7 @@ let last = { key: '', top: 0, href: '' };
  *
  * @param key identifies the list, and is undefined until it has loaded
  */
-export function usePlace(key: string | undefined) {
+export function useScrollRestoration(key: string | undefined) {
   const ref = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (key === undefined) return undefined;

@@ -2,10 +2,10 @@
 import type { Session } from '@aepkit/api';
 import { useEffect, useState } from 'preact/hooks';
 
-import { findOfflineReason } from '../../data/live.js';
+import { offlineReason } from '../../data/live.js';
 import { preferences } from '../../data/preferences.js';
 import { isPaired } from '../../data/source.js';
-import { address } from '../../lib/route.js';
+import { currentUrl } from '../../lib/route.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
@@ -18,7 +18,7 @@ export type Selection = ReturnType<typeof useSelection>;
 export function useSelection() {
   const [sessions, setSessions] = useState<readonly Session[]>([]);
   // Clear the selection when the filter changes, so that hidden rows can't be deleted by accident.
-  const { search } = address.value;
+  const { search } = currentUrl.value;
   useEffect(() => setSessions([]), [search]);
   const has = ({ sessionId }: Session): boolean =>
     sessions.some((each) => each.sessionId === sessionId);
@@ -48,7 +48,7 @@ export function SelectionBar({ selection: { sessions, clear } }: { selection: Se
   const [isDeleting, setDeleting] = useState(false);
   const { run, isBusy, alert } = useAction();
   useKeys({ Escape: clear });
-  const disabledReason = findOfflineReason();
+  const disabledReason = offlineReason();
   return (
     <div class="page-bar" role="toolbar" aria-label="Selection">
       <b role="status">{sessions.length} selected</b>

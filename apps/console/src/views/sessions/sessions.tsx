@@ -10,7 +10,7 @@ import { isSearchable, useChangeCount } from '../../data/pages.js';
 import { isPaired } from '../../data/source.js';
 import { NewSessionButton } from '../../launch/entry.js';
 import { isPhone } from '../../lib/hooks.js';
-import { address, readChoice, readQuery, setQuery } from '../../lib/route.js';
+import { currentUrl, readChoice, readQuery, setQuery } from '../../lib/route.js';
 import { PageHeader } from '../../shell/page.js';
 import { Button, Key, Segmented } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
@@ -24,7 +24,7 @@ import { ImportStatus, useImport } from './import-banner.js';
 import { Results } from './results.js';
 import { SelectionBar, useSelection } from './selection.js';
 
-const TYPING_MS = 200;
+const DEBOUNCE_MS = 200;
 const GROUPS = [
   ['day', 'Day'],
   ['project', 'Project'],
@@ -72,17 +72,17 @@ function SearchBox() {
   const input = useRef<HTMLInputElement>(null);
   const [draft, setDraft] = useState<string>();
   useKeys({ '/': () => input.current?.select() });
-  const isWanted = address.value.hash === '#search';
+  const shouldFocus = currentUrl.value.hash === '#search';
   useLayoutEffect(() => {
-    if (isWanted) input.current?.focus();
-  }, [isWanted]);
+    if (shouldFocus) input.current?.focus();
+  }, [shouldFocus]);
   useEffect(() => {
     if (draft === undefined) return undefined;
     const timer = setTimeout(() => {
       setQuery({ q: isSearchable(draft) ? draft : null, finding: null, about: null });
       // An opening quote isn't a search yet, but has to stay in the box.
       if (isSearchable(draft) || draft === '') setDraft(undefined);
-    }, TYPING_MS);
+    }, DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [draft]);
 

@@ -4,7 +4,7 @@ import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
-import { findOfflineReason, minute, sessions } from '../../data/live.js';
+import { minute, offlineReason, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api } from '../../data/source.js';
 import { formatAgo, sentence } from '../../lib/format.js';
@@ -57,7 +57,7 @@ export function Agents() {
   // Reload along with the settings, which refresh whenever the window regains focus.
   const setup = useLoad('GET /api/setup', {}, { revision: settingStates.value });
   // The `agents` signal also has the hook status, but can be up to a minute stale.
-  const known = useLoad('GET /api/agents', {}, { revision: sessions.value, pauseMs: RELOAD_MS });
+  const known = useLoad('GET /api/agents', {}, { revision: sessions.value, throttleMs: RELOAD_MS });
   return (
     <>
       <Card title="All agents">
@@ -105,7 +105,7 @@ function AgentCard(props: AgentProps) {
   const { setup, known } = props;
   const { agent, title, connected, problems, notes } = setup;
   const [change, setChange] = useState<Change>();
-  const disabledReason = findOfflineReason();
+  const disabledReason = offlineReason();
   const waiting = known?.hooks?.waiting ?? 0;
 
   const control = connected ? (
@@ -179,7 +179,9 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
       title={`${change.action} ${title}`}
       action={change.action}
       preview={() => api.call(`GET ${SETUP}/${change.route}`, { agent })}
-      {...{ apply, extra, onClose }}
+      apply={apply}
+      extra={extra}
+      onClose={onClose}
     >
       {change.text}
     </ChangeDialog>
@@ -214,7 +216,7 @@ function Extras({
   onPropose,
 }: AgentProps & { onPropose: (change: Change) => void }) {
   const { agent, title, connected, outdated, isHidden, holdS, addOns } = setup;
-  const disabledReason = findOfflineReason();
+  const disabledReason = offlineReason();
   const setHold = (isOn: boolean) =>
     api.call(`POST ${SETUP}/connect`, { agent, holdS: isOn ? HOLD_S : 0 }).then(onChange);
   const setAddOn = (addOn: keyof typeof ADD_ONS, isOn: boolean) =>

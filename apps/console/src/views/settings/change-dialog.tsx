@@ -2,7 +2,7 @@
 import type { Line } from '@aepkit/preview/lines';
 import type { ComponentChildren } from 'preact';
 
-import { findOfflineReason } from '../../data/live.js';
+import { offlineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
@@ -74,7 +74,7 @@ export function ChangeDialog({
       <Button
         variant="primary"
         disabled={!change.data}
-        disabledReason={findOfflineReason()}
+        disabledReason={offlineReason()}
         onClick={() => run(() => apply().then(() => onClose(true)))}
       >
         {action}

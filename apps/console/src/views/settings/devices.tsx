@@ -3,7 +3,7 @@ import type { BrowserKeyInfo } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 import { encode } from 'uqr';
 
-import { findOfflineReason, minute, now } from '../../data/live.js';
+import { minute, now, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api } from '../../data/source.js';
 import { formatAgo, formatClock, formatDate, visible } from '../../lib/format.js';
@@ -32,7 +32,7 @@ export function Devices() {
   const [code, setCode] = useState<Code>();
   // Keep polling after the scan, since the phone enables notifications a moment later.
   const isPairing = code !== undefined && now.value < code.expiresAt;
-  const refresh = { revision: isPairing && now.value, pauseMs: RELOAD_MS };
+  const refresh = { revision: isPairing && now.value, throttleMs: RELOAD_MS };
   const browsers = useLoad('GET /api/browser-keys', {}, refresh);
   const pushIds = useLoad('GET /api/push/browsers', {}, refresh).data?.ids ?? [];
   const all = browsers.data?.browserKeys ?? [];
@@ -91,7 +91,7 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
       <Button
         variant="primary"
         disabled={isBusy}
-        disabledReason={findOfflineReason()}
+        disabledReason={offlineReason()}
         onClick={() => run(pair)}
       >
         Pair a phone
@@ -137,7 +137,7 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
           label="Phone access"
           saving={saving}
           control={() => (
-            <Button disabledReason={findOfflineReason()} onClick={() => saving.save(turnOff)}>
+            <Button disabledReason={offlineReason()} onClick={() => saving.save(turnOff)}>
               Turn off
             </Button>
           )}
@@ -187,7 +187,7 @@ function Browser({
   const saving = useSaving();
   const remove = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
   const control = () => (
-    <fieldset class="inline" {...disabledProps(findOfflineReason())}>
+    <fieldset class="inline" {...disabledProps(offlineReason())}>
       <Button variant="ghost" label={`Remove ${visible(name)}`} onClick={() => saving.save(remove)}>
         Remove
       </Button>

@@ -1,7 +1,7 @@
 import type { CommandSetup } from '@aepkit/api';
 
 import { aep } from '../../data/aep-command.js';
-import { findOfflineReason } from '../../data/live.js';
+import { offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { changePreferences, preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
@@ -114,7 +114,7 @@ function KeepRunning() {
     <Switch
       label="Keep aepkit running"
       isOn={isOn}
-      disabledReason={findOfflineReason()}
+      disabledReason={offlineReason()}
       onChange={change}
     >
       Starts in the background {atLogin}whenever an agent starts.
@@ -141,10 +141,7 @@ function Command() {
   };
   const control = () =>
     state === 'missing' && (
-      <Button
-        disabledReason={findOfflineReason()}
-        onClick={() => saving.save(install, 'Installed')}
-      >
+      <Button disabledReason={offlineReason()} onClick={() => saving.save(install, 'Installed')}>
         Install
       </Button>
     );

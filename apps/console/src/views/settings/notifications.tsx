@@ -2,11 +2,11 @@
 import { CodedError } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { findOfflineReason } from '../../data/live.js';
+import { offlineReason } from '../../data/live.js';
 import { changePreferences, preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
 import {
-  pushProblem,
+  pushError,
   requestPermission,
   turnPushOff,
   turnPushOn,
@@ -133,7 +133,7 @@ export function BrowserNotifications() {
           {isBlocked
             ? 'Your browser blocks notifications from this page.'
             : 'Only while this page is open.'}{' '}
-          {pushProblem.value}
+          {pushError.value}
         </Switch>
       ) : (
         <Switch
@@ -141,7 +141,7 @@ export function BrowserNotifications() {
           isOn={push === 'on' && Notification.permission === 'granted'}
           onChange={(isOn) => (isOn ? turnPushOn() : turnPushOff())}
         >
-          Even while this page is closed. {pushProblem.value}
+          Even while this page is closed. {pushError.value}
         </Switch>
       )}
     </Card>
@@ -208,7 +208,7 @@ function ChannelRow({ channel }: { channel: Channel }) {
     );
 
   const control = () => (
-    <fieldset class="inline" {...disabledProps(findOfflineReason())}>
+    <fieldset class="inline" {...disabledProps(offlineReason())}>
       {isOn && (
         <Button variant="ghost" label={`Turn off ${title}`} onClick={turnOff}>
           Turn off

@@ -4,7 +4,7 @@ import { formatBytes } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { deletions, findOfflineReason, minute } from '../../data/live.js';
+import { deletions, minute, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api } from '../../data/source.js';
 import { formatTime, visible } from '../../lib/format.js';
@@ -118,7 +118,7 @@ function Import() {
   const control = () =>
     countNew(found.data) > 0 &&
     state !== 'running' && (
-      <Button disabledReason={findOfflineReason()} onClick={() => saving.save(start, 'Started')}>
+      <Button disabledReason={offlineReason()} onClick={() => saving.save(start, 'Started')}>
         Import
       </Button>
     );
@@ -139,11 +139,11 @@ function Import() {
 function Storage() {
   const { data } = useLoad('GET /api/storage', {}, { revision: deletions.value });
   const saving = useSaving();
-  const [isAsking, setAsking] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const [deleted, setDeleted] = useState<number>();
   const hasLimit = ['keep-days', 'keep-mb'].some((key) => findSetting(key)?.value);
   const prune = (): void => {
-    setAsking(false);
+    setConfirming(false);
     saving.save(async () => setDeleted((await api.call('POST /api/prune')).sessions), 'Done');
   };
   const size = data && `${formatBytes(data.bytes)} in ${formatCount(data.sessions, 'session')}`;
@@ -160,7 +160,7 @@ function Storage() {
           label="Apply limits now"
           saving={saving}
           control={() => (
-            <Button disabledReason={findOfflineReason()} onClick={() => setAsking(true)}>
+            <Button disabledReason={offlineReason()} onClick={() => setConfirming(true)}>
               Delete old sessions…
             </Button>
           )}
@@ -170,15 +170,15 @@ function Storage() {
             : `Deleted ${formatCount(deleted, 'session')}.`}
         </Row>
       )}
-      {isAsking && (
+      {isConfirming && (
         <Dialog
           title="Delete old sessions"
           actions={
-            <Button variant="primary" disabledReason={findOfflineReason()} onClick={prune}>
+            <Button variant="primary" disabledReason={offlineReason()} onClick={prune}>
               Delete
             </Button>
           }
-          onClose={() => setAsking(false)}
+          onClose={() => setConfirming(false)}
         >
           <p>This permanently deletes every session beyond your limits.</p>
         </Dialog>

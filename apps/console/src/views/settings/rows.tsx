@@ -3,7 +3,7 @@ import type { SettingState } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 
-import { findOfflineReason } from '../../data/live.js';
+import { offlineReason } from '../../data/live.js';
 import { useFlash } from '../../lib/hooks.js';
 import { readQuery } from '../../lib/route.js';
 import { classes } from '../../lib/utils.js';
@@ -51,7 +51,7 @@ interface RowProps {
 }
 
 /** ARIA attributes that link a control to its row's label and hint. */
-interface Names {
+interface AriaProps {
   readonly 'aria-labelledby': string;
   readonly 'aria-describedby': string;
 }
@@ -68,7 +68,7 @@ export function useSaving() {
 }
 
 export function Row(
-  props: RowProps & { saving?: Saving; control?: (names: Names) => ComponentChildren },
+  props: RowProps & { saving?: Saving; control?: (aria: AriaProps) => ComponentChildren },
 ) {
   const { label, children, saving, control } = props;
   const id = useId();
@@ -107,14 +107,14 @@ export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) 
     setWanted(!isOn);
     saving.save(() => onChange(!isOn));
   };
-  const control = (names: Names) => (
+  const control = (aria: AriaProps) => (
     <input
       type="checkbox"
       role="switch"
       checked={saving.isBusy ? wanted : isOn}
       {...disabledProps(disabledReason)}
       onClick={toggle}
-      {...names}
+      {...aria}
     />
   );
   return <Row {...row} saving={saving} control={control} />;
@@ -127,7 +127,7 @@ interface SettingProps extends RowProps {
 
 export function findDisabledReason(state: SettingState | undefined): string | undefined {
   const isFixed = state?.origin === 'flag' || state?.origin === 'environment';
-  return isFixed ? 'A flag or environment variable sets this.' : findOfflineReason();
+  return isFixed ? 'A flag or environment variable sets this.' : offlineReason();
 }
 
 /** Returns the attributes that disable a control, with the reason as its tooltip. */
@@ -199,7 +199,7 @@ export function SettingField({
         .finally(() => setDraft(undefined)),
     );
   };
-  const control = (names: Names) => (
+  const control = (aria: AriaProps) => (
     <form class={classes('field', isNumber ? 'short' : 'long')} onSubmit={save}>
       <input
         inputMode={isNumber ? 'decimal' : undefined}
@@ -215,7 +215,7 @@ export function SettingField({
           setDraft(undefined);
         }}
         onBlur={save}
-        {...names}
+        {...aria}
       />
       <span class="number dim">{(draft ?? saved) !== '' && state.unit}</span>
     </form>

@@ -15,7 +15,7 @@ const RELOAD_MS = 500;
  * Confirms that the first Event has arrived. If no agents were found, it offers a way to send one.
  */
 export function FirstEvent({ hasNoAgents }: { hasNoAgents: boolean }) {
-  const refresh = { revision: sessions.value, pauseMs: RELOAD_MS };
+  const refresh = { revision: sessions.value, throttleMs: RELOAD_MS };
   const session = useLoad('GET /api/sessions', { limit: 1 }, refresh).data?.sessions[0];
   if (!session && !hasNoAgents) return null;
   // With no agent to connect, there's no reason to come back to this screen.

@@ -25,7 +25,11 @@ function dismiss(): void {
 }
 
 function NextSteps() {
-  const { data } = useLoad('GET /api/setup', {}, { revision: sessions.value, pauseMs: RELOAD_MS });
+  const { data } = useLoad(
+    'GET /api/setup',
+    {},
+    { revision: sessions.value, throttleMs: RELOAD_MS },
+  );
   const problems = data?.agents.flatMap((agent) => (agent.connected ? agent.problems : []));
   const steps = (problems ?? []).map(sentence);
   const lines = [...steps, ...notes.value];

@@ -5,12 +5,12 @@ import type { AgentSetup } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import { connection, findOfflineReason } from '../../data/live.js';
+import { connection, offlineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { changePreferences } from '../../data/preferences.js';
 import { errorText } from '../../data/source.js';
 import { formatList, visible } from '../../lib/format.js';
-import { go } from '../../lib/route.js';
+import { navigate } from '../../lib/route.js';
 import { toggleItem } from '../../lib/utils.js';
 import { Banners } from '../../shell/banners.js';
 import { Logo } from '../../shell/logo.js';
@@ -79,7 +79,7 @@ export function Welcome() {
 
 function leave(): void {
   changePreferences({ isWelcomed: true });
-  go('./', { replace: true });
+  navigate('./', { replace: true });
 }
 
 function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
@@ -101,17 +101,17 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
 }
 
 function Form({ plan }: { plan: Plan }) {
-  const [unticked, setUnticked] = useState(plan.untried);
+  const [unchecked, setUnchecked] = useState(plan.untried);
   const [results, setResults] = useState<Results>({});
   const { run, isBusy, alert } = useAction();
-  const agents = plan.agents.filter(({ agent }) => !unticked.includes(agent));
+  const agents = plan.agents.filter(({ agent }) => !unchecked.includes(agent));
   const steps = [
     ...agents.map(toAgentStep),
-    ...plan.extras.filter(({ id }) => !unticked.includes(id)),
+    ...plan.extras.filter(({ id }) => !unchecked.includes(id)),
   ];
   const declined = Object.fromEntries(
     plan.extras.flatMap(({ id, otherwise = {} }) =>
-      unticked.includes(id) ? Object.entries(otherwise) : [],
+      unchecked.includes(id) ? Object.entries(otherwise) : [],
     ),
   );
   const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
@@ -124,7 +124,7 @@ function Form({ plan }: { plan: Plan }) {
     for (const step of steps.filter(({ id }) => next[id] !== true)) {
       // Skip the import if saving the capture level failed, since it would store too little.
       const isBlocked =
-        step.id === 'import' && !unticked.includes('capture') && typeof next.capture === 'string';
+        step.id === 'import' && !unchecked.includes('capture') && typeof next.capture === 'string';
       if (!isBlocked) {
         next[step.id] = await runStep(step, agents).then(() => true as const, errorText);
       }
@@ -133,22 +133,22 @@ function Form({ plan }: { plan: Plan }) {
     if (steps.some(({ id }) => next[id] !== true)) return;
     announce(`Connected ${formatCount(agents.length, 'agent')}`);
     remindOfNextSteps();
-    go('./', { replace: true });
+    navigate('./', { replace: true });
   };
-  const tick = (id: string) =>
+  const checkbox = (id: string) =>
     results[id] === true ? (
       <Icon svg={icons.check} label="Done" class="good" />
     ) : (
       <input
         type="checkbox"
-        checked={!unticked.includes(id)}
+        checked={!unchecked.includes(id)}
         disabled={isBusy}
-        onChange={() => setUnticked(toggleItem(unticked, id))}
+        onChange={() => setUnchecked(toggleItem(unchecked, id))}
       />
     );
   const problem = ({ id, label }: Step) =>
     typeof results[id] === 'string' &&
-    !unticked.includes(id) && (
+    !unchecked.includes(id) && (
       <p class="bad" role="alert">
         {label}: {results[id]}
       </p>
@@ -164,7 +164,7 @@ function Form({ plan }: { plan: Plan }) {
               <Agent agent={agent} isDecorative />
               <b>{title}</b>
               {plan.untried.includes(agent) && <span class="small dim">Untested</span>}
-              {tick(agent)}
+              {checkbox(agent)}
             </label>
           ))}
         </div>
@@ -175,7 +175,7 @@ function Form({ plan }: { plan: Plan }) {
         {plan.extras.map((step) => (
           <div key={step.id}>
             <label class="pick">
-              {tick(step.id)}
+              {checkbox(step.id)}
               <span>
                 <b>{step.label}</b> <span class="dim">{step.text}</span>
               </span>
@@ -190,7 +190,7 @@ function Form({ plan }: { plan: Plan }) {
           variant="primary"
           type="submit"
           disabled={agents.length === 0}
-          disabledReason={findOfflineReason()}
+          disabledReason={offlineReason()}
         >
           {isBusy ? 'Connecting…' : action}
         </Button>
@@ -199,7 +199,7 @@ function Form({ plan }: { plan: Plan }) {
           {hasFailed ? 'Continue anyway' : 'Skip for now'}
         </Button>
       </div>
-      <Changes {...{ steps, agents, declined }} />
+      <Changes steps={steps} agents={agents} declined={declined} />
     </form>
   );
 }

@@ -35,7 +35,7 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
   const box = useRef<HTMLDivElement>(null);
   const [range, setRange] = useState<Range>();
   const isDragging = useRef(false);
-  const isFinger = useRef(false);
+  const isTouchInput = useRef(false);
   const open = comments.find(({ comment }) => comment.id === editing.value);
 
   const findLine = (element: EventTarget | null): number | undefined => {
@@ -55,10 +55,10 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
 
   const onPointerDown = (event: TargetedPointerEvent<HTMLElement>): void => {
     const index = findLine(event.target);
-    isFinger.current = event.pointerType !== 'mouse';
+    isTouchInput.current = event.pointerType !== 'mouse';
     // Only drag from the gutter, so that the code can still be selected and scrolled.
-    const isOnNumbers = (event.target as Element).closest('code') === null;
-    isDragging.current = index !== undefined && isOnNumbers && event.button === 0;
+    const isInGutter = (event.target as Element).closest('code') === null;
+    isDragging.current = index !== undefined && isInGutter && event.button === 0;
     setRange(isDragging.current && index !== undefined ? [index, index] : undefined);
     if (isDragging.current) event.currentTarget.setPointerCapture(event.pointerId);
   };
@@ -76,11 +76,11 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
   };
   const onClick = ({ target, shiftKey, detail }: TargetedMouseEvent<HTMLElement>): void => {
     // Screen readers click without a pointer.
-    const isTap = isFinger.current || detail === 0;
+    const isTap = isTouchInput.current || detail === 0;
     const index = isDragging.current ? range?.[0] : findLine(isTap ? target : null);
     isDragging.current = false;
     if (index === undefined) return;
-    if (shiftKey || isFinger.current) extend(index);
+    if (shiftKey || isTouchInput.current) extend(index);
     else comment([index]);
   };
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLElement>): void => {
@@ -153,11 +153,11 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
   const where = describeLines(comment) ?? 'these lines';
   const isEditing = editing.value === id;
   if (!isEditing && text === '') return null;
-  const andLeave = (action: () => void) => (): void => {
+  const thenDone = (action: () => void) => (): void => {
     action();
     onDone?.();
   };
-  const remove = andLeave(() => review.remove(id));
+  const remove = thenDone(() => review.remove(id));
   return (
     <fieldset class="comment" aria-label={`Comment on ${where}`}>
       {onDone === undefined && (
@@ -170,9 +170,10 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
       )}
       {isEditing ? (
         <Editor
-          {...{ text, where }}
+          text={text}
+          where={where}
           onInput={(value) => review.write(id, value)}
-          onClose={andLeave(() => review.closeEditor())}
+          onClose={thenDone(() => review.closeEditor())}
           onDelete={remove}
         />
       ) : (

@@ -69,7 +69,8 @@ export function File(props: FileProps) {
   const missing = sum(shown?.diffs.map(countMissingLines) ?? []);
   const renderDiff = (part: number) => (
     <CommentedDiff
-      {...{ review, part }}
+      review={review}
+      part={part}
       file={name}
       lines={diffs[part] ?? []}
       comments={found.flatMap(({ comment, place }) =>
@@ -90,7 +91,7 @@ export function File(props: FileProps) {
       ) : (
         found.map(
           ({ comment, place }) =>
-            !place && <CommentBox key={comment.id} {...{ review, comment }} />,
+            !place && <CommentBox key={comment.id} review={review} comment={comment} />,
         )
       )}
       {shown && <FileDiffs file={shown} renderDiff={renderDiff} />}

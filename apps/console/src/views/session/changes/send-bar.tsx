@@ -4,7 +4,7 @@ import { MAX_REPLY_CHARS } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import { useEffect, useState } from 'preact/hooks';
 
-import { agentName, findOfflineReason } from '../../../data/live.js';
+import { agentName, offlineReason } from '../../../data/live.js';
 import type { Loaded } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
 import { useReply } from '../../../reply/use-reply.js';
@@ -28,7 +28,7 @@ interface SendBarProps {
 
 export function SendBar({ session, turns, review, onSent }: SendBarProps) {
   const { sessionId } = session;
-  const { data, error, reload, takeBack } = useReply(session);
+  const { data, error, reload, withdraw } = useReply(session);
   const { run, isBusy, alert } = useAction();
   const [showsPreview, setPreview] = useState(false);
   const [problem, setProblem] = useDelivery(review, { data, reload }, turns);
@@ -58,7 +58,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
       <Button
         variant="primary"
         disabled={!data?.channel || isBusy}
-        disabledReason={findOfflineReason()}
+        disabledReason={offlineReason()}
         onClick={() => run(send)}
       >
         Send {count} <Key>{MOD} ↵</Key>
@@ -75,7 +75,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
         <Pending
           count={sent.comments.length}
           reply={data?.latest?.id === sent.id ? data.latest : undefined}
-          onTakeBack={(reply) => run(() => takeBack(reply, 'discard'))}
+          onWithdraw={(reply) => run(() => withdraw(reply, 'discard'))}
         />
       )}
       {alert}
@@ -83,7 +83,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
         <>
           <p class="small dim" role="status">
             {problem && <span class="bad">{problem} </span>}
-            {findOfflineReason() ?? copyReason ?? describeChannel(data, agentName(session.agent))}
+            {offlineReason() ?? copyReason ?? describeChannel(data, agentName(session.agent))}
           </p>
           <input
             class="field not-phone"
@@ -148,7 +148,7 @@ function useDelivery(
     if (sentId !== undefined) void reload().then(() => setLoadedFor(sentId));
   }, [sentId, reload]);
 
-  const end = sent && data && loadedFor === sentId ? findEnd(sent, data, turns) : undefined;
+  const end = sent && data && loadedFor === sentId ? findFinalState(sent, data, turns) : undefined;
   useEffect(() => {
     if (end === undefined) return;
     if (end === 'arrived') {
@@ -157,19 +157,19 @@ function useDelivery(
     } else {
       review.restoreSent();
     }
-    setProblem(describeEnd(end, data?.latest));
+    setProblem(describeFailure(end, data?.latest));
   }, [end, review, data]);
   return [problem, setProblem] as const;
 }
 
-type End = Exclude<Reply['state'], 'queued' | 'sending'>;
+type FinalState = Exclude<Reply['state'], 'queued' | 'sending'>;
 
 /** Returns a reply's final state, or undefined while it's in flight. */
-function findEnd(
+function findFinalState(
   sent: NonNullable<Draft['sent']>,
   { latest }: ReplyState,
   turns: readonly Turn[],
-): End | undefined {
+): FinalState | undefined {
   const state = latest?.state;
   // A queued reply gets merged into the next one, which has a different id.
   if (latest?.id === sent.id || latest?.text?.includes(REVIEW_HEADING)) {
@@ -181,7 +181,7 @@ function findEnd(
   return hasTurn ? 'arrived' : 'unconfirmed';
 }
 
-function describeEnd(end: End, latest: Reply | null | undefined): string | undefined {
+function describeFailure(end: FinalState, latest: Reply | null | undefined): string | undefined {
   if (end === 'not-sent') return `Not sent. ${latest?.obstacle?.message ?? ''}`;
   return end === 'unconfirmed' ? UNCONFIRMED : undefined;
 }
@@ -207,10 +207,10 @@ function describeChannel(state: ReplyState | undefined, agent: string): string |
 interface PendingProps {
   readonly count: number;
   readonly reply: Reply | undefined;
-  readonly onTakeBack: (reply: Reply) => void;
+  readonly onWithdraw: (reply: Reply) => void;
 }
 
-function Pending({ count, reply, onTakeBack }: PendingProps) {
+function Pending({ count, reply, onWithdraw }: PendingProps) {
   const isQueued = reply?.state === 'queued';
   return (
     <div class="inline">
@@ -219,7 +219,7 @@ function Pending({ count, reply, onTakeBack }: PendingProps) {
         {!isQueued && '…'}
       </p>
       {isQueued && (
-        <Button class="end" disabledReason={findOfflineReason()} onClick={() => onTakeBack(reply)}>
+        <Button class="end" disabledReason={offlineReason()} onClick={() => onWithdraw(reply)}>
           Remove from queue
         </Button>
       )}

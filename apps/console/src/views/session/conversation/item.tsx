@@ -22,9 +22,9 @@ import { Markdown } from '../../../markdown/markdown.js';
 import { describeApprover } from '../../../requests/wording.js';
 import { Button, LinkButton } from '../../../ui/button.js';
 import { Await, Failure } from '../../../ui/states.js';
-import { More, sizeAfter, truncate } from '../../../ui/text.js';
+import { ShowMore, sizeAfter, truncate } from '../../../ui/text.js';
 import { CallDetails } from '../shared/call-details.js';
-import { CONVERSATION, FIRST_CHARS, type Window } from './window.js';
+import { CONVERSATION, FIRST_CHARS, type ItemWindow } from './window.js';
 
 const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };
 const FIRST_CALLS = 30;
@@ -32,7 +32,13 @@ const MAX_TURN_COSTS = 1000;
 const COSTS_RELOAD_MS = 5000;
 
 /** Renders exactly one element per item, which is empty if the item is folded or hidden. */
-export function Items({ session, loaded: { items, start } }: { session: Session; loaded: Window }) {
+export function Items({
+  session,
+  loaded: { items, start },
+}: {
+  session: Session;
+  loaded: ItemWindow;
+}) {
   const { sessionId } = session;
   const [openFolds, setOpenFolds] = useState<readonly string[]>([]);
   const costs = useTurnCosts(session);
@@ -77,7 +83,7 @@ function useTurnCosts({ sessionId, inputTokens, outputTokens, turn }: Session) {
   // An agent can state a cost without tokens when a turn ends.
   const revision = `${inputTokens + outputTokens} ${turn?.endedAt}`;
   const input = { by: 'turn', sessionId, limit: MAX_TURN_COSTS } as const;
-  const { data } = useLoad('GET /api/usage', input, { revision, pauseMs: COSTS_RELOAD_MS });
+  const { data } = useLoad('GET /api/usage', input, { revision, throttleMs: COSTS_RELOAD_MS });
   return useMemo(() => new Map(data?.rows.map((row) => [row.turn ?? null, row.cost])), [data]);
 }
 
@@ -118,7 +124,7 @@ function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { cha
   return (
     <>
       <Markdown text={shown} />
-      <More
+      <ShowMore
         rest={text.slice(shown.length)}
         missing={Math.max(0, item.chars - text.length)}
         onClick={() => setClicks(clicks + 1)}

@@ -9,9 +9,9 @@ import type { Conversation, ConversationItem } from '@aepkit/api';
 export const MAX_ITEMS = 300;
 
 /** A slice of a conversation, starting at index `from`. */
-export type Part = Pick<Conversation, 'from' | 'items'>;
+export type Slice = Pick<Conversation, 'from' | 'items'>;
 
-export function countUnfolded(items: Part['items']): number {
+export function countUnfolded(items: Slice['items']): number {
   return items.filter(({ fold }) => fold === undefined).length;
 }
 
@@ -21,7 +21,7 @@ function takeFirst(items: ConversationItem[]): ConversationItem[] {
 }
 
 /** Prepends an earlier slice, evicting any excess items from the end. */
-export function prepend(known: Part, earlier: Part): Part {
+export function prepend(known: Slice, earlier: Slice): Slice {
   const ids = new Set(known.items.map(({ id }) => id));
   const added = earlier.items.filter(({ id }) => !ids.has(id));
   return { from: earlier.from, items: takeFirst([...added, ...known.items]) };
@@ -31,7 +31,7 @@ export function prepend(known: Part, earlier: Part): Part {
  * Appends a later slice, replacing the overlap and evicting any excess items from the start.
  * Unchanged items keep their identity, so that they don't re-render.
  */
-export function append(known: Part, later: Part): Part {
+export function append(known: Slice, later: Slice): Slice {
   const ids = new Set(later.items.map(({ id }) => id));
   const firstShared = known.items.findIndex(({ id }) => ids.has(id));
   const isAligned = firstShared >= 0 && known.items[firstShared]?.id === later.items[0]?.id;

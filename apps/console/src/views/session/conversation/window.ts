@@ -24,7 +24,7 @@ const LEAD_ITEMS = 10;
 /** A place to scroll to. An empty object means the end of the conversation. */
 export type Place = Pick<Input<typeof CONVERSATION>, 'turn' | 'call' | 'at'>;
 
-export interface Window extends Conversation {
+export interface ItemWindow extends Conversation {
   /** Where the window was opened, and the id of the item there, which is undefined for the end. */
   readonly start: { readonly place: Place; readonly id: string | undefined };
 }
@@ -32,7 +32,7 @@ export interface Window extends Conversation {
 /** What to load next. Steps run one at a time, so each builds on the previous result. */
 type Step = 'earlier' | 'later' | 'changes';
 
-export function hasEnd({ from, items, total }: Window): boolean {
+export function hasEnd({ from, items, total }: ItemWindow): boolean {
   return from + items.length >= total;
 }
 
@@ -43,10 +43,12 @@ export function hasEnd({ from, items, total }: Window): boolean {
  * @param revision changing this value refreshes the loaded items
  */
 export function useWindow(sessionId: number, place: Place, revision: unknown) {
-  const [state, setState] = useState<{ readonly loaded?: Window; readonly error?: unknown }>({});
+  const [state, setState] = useState<{ readonly loaded?: ItemWindow; readonly error?: unknown }>(
+    {},
+  );
   const loader = useMemo(() => {
     const steps = new Set<Step>();
-    let loaded: Window | undefined;
+    let loaded: ItemWindow | undefined;
     let isBusy = false;
     let isStopped = false;
 
@@ -86,8 +88,8 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
 
 async function loadStep(
   { sessionId, place, step }: { sessionId: number; place: Place; step: Step },
-  known: Window | undefined,
-): Promise<Window> {
+  known: ItemWindow | undefined,
+): Promise<ItemWindow> {
   const fetchItems = (query: Omit<Input<typeof CONVERSATION>, 'sessionId'>) =>
     api.call(CONVERSATION, { ...query, sessionId, chars: FIRST_CHARS });
 
@@ -127,6 +129,6 @@ function findFirstChanging(items: readonly ConversationItem[]): number {
   return running < 0 ? nearEnd : Math.min(nearEnd, Math.max(0, running - 1));
 }
 
-function countRoom(known: Window): number {
+function countRoom(known: ItemWindow): number {
   return hasEnd(known) ? Math.min(FIRST_ITEMS, MAX_ITEMS - countUnfolded(known.items)) : 0;
 }

@@ -36,7 +36,7 @@ export function Details({ session, turns, files, turn, onLeave }: DetailsProps) 
       <Facts session={session} />
       <Tasks session={session} />
       {files.data?.textState === 'shown' && (
-        <Files {...{ session, onLeave }} changes={files.data} />
+        <Files session={session} onLeave={onLeave} changes={files.data} />
       )}
       {prompts.length > 1 && (
         <Section title="Prompts">
@@ -141,7 +141,7 @@ const TASK_ICONS: Readonly<Record<Todo['status'], readonly [svg: string, label: 
 function Tasks({ session }: { session: Session }) {
   // Every page of the conversation includes the task list, so ask for a minimal one.
   const input = { sessionId: session.sessionId, count: 1, chars: 2 };
-  const refresh = { revision: session, pauseMs: TASKS_RELOAD_MS };
+  const refresh = { revision: session, throttleMs: TASKS_RELOAD_MS };
   const tasks = useLoad('GET /api/sessions/{sessionId}/conversation', input, refresh).data?.todos;
   if (!tasks?.length) return null;
   const done = tasks.filter(({ status }) => status === 'completed').length;

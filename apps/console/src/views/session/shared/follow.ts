@@ -25,17 +25,17 @@ export function useFollow(
   // Mirrored in a ref, since events can fire between a state change and its render.
   const state = useRef({ isFollowing, top: 0 }).current;
 
-  const hasGoneUp = useCallback(
+  const hasScrolledUp = useCallback(
     (box: Element) => box.scrollTop < state.top && !isAtEnd(box),
     [state],
   );
   const keepAtEnd = useCallback(() => {
     const box = scroller.current;
     // Check for an upward scroll here too, since the scroll event only fires on the next frame.
-    if (box === null || !state.isFollowing || hasGoneUp(box)) return;
+    if (box === null || !state.isFollowing || hasScrolledUp(box)) return;
     box.scrollTo(0, box.scrollHeight);
     state.top = box.scrollTop;
-  }, [scroller, state, hasGoneUp]);
+  }, [scroller, state, hasScrolledUp]);
   const follow = useCallback(
     (value: boolean) => {
       Object.assign(state, { isFollowing: value, top: 0 });
@@ -62,7 +62,7 @@ export function useFollow(
 
   const props = {
     onScroll({ currentTarget }: { currentTarget: Element }) {
-      const stays = state.isFollowing && !hasGoneUp(currentTarget);
+      const stays = state.isFollowing && !hasScrolledUp(currentTarget);
       state.isFollowing = stays || (hasEnd && isAtEnd(currentTarget));
       state.top = currentTarget.scrollTop;
       setFollowing(state.isFollowing);

@@ -7,7 +7,7 @@ import type { ComponentChildren } from 'preact';
 import { aep } from '../../../data/aep-command.js';
 import { openRequests } from '../../../data/live.js';
 import type { Loaded } from '../../../data/load.js';
-import { go, sessionHref } from '../../../lib/route.js';
+import { navigate, sessionHref } from '../../../lib/route.js';
 import { ReplyBox } from '../../../reply/reply-box.js';
 import { Button, LinkButton } from '../../../ui/button.js';
 import * as icons from '../../../ui/icons.js';
@@ -52,7 +52,7 @@ interface RequestLinkProps {
 export function RequestLink({ sessionId, onJump }: RequestLinkProps) {
   const request = openRequests.value.find((each) => each.sessionId === sessionId);
   const jump =
-    onJump ?? (() => go(sessionHref(sessionId, { tab: 'conversation' }), { replace: true }));
+    onJump ?? (() => navigate(sessionHref(sessionId, { tab: 'conversation' }), { replace: true }));
   useKeys({ a: request && jump });
   if (request === undefined) return null;
   const { verb, object } = describeWant(request);

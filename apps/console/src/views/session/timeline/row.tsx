@@ -4,7 +4,7 @@ import type { Call, Request, TurnRow } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 import type { Signal } from '@preact/signals';
 
-import { CallWords, Decision } from '../../../content/conversation.js';
+import { CallLabel, Decision } from '../../../content/conversation.js';
 import { now } from '../../../data/live.js';
 import {
   formatCallDuration,
@@ -82,7 +82,7 @@ function CallRow({ row: { call, sameAs, request }, folder, span }: RowProps<'cal
     >
       <time>{formatSeconds(startedAt)}</time>
       <span class="step">
-        <CallWords
+        <CallLabel
           call={{ ...call, text: text && shortenPaths(text, folder) }}
           isDecided={request?.decision === 'deny'}
         />

@@ -43,7 +43,7 @@ export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: Str
   const { data } = useLoad(
     'GET /api/sessions/{sessionId}/overview',
     { sessionId: session.sessionId },
-    { revision: `${session.lastAt} ${session.state}`, pauseMs: RELOAD_MS },
+    { revision: `${session.lastAt} ${session.state}`, throttleMs: RELOAD_MS },
   );
   if (data === undefined || data.axis.length < 2) return <div class="strip" />;
 
