@@ -38,7 +38,7 @@ const OWN_DELIVERY: Readonly<Record<Reply['state'], Delivery>> = {
 const POLL_INTERVAL_MS = { fast: 1000, slow: 5000 };
 const TRANSIENT_OBSTACLES = ['sending', 'draft', 'no-input'];
 
-/** Manages a session's draft and latest reply. `send` and `withdraw` reject if the API call fails. */
+/** Manages a session's draft and latest reply. `send` and `withdraw` reject on API errors. */
 export function useReply(session: Session, onArrival?: () => void) {
   const { sessionId } = session;
   const { data, error, reload } = useReplyState(session);

@@ -224,6 +224,19 @@ describe('when a reply is not possible', () => {
     },
   );
 
+  it('an offline page says that the draft is kept', async () => {
+    await show(ReplyBox, { session: idleSession() });
+    await disconnect();
+    expect(pageText()).toContain('Reconnect to reply. Your draft is kept.');
+  });
+
+  it('an ended session offers its resume command', async ({ collector }) => {
+    collector.respond(READ, blockedBy('ended'));
+    collector.respond('GET /api/sessions/{sessionId}/terminal', { resumeCommand: 'claude -r abc' });
+    await show(ReplyBox, { session: buildSession({ state: 'ended' }) });
+    expect(enabledButtons()).toEqual(['Copy resume command']);
+  });
+
   it('a browser without a key gets no box', async () => {
     isPaired.value = false;
     await show(ReplyBox, { session: idleSession() });
@@ -259,6 +272,7 @@ describe('after sending', () => {
     await becomes('not-sent', 1000);
     expect(draft()).toBe('Ship it\n\nThen rest');
 
+    await becomes('not-sent');
     await click('Dismiss');
     expect(draft()).toBe('Ship it\n\nThen rest');
     expect(onArrival).not.toHaveBeenCalled();
@@ -330,3 +344,30 @@ it.for([
     expect(pageText().includes('Reply')).toBe(isOffered);
   },
 );
+
+describe('polling', () => {
+  const queued = { ...READY, latest: buildReply('queued') };
+
+  it.for([
+    ['an idle session', 1, 'your-turn', READY],
+    ['a session with text in its terminal', 5, 'your-turn', blockedBy('draft')],
+    ['a session with a queued reply', 5, 'working', queued],
+    ['an ended session with a queued reply', 5, 'ended', queued],
+    ['an ended session', 0, 'ended', blockedBy('ended')],
+  ] as const)(
+    '%s is polled %i times in five seconds',
+    async ([, count, state, response], { collector }) => {
+      const read = vi.fn(() => response);
+      collector.respond(READ, read);
+      const session = buildSession();
+      await show(ReplyBox, { session });
+      await show(ReplyBox, { session: { ...session, state } });
+      read.mockClear();
+      for (let second = 0; second < 5; second += 1) {
+        now.value += 1000;
+        await settle();
+      }
+      expect(read).toHaveBeenCalledTimes(count);
+    },
+  );
+});

@@ -15,16 +15,25 @@ import { h } from 'preact';
 import { describe, expect, vi } from 'vitest';
 
 import {
+  agents,
   now,
-  type SessionRequest,
   openRequests,
   sent,
+  type SessionRequest,
   sessions,
   settled,
 } from '../../src/data/live.js';
-import { useSlots } from '../../src/requests/queue-state.js';
+import { currentUrl, navigate } from '../../src/lib/route.js';
+import { focusOldest, useSlots } from '../../src/requests/queue-state.js';
 import { Queue } from '../../src/views/now/queue.js';
-import { ALLOW_OR_DENY, buildRequest, buildSession, nextAsker, NOW } from './support/builders.js';
+import {
+  ALLOW_OR_DENY,
+  buildAgent,
+  buildRequest,
+  buildSession,
+  nextAsker,
+  NOW,
+} from './support/builders.js';
 import {
   alertText,
   click,
@@ -122,6 +131,28 @@ describe('a permission request', () => {
     expect([decisions(collector), enabledButtons()]).toEqual([[{ option: 'deny' }], []]);
   });
 
+  it('a request that is shown twice is only answered once', async ({ collector }) => {
+    openRequests.value = [buildRequest()];
+    const queue = () => h(Requests, { sessionId: asker });
+    await show(() => [queue(), queue()], {});
+    await settle(GUARD_MS);
+    for (const allow of screen.getAllByRole('button', { name: 'Allow' })) await click(allow);
+    expect(decisions(collector)).toEqual([{ option: 'allow' }]);
+  });
+
+  it.for([
+    ['plan', '', 'Rest', '[role=document]', 'Rest'],
+    ['argument', 'query', 'DROP TABLE', 'dd', 'DROP TABLE'],
+    ['argument', 'query', '', 'dd', '""'],
+  ] as const)(
+    'a block of type %s named "%s" with the text "%s" is shown in %s',
+    async ([type, name, text, selector, shown], { collector }) => {
+      collector.respond(PREVIEW, buildPreview('', { blocks: [{ type, name, text }] }));
+      await ask({});
+      expect(document.querySelector(selector)?.textContent).toBe(shown);
+    },
+  );
+
   it('a refused decision says why, and another can be sent', async ({ collector }) => {
     collector.refuse(DECIDE, 'the agent is gone');
     await ask({});
@@ -217,6 +248,33 @@ describe('a permission request', () => {
   });
 });
 
+describe('the hint below the buttons', () => {
+  const TERMINAL_ONLY = { respondVia: 'terminal' } as const;
+  const hint = () => document.querySelector('.how')?.textContent;
+
+  it.for([
+    [{}, 'You can also answer in the terminal'],
+    [{ expiresAt: NOW + 60_000 }, 'If you don’t answer here, the terminal asks next'],
+    [TERMINAL_ONLY, 'Answer this in the terminal'],
+    [{ agent: 'my-script' }, undefined],
+  ] as const)('a request with %j has the hint %j', async ([request, expected]) => {
+    await ask(request);
+    expect(hint()).toBe(expected);
+  });
+
+  it('a request suggests "Approve from here" if its agent needs that setting', async () => {
+    agents.value = new Map([['claude-code', buildAgent({ needsHold: true })]]);
+    await ask(TERMINAL_ONLY);
+    expect(hint()).toContain('turn on “Approve from here”');
+  });
+
+  it('an offline page asks to reconnect before answering', async () => {
+    await ask({});
+    await disconnect();
+    expect(hint()).toBe('Reconnect to answer');
+  });
+});
+
 describe('nobody allows what they cannot see', () => {
   it("a card shows the real text of a program's redacted request", async ({ collector }) => {
     const request = { prompt: 'Refund kim@example.com?' };
@@ -259,7 +317,10 @@ describe('nobody allows what they cannot see', () => {
     async ([, command], { collector }) => {
       collector.respond(PREVIEW, buildPreview(command));
       await ask(offeringRule());
-      expect(enabledButtons()).toEqual([expect.stringMatching(/^Show \d more/), ...DENY_ONLY]);
+      expect(enabledButtons()).toEqual([
+        expect.stringMatching(/^Show \d more character/),
+        ...DENY_ONLY,
+      ]);
       await click(/^Show/);
       await click('Allow', 2);
       expect(pageText()).toContain('rm');
@@ -349,6 +410,15 @@ describe('a form', () => {
     expect(decisions(collector)).toEqual([{ values: { yes: true, no: false, some: ['a', 'c'] } }]);
   });
 
+  it.for([{ type: 'number' }, { multi: true, choices }])(
+    'a required field with %j cannot be left empty',
+    async (field, { collector }) => {
+      await ask(withFields({ id: 'pick', required: true, ...field }));
+      await click('Answer');
+      expect([alertText(), decisions(collector)]).toEqual(['This question needs an answer.', []]);
+    },
+  );
+
   it('free text replaces a choice', async ({ collector }) => {
     await ask(withFields({ id: 'pick', other: true, choices }));
     await click(screen.getByRole('radio', { name: 'a' }));
@@ -387,6 +457,18 @@ describe('a pause by aepkit', () => {
     expect(pageText()).toContain('If nobody answers in time, the agent stops');
     await click(label);
     expect(decisions(collector)).toEqual([{ option }]);
+  });
+
+  it.for([
+    ['Paused after 3 identical failures', { rule: 'failures', times: 3, next: 6 }],
+    [
+      'Paused to protect another session’s work',
+      { rule: 'shared-folder', effect: 'discard', files: 2, sessionId: 1 },
+    ],
+    ['Paused after spending $5.00 in this turn', COST],
+  ] as const)('a card is titled "%s" for %j', async ([title, reason]) => {
+    await ask(pausedBy(reason, 'go-on', 'stop'));
+    expect(screen.queryByText(title)).not.toBeNull();
   });
 
   it('an agent that cannot be stopped can still be denied', async () => {
@@ -462,6 +544,43 @@ describe('the queue', () => {
     now.value += 30_000;
     await settle();
     expect(pageText()).toContain('Not confirmed');
+  });
+
+  it('an unconfirmed decision keeps its place, and shows its result once confirmed', async () => {
+    await ask({});
+    sent.value = [buildRequest({ outcome: 'sent', settledAt: NOW })];
+    openRequests.value = [];
+    await settle(5000);
+    expect(pageText()).toContain('Sending…');
+
+    settled.value = [buildRequest({ outcome: 'answered', decision: 'allow' })];
+    sent.value = [];
+    await settle();
+    expect(pageText()).toContain('Allowed');
+    await settle(2500);
+    expect(pageText()).toBe('');
+  });
+
+  it.for([
+    [0, '/sessions'],
+    [1, '/'],
+  ] as const)(
+    'with %i open requests, jumping to the oldest from Sessions ends at %s',
+    async ([count, path]) => {
+      navigate('sessions');
+      await ask(...Array.from({ length: count }, () => ({})));
+      focusOldest();
+      await settle();
+      expect(currentUrl.value.pathname).toBe(path);
+      expect(document.activeElement).toBe(screen.queryByRole('article') ?? document.body);
+    },
+  );
+
+  it('a queue with no results to expire does not re-render by itself', async () => {
+    const Counted = vi.fn(Requests);
+    await show(Counted, {});
+    await settle(5000);
+    expect(Counted).toHaveBeenCalledOnce();
   });
 
   it('after its deadline, a request keeps its place', async () => {
