@@ -30,8 +30,8 @@ export function identifier(
   if (typeof value !== 'string') throw invalid('must be a string');
   if (value.trim() === '') throw invalid('must not be empty');
   if (value.length > maxLength) throw invalid(`must have at most ${maxLength} characters`);
-  if (!value.isWellFormed()) throw invalid('must not have half of a surrogate pair');
-  if (INVISIBLE.test(value)) throw invalid('must not have control characters');
+  if (!value.isWellFormed()) throw invalid('must not contain a lone surrogate');
+  if (INVISIBLE.test(value)) throw invalid('must not contain control characters');
   return value;
 }
 

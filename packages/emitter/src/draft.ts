@@ -46,7 +46,7 @@ export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
  * Whether content of this type may be shortened to fit. Part of a question could mislead whoever
  * answers it, and part of a state would corrupt the consumer's copy.
  */
-export function canShorten(type: string): boolean {
+export function canTruncate(type: string): boolean {
   return !type.startsWith('attention.') && !type.startsWith('state.');
 }
 
@@ -66,7 +66,7 @@ export function createDraft(
   checkIdentifiers(type, given);
   const { data, problems } = copyPayload(given);
   const loss = problems.find(({ code }) => code === 'too-large');
-  if (loss !== undefined && !canShorten(type)) throw loss;
+  if (loss !== undefined && !canTruncate(type)) throw loss;
 
   // `attention.*` Events are `notice` by default, so that a full queue does not drop them to make
   // room (AEP-0003 §8.4).
@@ -174,7 +174,7 @@ function copyPayload(given: AnyEmission): Pick<Draft, 'data' | 'problems'> {
   if (data === undefined || members === undefined) return { data: data ?? members, problems };
   const twice = Object.keys(members).find((name) => Object.hasOwn(data, name));
   if (twice !== undefined) {
-    throw new EmitterError('invalid-payload', 'must not be in data, too', {
+    throw new EmitterError('invalid-payload', 'must not also be in data', {
       path: memberPath(twice, '$.members'),
     });
   }

@@ -16,6 +16,8 @@ export { EpochStoreError, type EpochStoreErrorCode } from './errors.js';
 
 /** Number of ended runs that are remembered for each session. */
 const MAX_CLOSED_RUNS = 10_000;
+/** The share of `maxSessions` that survives pruning. */
+const KEEP_RATIO = 0.9;
 
 export interface FileEpochsOptions {
   /** The store's folder. If it's missing, it's created as a private folder. */
@@ -126,7 +128,7 @@ async function prune(
   const ages = await Promise.all(
     files.map(async (file) => ({ file, usedAt: (await orMissing(stat(file)))?.mtimeMs ?? 0 })),
   );
-  const surplus = names.length - Math.max(1, Math.floor(maxSessions * 0.9));
+  const surplus = names.length - Math.max(1, Math.floor(maxSessions * KEEP_RATIO));
   for (const { file } of ages.sort((a, b) => a.usedAt - b.usedAt).slice(0, surplus)) {
     await rm(file, { force: true });
   }

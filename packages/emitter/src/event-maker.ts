@@ -21,7 +21,7 @@ import {
 import { ceilingOf, lowerLevel } from '@aepkit/taxonomy/producer';
 import { own } from '@aepkit/utils';
 
-import { canShorten, type Draft, DROPS_ATTRIBUTE } from './draft.js';
+import { canTruncate, type Draft, DROPS_ATTRIBUTE } from './draft.js';
 import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';
 
@@ -66,10 +66,10 @@ export class EventMaker {
     const { maxEventBytes, onIssue } = this.#settings;
     const fits = (wire: WireEvent): boolean => !isLargerThan(wire.json, maxEventBytes);
     let wire = this.#build(draft, fields);
-    if (!fits(wire) && canShorten(draft.type) && wire.event.capture !== undefined) {
+    if (!fits(wire) && canTruncate(draft.type) && wire.event.capture !== undefined) {
       // The envelope, redaction or escaping has pushed it over the limit.
       wire = this.#build({ ...draft, capture: 'metadata' }, fields);
-      this.#reportCut();
+      this.#reportTruncation();
     }
     if (!fits(wire)) {
       throw new EmitterError(
@@ -104,7 +104,7 @@ export class EventMaker {
    * - `redaction`: something else is redacted or truncated.
    * - `endpoint`: we send it in full, but the endpoint may redact it.
    */
-  findHider(request: JsonObject): 'ceiling' | 'pii' | 'redaction' | 'endpoint' | undefined {
+  hiddenReason(request: JsonObject): 'ceiling' | 'pii' | 'redaction' | 'endpoint' | undefined {
     const { agent } = this.#settings;
     const { ceiling, redactor } = this.#rulesFor(QUESTION);
     const level = lowerLevel(ceiling, 'redacted');
@@ -183,13 +183,13 @@ export class EventMaker {
   /** Returns the size to shorten a payload to, or undefined to leave it as it is. */
   #contentLimit(type: string, data: JsonObject, ceiling: Capture): number | undefined {
     const { maxEventBytes } = this.#settings;
-    if (ceiling === 'none' || ceiling === 'metadata' || !canShorten(type)) return undefined;
+    if (ceiling === 'none' || ceiling === 'metadata' || !canTruncate(type)) return undefined;
     if (!isLargerThan(JSON.stringify(data), maxEventBytes)) return undefined;
-    this.#reportCut();
+    this.#reportTruncation();
     return maxEventBytes / 2;
   }
 
-  #reportCut(): void {
+  #reportTruncation(): void {
     const { maxEventBytes, onIssue } = this.#settings;
     const problem = `content was cut to fit an Event of ${maxEventBytes} bytes`;
     onIssue({ type: 'report', error: new EmitterError('too-large', problem, { path: '$.data' }) });

@@ -13,7 +13,7 @@ const NOTICE: number = severityRank('notice');
 type Priority = 0 | 1 | 2;
 
 /** `control.*` Events get top priority, because a command's sender is waiting for its ack. */
-export function rankPriority({ event }: WireEvent): Priority {
+export function priorityOf({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
   if (rank >= NOTICE || event.type.startsWith('control.')) return 2;
   return rank === 0 ? 0 : 1;
@@ -21,7 +21,7 @@ export function rankPriority({ event }: WireEvent): Priority {
 
 /** Returns whether a full queue or spool may drop an Event. */
 export function isDroppable(wire: WireEvent): boolean {
-  return rankPriority(wire) < 2;
+  return priorityOf(wire) < 2;
 }
 
 interface QueueEntry {
@@ -68,7 +68,7 @@ export class EventQueue {
    * `undefined` and changes nothing.
    */
   offer(wire: WireEvent, size: number): readonly QueueEntry[] | undefined {
-    const priority = rankPriority(wire);
+    const priority = priorityOf(wire);
     const bytes = size + ENTRY_OVERHEAD_BYTES;
     const dropped = this.#hasRoom(1, bytes) ? [] : this.#makeRoom(bytes, priority);
     if (dropped === undefined) return undefined;

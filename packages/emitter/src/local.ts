@@ -135,12 +135,12 @@ async function findOwnCollector(): Promise<AgentKey> {
   const key = await readKey();
   if (url !== '' && !isSameCollector(url, key?.url)) {
     throw new Error(
-      'AEP_URL names no running collector of yours, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
+      'AEP_URL does not point to your running collector, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
     );
   }
   if (key === undefined || !(await isProven(key))) {
     throw new Error(
-      'no collector of this user runs. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
+      'no collector is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
     );
   }
   return key;

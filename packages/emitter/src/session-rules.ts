@@ -125,7 +125,7 @@ export class SessionRules extends SessionState {
       ? delta.findIndex((operation) => !isOperation(operation))
       : -1;
     if (invalid >= 0) {
-      throw new EmitterError('invalid-delta', 'must be an operation of RFC 6902', {
+      throw new EmitterError('invalid-delta', 'must be an RFC 6902 operation', {
         path: `$.data.delta[${invalid}]`,
       });
     }
@@ -143,11 +143,7 @@ export class SessionRules extends SessionState {
 }
 
 function secondEnd(unit: string, path: string): EmitterError {
-  return new EmitterError(
-    'second-terminal',
-    `the ${unit} has ended before, and can end only once`,
-    { path },
-  );
+  return new EmitterError('second-terminal', `the ${unit} has already ended`, { path });
 }
 
 /** Reads a `state.*` Event's `key` and `rev`. Events without a `key` all share one state. */

@@ -27,10 +27,10 @@ export class Steering {
   }
 
   /** Applies a cancel, pause or resume that was accepted. */
-  obey(command: AepEvent): void {
+  apply(command: AepEvent): void {
     const { type, id } = command;
     if (type === 'control.cancel') {
-      this.#obeyCancel(command);
+      this.#applyCancel(command);
     } else if (this.signal.aborted) {
       // A pause must not keep the program from ending.
       this.#report('cancelling', id);
@@ -75,7 +75,7 @@ export class Steering {
     }
   }
 
-  #obeyCancel({ id, run, data }: AepEvent): void {
+  #applyCancel({ id, run, data }: AepEvent): void {
     const cancelledRun = ownString(data, 'scope') === 'run' ? run : undefined;
     // A run-level cancel must not override a session-level one.
     if (this.#cancel === undefined || cancelledRun === undefined) {

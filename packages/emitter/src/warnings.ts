@@ -33,7 +33,7 @@ export function notify<Args extends unknown[]>(
 /**
  * Causes that an emitter has recovered from. A later loss with the same cause needs a new warning.
  */
-export const passedCauses: BoundedMap<true> = new BoundedMap<true>(MAX_CAUSES);
+export const recoveredCauses: BoundedMap<true> = new BoundedMap<true>(MAX_CAUSES);
 
 /** Exit callbacks that report each emitter's undelivered Events as lost. */
 export const exitReports: Set<() => void> = new Set<() => void>();

@@ -1,14 +1,14 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { ENTRY_OVERHEAD_BYTES, EventQueue, rankPriority } from '../src/event-queue.js';
+import { ENTRY_OVERHEAD_BYTES, EventQueue, priorityOf } from '../src/event-queue.js';
 
 const wire = (severity?: string, type = 'progress.status') =>
   buildWire({ type, seq: 0, ...(severity === undefined ? {} : { severity }) });
 const names = (queue: EventQueue): string[] =>
   queue.take(1e9, Infinity).map(({ wire: { event } }) => event.severity ?? 'info');
 
-describe('rankPriority', () => {
+describe('priorityOf', () => {
   it.each([
     ['debug', 'progress.status', 0],
     ['info', 'progress.status', 1],
@@ -22,7 +22,7 @@ describe('rankPriority', () => {
   ] as const)(
     'an Event with the severity %s and the type %s has the priority %i',
     (severity, type, keep) => {
-      expect(rankPriority({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
+      expect(priorityOf({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
     },
   );
 });

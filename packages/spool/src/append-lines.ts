@@ -6,16 +6,16 @@ import {
   diskBytes,
   type Entry,
   entryName,
-  firstThatFit,
+  takeFitting,
   type Folder,
   totalOf,
 } from './folder.js';
 import { writeWithReserve } from './reserve.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
-const ENTRY_BYTES = 262_144;
+const MAX_ENTRY_BYTES = 262_144;
 /** Maximum number of lines in a file. */
-const ENTRY_LINES = 1000;
+const MAX_ENTRY_LINES = 1000;
 
 /** A line to store. */
 export interface SpoolLine {
@@ -79,10 +79,7 @@ export async function appendLines(
 function checkLine(text: unknown, maxLineBytes: number): void {
   // These would be read back as no line, or as two.
   if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) {
-    throw new SpoolError(
-      'invalid-line',
-      'a line must be a non-empty string and has no line breaks',
-    );
+    throw new SpoolError('invalid-line', 'a line must be a non-empty string without line breaks');
   }
   if (Buffer.byteLength(text) > maxLineBytes) {
     throw new SpoolError(
@@ -113,7 +110,7 @@ class Append {
   /** Writes as many lines of a group as fit, as one entry. */
   async write(group: readonly SpoolLine[]): Promise<void> {
     const expendable = group[0]?.expendable === true;
-    const fitting = firstThatFit(group, this.#room(expendable), lineBytes);
+    const fitting = takeFitting(group, this.#room(expendable), lineBytes);
     if (fitting.length > 0) await this.#store(fitting, expendable);
     this.outcome.stored += fitting.length;
     this.outcome.dropped += group.length - fitting.length;
@@ -129,7 +126,7 @@ class Append {
       bytes: content.length,
       label: this.#label,
     });
-    await this.#takeRoom(diskBytes(content.length));
+    await this.#allocate(diskBytes(content.length));
 
     const { path, fsync } = this.#folder.options;
     await writeWithReserve(this.#folder, content.length, () =>
@@ -146,7 +143,7 @@ class Append {
   }
 
   /** Drops the oldest expendable entries until there is room for these bytes. */
-  async #takeRoom(bytes: number): Promise<void> {
+  async #allocate(bytes: number): Promise<void> {
     this.#freeBytes -= bytes;
     while (this.#freeBytes < 0) {
       const oldest = this.#expendables.shift();
@@ -162,11 +159,11 @@ class Append {
 /** Splits lines into one group per file, never mixing expendable lines with others. */
 function* splitIntoGroups(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
   for (let start = 0; start < lines.length;) {
-    const next = lines.slice(start, start + ENTRY_LINES);
+    const next = lines.slice(start, start + MAX_ENTRY_LINES);
     // A line of the other kind never fits, so it ends the group.
     const sizeOf = (line: SpoolLine): number =>
       Boolean(line.expendable) === Boolean(next[0]?.expendable) ? lineBytes(line) : Infinity;
-    const count = Math.max(1, firstThatFit(next, ENTRY_BYTES, sizeOf).length);
+    const count = Math.max(1, takeFitting(next, MAX_ENTRY_BYTES, sizeOf).length);
     yield next.slice(0, count);
     start += count;
   }

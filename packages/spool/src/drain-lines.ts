@@ -6,10 +6,10 @@ import { buffer } from 'node:stream/consumers';
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
-import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
+import { type Entry, takeFitting, type Folder, type Listing, nonce } from './folder.js';
 
 /** Reads mostly wait for Node's thread pool rather than the disk, so several run at once. */
-const PARALLEL = 16;
+const CONCURRENCY = 16;
 /** A draft this old is assumed to have been left by a dead process. */
 const ABANDONED_MS = 86_400_000;
 /** Node's maximum string length. */
@@ -84,7 +84,7 @@ export async function drainLines(
 
     const needed = entriesForBatch(found.entries, bounds);
     const files = (await inParallel(needed, (entry) => readEntry(folder, entry))).flat();
-    const batch = cutBatch(files, bounds);
+    const batch = takeBatch(files, bounds);
     if (batch.length > 0) await deliver(batch);
     await removeLines(folder, files, batch.length);
     delivered += batch.length;
@@ -93,15 +93,15 @@ export async function drainLines(
 
 /** Returns the entries that together stay below both limits, and one more to fill the batch. */
 function entriesForBatch(entries: readonly Entry[], { maxLines, maxBytes }: Bounds): Entry[] {
-  const withinLines = firstThatFit(entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
-  const withinBoth = firstThatFit(withinLines, maxBytes - 1, ({ bytes }) => bytes);
+  const withinLines = takeFitting(entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
+  const withinBoth = takeFitting(withinLines, maxBytes - 1, ({ bytes }) => bytes);
   return entries.slice(0, withinBoth.length + 1);
 }
 
 /** Takes as many lines as fit both limits, but always at least one. */
-function cutBatch(files: readonly EntryContent[], { maxLines, maxBytes }: Bounds): string[] {
+function takeBatch(files: readonly EntryContent[], { maxLines, maxBytes }: Bounds): string[] {
   const lines = files.flatMap((file) => file.lines).slice(0, maxLines);
-  const fitting = firstThatFit(lines, maxBytes, (line) => Buffer.byteLength(line) + 1);
+  const fitting = takeFitting(lines, maxBytes, (line) => Buffer.byteLength(line) + 1);
   return lines.slice(0, Math.max(1, fitting.length));
 }
 
@@ -157,7 +157,7 @@ async function removeLines(
   files: readonly EntryContent[],
   count: number,
 ): Promise<void> {
-  const complete = firstThatFit(files, count, ({ lines }) => lines.length);
+  const complete = takeFitting(files, count, ({ lines }) => lines.length);
   // If a file is gone, an append evicted it mid-delivery and counted its lines as dropped. They did
   // arrive, so subtract them again.
   await inParallel(complete, async ({ entry, lines, lost }) => {
@@ -187,8 +187,8 @@ async function clean(folder: Folder, { entries, skips, drafts }: Listing): Promi
 
 async function inParallel<T, R>(items: readonly T[], run: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
-  for (let at = 0; at < items.length; at += PARALLEL) {
-    results.push(...(await Promise.all(items.slice(at, at + PARALLEL).map(run))));
+  for (let at = 0; at < items.length; at += CONCURRENCY) {
+    results.push(...(await Promise.all(items.slice(at, at + CONCURRENCY).map(run))));
   }
   return results;
 }

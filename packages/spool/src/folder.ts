@@ -71,7 +71,7 @@ export function entryName({
   if (!ENTRY_NAME.test(name)) {
     throw new SpoolError(
       'unavailable',
-      `cannot write ${name}: the label is invalid, or there is no place after the last entry`,
+      `cannot write ${name}: the label is invalid, or the sequence numbers are exhausted`,
     );
   }
   return name;
@@ -310,7 +310,7 @@ export function totalOf(entries: readonly Entry[]): {
 }
 
 /** Returns the longest prefix of `items` whose total size is within `room`. */
-export function firstThatFit<T>(
+export function takeFitting<T>(
   items: readonly T[],
   room: number,
   sizeOf: (item: T) => number,

@@ -15,7 +15,8 @@ export function targetName(url: URL): string {
   );
   // Truncation alone could give two endpoints the same name and misroute calls, so add a hash.
   if (name.length <= MAX_NAME_LENGTH) return name;
-  return `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
+  const suffix = `_${fnv(name)}`;
+  return name.slice(0, MAX_NAME_LENGTH - suffix.length) + suffix;
 }
 
 /** File systems allow 255 bytes. */

@@ -77,11 +77,11 @@ function typeSource(schema, shared, indent) {
 function comment(schema, indent) {
   const parts = [];
   const level = schema['x-aep-capture'];
-  if (level !== undefined && level !== 'metadata') parts.push(`From \`${level}\` on.`);
+  if (level !== undefined && level !== 'metadata') parts.push(`Needs capture level \`${level}\`.`);
   if (schema.description !== undefined) parts.push(schema.description);
-  if (schema.type === 'integer' && schema.minimum === 0) parts.push('Integer, 0 or more.');
+  if (schema.type === 'integer' && schema.minimum === 0) parts.push('A non-negative integer.');
   else if (schema.type === 'integer') parts.push('Integer.');
   else if (schema.maximum !== undefined) parts.push(`${schema.minimum} to ${schema.maximum}.`);
-  else if (schema.minimum === 0) parts.push('0 or more.');
+  else if (schema.minimum === 0) parts.push('Non-negative.');
   return parts.length === 0 ? '' : `${indent}/** ${parts.join(' ')} */\n`;
 }

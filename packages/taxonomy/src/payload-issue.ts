@@ -17,14 +17,14 @@ import { checkLimit } from '@aepkit/utils';
  * - `data-at-none`: the Event has `data`, but its `capture` is `none`.
  * - `missing-data` (warning): `data` is missing, although its schema has required members.
  * - `missing-step`: a `run.step.*` Event has no `step`.
- * - `low-severity` (warning): a request to people is below `notice`, so it may be dropped if a
+ * - `low-severity` (warning): an attention request is below `notice`, so it may be dropped if a
  *   consumer is slow.
  * - `misplaced-member`: a member is not allowed here. A warning if it only has no effect.
  * - `missing-fields`: a form has no fields.
  * - `duplicate-id` (warning): a list contains the same id twice.
  * - `nested-answer`: an answer to a form is `null`, an object or a nested list.
  * - `invalid-currency`: the currency is not three capital letters.
- * - `missing-member` (warning): a category of a guardrail has no name.
+ * - `missing-member` (warning): a guardrail category has no name.
  * - `missing-source` (warning): a citation has no source.
  * - `several-offsets`: a citation has more than one kind of offset.
  * - `empty-token` (warning): a name is the empty string.

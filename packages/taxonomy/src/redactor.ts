@@ -124,7 +124,7 @@ export function fitContent(
 ): JsonObject | undefined {
   for (const length of LENGTHS) {
     const cutAll = (value: JsonValue): JsonValue =>
-      mapStrings(value, (text) => cutString(text, length));
+      mapStrings(value, (text) => truncate(text, length));
     const cut = mapContent(content, atMetadata, cutAll) as JsonObject;
     if (!fits(cut, maxBytes)) continue;
     if (redactor === undefined) return cut;
@@ -133,8 +133,8 @@ export function fitContent(
     // have split a secret.
     const cutWithMargin = (text: string): string => {
       if (text.length <= length + SAFETY_MARGIN) return text;
-      const redacted = redactor.text(cutString(text, length + SAFETY_MARGIN, ''));
-      return cutString(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
+      const redacted = redactor.text(truncate(text, length + SAFETY_MARGIN, ''));
+      return truncate(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
     };
     const redacted = mapContent(content, atMetadata, (value, name) =>
       cutAll(redactMember(mapStrings(value, cutWithMargin), name, redactor)),
@@ -146,15 +146,19 @@ export function fitContent(
 }
 
 function fits(value: JsonValue, maxBytes: number): boolean {
-  return mostBytes(value) <= maxBytes || utf8Length(JSON.stringify(value)) <= maxBytes;
+  return maxJsonBytes(value) <= maxBytes || utf8Length(JSON.stringify(value)) <= maxBytes;
 }
 
+const MAX_ESCAPE_BYTES = 6;
+const MAX_NUMBER_BYTES = 25;
+
 /** Returns a cheap upper bound on the size of a value's JSON. */
-function mostBytes(value: JsonValue): number {
-  if (typeof value === 'string') return 6 * value.length + 2;
-  if (typeof value !== 'object' || value === null) return 25;
+function maxJsonBytes(value: JsonValue): number {
+  if (typeof value === 'string') return MAX_ESCAPE_BYTES * value.length + 2;
+  if (typeof value !== 'object' || value === null) return MAX_NUMBER_BYTES;
   let bytes = 2;
-  for (const [name, item] of Object.entries(value)) bytes += mostBytes(name) + mostBytes(item) + 2;
+  for (const [name, item] of Object.entries(value))
+    bytes += maxJsonBytes(name) + maxJsonBytes(item) + 2;
   return bytes;
 }
 
@@ -171,7 +175,7 @@ function mapStrings(value: JsonValue, change: (text: string) => string, depth = 
 }
 
 /** Truncates a string without splitting a surrogate pair. */
-function cutString(text: string, length: number, suffix = ELLIPSIS): string {
+function truncate(text: string, length: number, suffix = ELLIPSIS): string {
   if (text.length <= length) return text;
   const last = text.charCodeAt(length - 1);
   return text.slice(0, last >= 0xd800 && last <= 0xdbff ? length - 1 : length) + suffix;

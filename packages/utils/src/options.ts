@@ -3,11 +3,11 @@ import { MAX_TIMER_MS } from './timers.js';
 /**
  * Validates a limit, where `Infinity` means "no limit".
  *
- * @throws RangeError if it's neither `Infinity` nor an integer of at least `least`
+ * @throws RangeError if it's neither `Infinity` nor an integer of at least `min`
  */
-export function checkLimit(name: string, value: number, least = 1): number {
-  if (value === Infinity || (Number.isSafeInteger(value) && value >= least)) return value;
-  throw new RangeError(`${name} must be an integer of at least ${String(least)}, or Infinity`);
+export function checkLimit(name: string, value: number, min = 1): number {
+  if (value === Infinity || (Number.isSafeInteger(value) && value >= min)) return value;
+  throw new RangeError(`${name} must be an integer of at least ${String(min)}, or Infinity`);
 }
 
 /**
@@ -18,20 +18,20 @@ export function checkLimit(name: string, value: number, least = 1): number {
 export function checkInteger(
   name: string,
   value: number,
-  least = 0,
-  most: number = Number.MAX_SAFE_INTEGER,
+  min = 0,
+  max: number = Number.MAX_SAFE_INTEGER,
 ): number {
-  if (Number.isSafeInteger(value) && value >= least && value <= most) return value;
-  throw new RangeError(`${name} must be an integer from ${String(least)} to ${String(most)}`);
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+  throw new RangeError(`${name} must be an integer from ${String(min)} to ${String(max)}`);
 }
 
 /**
  * Validates a duration in milliseconds, where `Infinity` means "never".
  *
- * @throws RangeError if it's neither `Infinity` nor an integer from `least` to {@link MAX_TIMER_MS}
+ * @throws RangeError if it's neither `Infinity` nor an integer from `min` to {@link MAX_TIMER_MS}
  */
-export function checkDuration(name: string, value: number, least = 1): number {
-  return value === Infinity ? value : checkInteger(name, value, least, MAX_TIMER_MS);
+export function checkDuration(name: string, value: number, min = 1): number {
+  return value === Infinity ? value : checkInteger(name, value, min, MAX_TIMER_MS);
 }
 
 /**

@@ -5,23 +5,23 @@ import type { JsonObject } from '@aepkit/envelope';
 export type Cost = {
   /** ISO 4217 alpha-3 code of every amount. */
   readonly currency: string;
-  /** The total. The parts need not add up to it. 0 or more. */
+  /** The total. The parts need not add up to it. Non-negative. */
   readonly total?: number;
-  /** 0 or more. */
+  /** Non-negative. */
   readonly prompt?: number;
-  /** 0 or more. */
+  /** Non-negative. */
   readonly completion?: number;
-  /** 0 or more. */
+  /** Non-negative. */
   readonly cache?: number;
-  /** 0 or more. */
+  /** Non-negative. */
   readonly reasoning?: number;
 };
 
 /** A common payload object (AEP-0002 §5.2). */
 export type ErrorInfo = {
-  /** Class of the error. */
+  /** The error class. */
   readonly type?: string;
-  /** From `redacted` on. */
+  /** Needs capture level `redacted`. */
   readonly message?: string;
 };
 
@@ -29,14 +29,14 @@ export type ErrorInfo = {
 export type ToolRef = {
   /** Name of the tool. */
   readonly name: string;
-  /** Pairs the Events of one call. */
+  /** Correlates the Events for one call. */
   readonly call_id?: string;
 };
 
 /** A common payload object (AEP-0002 §5.2). */
 export type Choice = {
   readonly id: string;
-  /** Below `redacted` the `id` next to it. */
+  /** Replaced by the `id` below `redacted`. */
   readonly label: string;
 };
 
@@ -45,15 +45,15 @@ export type FieldSpec = {
   /** Key of the answer in `answer.values`. */
   readonly id: string;
   readonly type: 'string' | 'number' | 'boolean' | 'select';
-  /** Below `redacted` the `id` next to it. */
+  /** Replaced by the `id` below `redacted`. */
   readonly label: string;
-  /** Absent: false. */
+  /** Defaults to false. */
   readonly required?: boolean;
-  /** `select` only: several choices. Absent: false. */
+  /** `select` only: allows several choices. Defaults to false. */
   readonly multi?: boolean;
-  /** `select` only: free text may replace a choice. Absent: false. */
+  /** `select` only: free text may replace a choice. Defaults to false. */
   readonly other?: boolean;
-  /** Needed by a `select`. */
+  /** Required for a `select`. */
   readonly choices?: readonly Choice[];
   /** `number` only. */
   readonly min?: number;
@@ -63,22 +63,22 @@ export type FieldSpec = {
 
 /** A common payload object (AEP-0002 §5.2). */
 export type Answer = {
-  /** Id of the option that applies. */
+  /** The id of the chosen option. */
   readonly option?: string;
-  /** From `redacted` on. */
+  /** Needs capture level `redacted`. */
   readonly text?: string;
-  /** For a form: field id to answer. Below `redacted` only numbers, booleans and choices. */
+  /** Form answers by field id. Below `redacted`, only numbers, booleans and choices. */
   readonly values?: JsonObject;
 };
 
 /** A common payload object (AEP-0002 §5.2). */
 export type SourceDocument = {
   readonly id?: string;
-  /** As the emitter states it; unbounded, may be negative. */
+  /** As reported by the emitter; unbounded, may be negative. */
   readonly score?: number;
-  /** From `redacted` on. The text after the redaction pipeline. */
+  /** Needs capture level `redacted`. The text after the redaction pipeline. */
   readonly content_redacted?: string;
-  /** From `full` on. The text as it is. */
+  /** Needs capture level `full`. The original text. */
   readonly content?: string;
   /** Structure such as a source token or a rank; never content. */
   readonly metadata?: JsonObject;
@@ -89,14 +89,14 @@ export type Citation = {
   /** The cited source. Recommended. */
   readonly source?: {
     readonly id?: string;
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly uri?: string;
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly title?: string;
   };
-  /** From `redacted` on. */
+  /** Needs capture level `redacted`. */
   readonly cited_text_redacted?: string;
-  /** From `full` on. */
+  /** Needs capture level `full`. */
   readonly cited_text?: string;
   /** At most one of the three. */
   readonly offset?: {
@@ -123,7 +123,7 @@ export type Citation = {
       readonly end?: number;
     };
   };
-  /** Index into an ordered set of sources. Integer, 0 or more. */
+  /** Index into an ordered set of sources. A non-negative integer. */
   readonly document_index?: number;
 };
 
@@ -132,7 +132,7 @@ export type Guardrail = {
   readonly stage?: 'input' | 'output';
   readonly verdict?: 'allowed' | 'flagged' | 'blocked' | 'modified';
   readonly categories?: readonly {
-    /** A name of the vendor’s own taxonomy. */
+    /** A name from the vendor’s own taxonomy. */
     readonly name?: string;
     /** Unbounded. */
     readonly score?: number;
@@ -141,7 +141,7 @@ export type Guardrail = {
     readonly name?: string;
     readonly version?: string;
   };
-  /** From `redacted` on. May quote the offending content. */
+  /** Needs capture level `redacted`. May quote the offending content. */
   readonly explanation?: string;
 };
 
@@ -149,7 +149,7 @@ export type Guardrail = {
 export interface Payloads {
   /** session began */
   readonly 'session.started': {
-    /** From `redacted` on. Title for people; can contain text of the task. */
+    /** Needs capture level `redacted`. A human-readable title, which may quote the task. */
     readonly label?: string;
     /** Where a subagent session comes from. */
     readonly parent?: {
@@ -162,86 +162,86 @@ export interface Payloads {
       readonly version?: string;
     };
     readonly 'gen_ai.request.model'?: string;
-    /** From `redacted` on. Working directory. */
+    /** Needs capture level `redacted`. Working directory. */
     readonly cwd?: string;
   };
   /** the session has ended; terminal */
   readonly 'session.ended': {
     readonly reason?: 'normal' | 'error' | 'timeout' | 'killed' | 'compaction';
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
-    /** Number of runs. Integer, 0 or more. */
+    /** Number of runs. A non-negative integer. */
     readonly runs?: number;
   };
   /** a run began */
   readonly 'run.started': {
     readonly trigger?: 'user' | 'schedule' | 'agent' | 'control' | 'resume';
-    /** From `redacted` on. The task of the run. */
+    /** Needs capture level `redacted`. What the agent was asked to do. */
     readonly prompt?: string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.input_tokens'?: number;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.output_tokens'?: number;
-    /** As the emitter states it. Endpoints never compute or add it. */
+    /** As reported by the emitter. Endpoints never compute or add it. */
     readonly cost?: Cost;
   };
   /** run succeeded; terminal */
   readonly 'run.finished': {
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly summary?: string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.input_tokens'?: number;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.output_tokens'?: number;
-    /** As the emitter states it. Endpoints never compute or add it. */
+    /** As reported by the emitter. Endpoints never compute or add it. */
     readonly cost?: Cost;
   };
   /** run failed or was rejected; terminal */
   readonly 'run.failed': {
-    /** Any word for programs, such as `error`, `rejected`, `budget_exceeded`. */
+    /** A machine-readable code, such as `error`, `rejected`, `budget_exceeded`. */
     readonly reason: string;
     readonly error?: ErrorInfo;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
   };
   /** run was stopped by user, control, policy or shutdown; terminal */
   readonly 'run.cancelled': {
     readonly by?: 'user' | 'control' | 'policy' | 'shutdown';
-    /** From `redacted` on. Free text, unlike the reason of `run.failed`. */
+    /** Needs capture level `redacted`. Free text, unlike the reason of `run.failed`. */
     readonly reason?: string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
   };
   /** a tool is about to run */
   readonly 'tool.requested': {
     readonly tool: ToolRef;
-    /** Digest of the arguments as they were. */
+    /** Digest of the original arguments. */
     readonly args_digest?: string;
-    /** From `redacted` on. The arguments after the redaction pipeline. */
+    /** Needs capture level `redacted`. The arguments after the redaction pipeline. */
     readonly args_redacted?: JsonObject;
-    /** From `full` on. The arguments as they are. */
+    /** Needs capture level `full`. The original arguments. */
     readonly args?: JsonObject;
   };
   /** tool succeeded */
   readonly 'tool.completed': {
     readonly tool: ToolRef;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
-    /** Absent: `success`. */
+    /** Defaults to `success`. */
     readonly status?: string;
-    /** Digest of the result as it was. */
+    /** Digest of the original result. */
     readonly result_digest?: string;
-    /** From `redacted` on. The result after the redaction pipeline. */
+    /** Needs capture level `redacted`. The result after the redaction pipeline. */
     readonly result_redacted?: JsonObject | string;
-    /** From `full` on. The result as it is. */
+    /** Needs capture level `full`. The original result. */
     readonly result?: JsonObject | string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.input_tokens'?: number;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.output_tokens'?: number;
-    /** As the emitter states it. Endpoints never compute or add it. */
+    /** As reported by the emitter. Endpoints never compute or add it. */
     readonly cost?: Cost;
   };
   /** tool ended with an error */
@@ -249,7 +249,7 @@ export interface Payloads {
     readonly tool: ToolRef;
     /** May be empty. */
     readonly error: ErrorInfo;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
   };
   /** a policy or the runtime blocked a tool before it ran */
@@ -259,20 +259,20 @@ export interface Payloads {
     /** The policy that matched. */
     readonly rule?: string;
   };
-  /** a person, or a policy instead, has to decide */
+  /** a person or a policy has to decide */
   readonly 'attention.requested': {
     readonly kind: 'permission' | 'input' | 'auth' | 'review' | 'form' | 'other';
-    /** Question, or title of a form. Below `redacted` made from agent, kind and subject. */
+    /** The question or form title. Below `redacted`, it is generated from metadata. */
     readonly prompt: string;
     /** The answers on offer. */
     readonly options?: readonly Choice[];
-    /** Only with `kind` `form`: one answer per field. */
+    /** The fields to fill in, if `kind` is `form`. */
     readonly fields?: readonly FieldSpec[];
     /** RFC 3339. */
     readonly expires_at?: string;
     /** How to answer: with a command, or outside of AEP (`oob`). */
     readonly respond_via?: readonly ('control' | 'oob')[];
-    /** From `full` on. */
+    /** Needs capture level `full`. */
     readonly context?: JsonObject;
   };
   /** an answer was given and applied */
@@ -286,12 +286,12 @@ export interface Payloads {
   /** request is closed; terminal */
   readonly 'attention.resolved': {
     readonly resolution: 'answered' | 'auto' | 'dismissed';
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly latency_ms?: number;
   };
   /** request expired without an answer; terminal */
   readonly 'attention.timeout': {
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly after_ms?: number;
   };
   /** context was compacted */
@@ -300,20 +300,20 @@ export interface Payloads {
     readonly trigger?: string;
     /** How, such as `truncate-middle`. Any string is allowed. */
     readonly strategy?: string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly estimated_token_count?: number;
-    /** Number of items dropped. Integer, 0 or more. */
+    /** Number of items dropped. A non-negative integer. */
     readonly forgotten?: number;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.input_tokens'?: number;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly 'gen_ai.usage.output_tokens'?: number;
   };
   /** a phase of a run began */
   readonly 'run.step.started': {
-    /** From `redacted` on. Label of the phase. */
+    /** Needs capture level `redacted`. Label of the phase. */
     readonly name?: string;
-    /** Planned number of steps. Integer, 0 or more. */
+    /** Planned number of steps. A non-negative integer. */
     readonly initial_num_steps?: number;
   };
   /** a phase of a run ended */
@@ -323,7 +323,7 @@ export interface Payloads {
   };
   /** progress report */
   readonly 'progress.status': {
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly message?: string;
     readonly phase?: string;
     /** 0 to 100. */
@@ -333,17 +333,17 @@ export interface Payloads {
   readonly 'progress.task.planned': {
     readonly task?: {
       readonly id?: string;
-      /** From `redacted` on. */
+      /** Needs capture level `redacted`. */
       readonly title?: string;
     };
-    /** Id of the task around it. */
+    /** The id of the parent task. */
     readonly parent?: string;
   };
-  /** an item of the plan is done */
+  /** a plan item is done */
   readonly 'progress.task.completed': {
     readonly task?: {
       readonly id?: string;
-      /** From `redacted` on. */
+      /** Needs capture level `redacted`. */
       readonly title?: string;
     };
     /** `completed` by convention. */
@@ -353,18 +353,18 @@ export interface Payloads {
   readonly 'progress.artifact.produced': {
     readonly artifact?: {
       readonly id?: string;
-      /** From `redacted` on. */
+      /** Needs capture level `redacted`. */
       readonly name?: string;
       readonly mime?: string;
-      /** Integer, 0 or more. */
+      /** A non-negative integer. */
       readonly bytes?: number;
-      /** From `redacted` on. */
+      /** Needs capture level `redacted`. */
       readonly uri?: string;
     };
   };
   /** subagent started */
   readonly 'delegation.subagent.started': {
-    /** Handle of the child. */
+    /** Identifies the subagent. */
     readonly child?: {
       readonly session?: string;
       readonly run?: string;
@@ -375,7 +375,7 @@ export interface Payloads {
   };
   /** subagent stopped */
   readonly 'delegation.subagent.stopped': {
-    /** Handle of the child. */
+    /** Identifies the subagent. */
     readonly child?: {
       readonly session?: string;
       readonly run?: string;
@@ -384,23 +384,23 @@ export interface Payloads {
     readonly agent_type?: string;
     /** Outcome. */
     readonly status?: string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
   };
   /** a consumer showed the request to a person */
   readonly 'attention.routed': {
     /** Surface, such as `slack`. Any string is allowed. */
     readonly to?: string;
-    /** Mechanism of the router. Any string is allowed. */
+    /** The routing mechanism. Any string is allowed. */
     readonly via?: string;
   };
-  /** presence of the emitter changed */
+  /** emitter presence changed */
   readonly 'agent.presence': {
     readonly state: 'online' | 'offline' | 'busy';
   };
-  /** agent waits for work */
+  /** agent is waiting for work */
   readonly 'agent.idle': {
-    /** Idle for how long. Integer, 0 or more. */
+    /** How long the agent has been idle. A non-negative integer. */
     readonly since_ms?: number;
     /** Such as `awaiting_input`. */
     readonly reason?: string;
@@ -408,107 +408,107 @@ export interface Payloads {
   /** health report */
   readonly 'agent.health': {
     readonly status: 'ok' | 'degraded' | 'failing';
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly detail?: string;
   };
-  /** sign of life */
+  /** liveness signal */
   readonly 'agent.heartbeat': {
-    /** Unrelated to `seq`. Integer, 0 or more. */
+    /** Unrelated to `seq`. A non-negative integer. */
     readonly tick?: number;
-    /** Expected time between heartbeats. Integer, 0 or more. */
+    /** Expected time between heartbeats. A non-negative integer. */
     readonly interval_ms?: number;
   };
   /** an error outside of tools and runs */
   readonly 'error.raised': {
     readonly error?: ErrorInfo;
     readonly code?: string;
-    /** Whether the run or session ended by it. */
+    /** Whether it ended the run or session. */
     readonly fatal?: boolean;
   };
   /** complete state of the agent */
   readonly 'state.snapshot': {
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly state?: JsonObject;
     /** State channel. */
     readonly key?: string;
-    /** Revision of this snapshot. Integer, 0 or more. */
+    /** Revision of this snapshot. A non-negative integer. */
     readonly rev?: number;
   };
-  /** change of that state */
+  /** change to the agent state */
   readonly 'state.delta': {
-    /** From `redacted` on. RFC 6902 operations on the last snapshot of `key`. */
+    /** Needs capture level `redacted`. RFC 6902 operations on the last snapshot of `key`. */
     readonly delta?: readonly JsonObject[];
     /** State channel. */
     readonly key?: string;
-    /** Revision reached. Integer, 0 or more. */
+    /** The resulting revision. A non-negative integer. */
     readonly rev?: number;
   };
   /** a retrieval is about to run */
   readonly 'resource.retrieval.requested': {
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly query?: string;
     readonly query_digest?: string;
-    /** Index. */
+    /** The index that was searched. */
     readonly corpus?: string;
-    /** Documents asked for. Integer, 0 or more. */
+    /** Number of documents requested. A non-negative integer. */
     readonly top_k?: number;
   };
   /** a retrieval delivered documents */
   readonly 'resource.retrieval.returned': {
     readonly documents?: readonly SourceDocument[];
-    /** Documents returned. Integer, 0 or more. */
+    /** Documents returned. A non-negative integer. */
     readonly count?: number;
-    /** Index. */
+    /** The index that was searched. */
     readonly corpus?: string;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
   };
-  /** documents were scored again */
+  /** documents were reranked */
   readonly 'resource.retrieval.reranked': {
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly query?: string;
     readonly query_digest?: string;
     /** Name of the reranker. */
     readonly model?: string;
-    /** Documents kept. Integer, 0 or more. */
+    /** Documents kept. A non-negative integer. */
     readonly top_k?: number;
     /** The candidates. */
     readonly input_documents?: readonly SourceDocument[];
     /** Scored and in their new order. */
     readonly output_documents?: readonly SourceDocument[];
-    /** Documents that came out. Integer, 0 or more. */
+    /** Number of output documents. A non-negative integer. */
     readonly count?: number;
-    /** Integer, 0 or more. */
+    /** A non-negative integer. */
     readonly duration_ms?: number;
   };
   /** an answer cites its sources */
   readonly 'resource.citation.recorded': {
     readonly citations?: readonly Citation[];
-    /** Number of citations. Integer, 0 or more. */
+    /** Number of citations. A non-negative integer. */
     readonly count?: number;
   };
   /** result of an evaluation */
   readonly 'assessment.evaluation.recorded': {
     /** Metric. */
     readonly 'gen_ai.evaluation.name'?: string;
-    /** On a scale of its own. */
+    /** The scale depends on the metric. */
     readonly 'gen_ai.evaluation.score.value'?: number;
     /** Such as `pass`, `fail`. */
     readonly 'gen_ai.evaluation.score.label'?: string;
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly 'gen_ai.evaluation.explanation'?: string;
     /** Judge or check. */
     readonly evaluator?: string;
   };
-  /** feedback of a person */
+  /** user feedback */
   readonly 'assessment.feedback.received': {
     /** Unbounded. */
     readonly rating?: number;
     /** Such as `thumbs_up`. */
     readonly label?: string;
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly comment?: string;
-    /** From `redacted` on. The result that the person wanted instead. */
+    /** Needs capture level `redacted`. The result that the person wanted instead. */
     readonly correction?: string;
     /** Class of author, such as `human`. */
     readonly source?: string;
@@ -524,7 +524,7 @@ export interface Payloads {
   /** command: cancel a run or the session */
   readonly 'control.cancel': {
     readonly scope: 'run' | 'session';
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly reason?: string;
   };
   /** command: pause */
@@ -536,7 +536,7 @@ export interface Payloads {
   /** ack: the target will not do it */
   readonly 'control.rejected': {
     readonly reason: 'unsupported' | 'unauthorized' | 'busy' | 'refused' | 'invalid';
-    /** From `redacted` on. */
+    /** Needs capture level `redacted`. */
     readonly detail?: string;
   };
 }

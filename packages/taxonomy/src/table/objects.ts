@@ -20,11 +20,11 @@ import {
 
 export const toolRef: PayloadSchema = named('ToolRef', ['name'], {
   name: token('Name of the tool.'),
-  call_id: token('Pairs the Events of one call.'),
+  call_id: token('Correlates the Events for one call.'),
 });
 
 export const errorInfo: PayloadSchema = named('ErrorInfo', [], {
-  type: token('Class of the error.'),
+  type: token('The error class.'),
   message: text(),
 });
 
@@ -45,15 +45,15 @@ export const usage: Readonly<Record<string, PayloadSchema>> = {
 
 export const usageAndCost: Readonly<Record<string, PayloadSchema>> = {
   ...usage,
-  cost: noted(cost, 'As the emitter states it. Endpoints never compute or add it.'),
+  cost: noted(cost, 'As reported by the emitter. Endpoints never compute or add it.'),
 };
 
 /** A document that a retrieval found. */
 export const document: PayloadSchema = named('SourceDocument', [], {
   id: token(),
-  score: number('As the emitter states it; unbounded, may be negative.'),
+  score: number('As reported by the emitter; unbounded, may be negative.'),
   content_redacted: text('The text after the redaction pipeline.'),
-  content: verbatim('The text as it is.'),
+  content: verbatim('The original text.'),
   metadata: open('metadata', 'Structure such as a source token or a rank; never content.'),
 });
 
@@ -81,13 +81,13 @@ export const guardrail: PayloadSchema = named('Guardrail', [], {
   stage: oneOf(['input', 'output']),
   verdict: oneOf(['allowed', 'flagged', 'blocked', 'modified']),
   categories: list(
-    object({ name: token('A name of the vendor’s own taxonomy.'), score: number('Unbounded.') }),
+    object({ name: token('A name from the vendor’s own taxonomy.'), score: number('Unbounded.') }),
   ),
   detector: object({ name: token(), version: token() }),
   explanation: text('May quote the offending content.'),
 });
 
-const label = degraded(token('Below `redacted` the `id` next to it.'), 'label');
+const label = degraded(token('Replaced by the `id` below `redacted`.'), 'label');
 
 const choice = named('Choice', ['id', 'label'], { id: token(), label });
 
@@ -98,10 +98,10 @@ const fieldSpec: PayloadSchema = {
     id: token('Key of the answer in `answer.values`.'),
     type: oneOf(['string', 'number', 'boolean', 'select']),
     label,
-    required: flag('Absent: false.'),
-    multi: flag('`select` only: several choices. Absent: false.'),
-    other: flag('`select` only: free text may replace a choice. Absent: false.'),
-    choices: list(choice, 'Needed by a `select`.'),
+    required: flag('Defaults to false.'),
+    multi: flag('`select` only: allows several choices. Defaults to false.'),
+    other: flag('`select` only: free text may replace a choice. Defaults to false.'),
+    choices: list(choice, 'Required for a `select`.'),
     min: number('`number` only.'),
     max: number('`number` only.'),
   }),
@@ -109,18 +109,15 @@ const fieldSpec: PayloadSchema = {
   then: { required: ['choices'] },
 };
 
-export const fields: PayloadSchema = list(
-  fieldSpec,
-  'Only with `kind` `form`: one answer per field.',
-);
+export const fields: PayloadSchema = list(fieldSpec, 'The fields to fill in, if `kind` is `form`.');
 
 export const answer: PayloadSchema = named('Answer', [], {
-  option: token('Id of the option that applies.'),
+  option: token('The id of the chosen option.'),
   text: text(),
   values: degraded(
     open(
       'metadata',
-      'For a form: field id to answer. Below `redacted` only numbers, booleans and choices.',
+      'Form answers by field id. Below `redacted`, only numbers, booleans and choices.',
     ),
     'values',
   ),

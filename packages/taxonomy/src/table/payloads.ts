@@ -34,7 +34,7 @@ import {
 /** Types that every implementation supports (AEP-0002 §5.3). */
 const mandatory: Readonly<Record<string, PayloadSchema>> = {
   'session.started': payload({
-    label: text('Title for people; can contain text of the task.'),
+    label: text('A human-readable title, which may quote the task.'),
     parent: object(
       { session: token(), run: token(), agent: token() },
       ['session'],
@@ -51,13 +51,13 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
   }),
   'run.started': payload({
     trigger: oneOf(['user', 'schedule', 'agent', 'control', 'resume']),
-    prompt: text('The task of the run.'),
+    prompt: text('What the agent was asked to do.'),
     ...usageAndCost,
   }),
   'run.finished': payload({ duration_ms: count(), summary: text(), ...usageAndCost }),
   'run.failed': payload(
     {
-      reason: token('Any word for programs, such as `error`, `rejected`, `budget_exceeded`.'),
+      reason: token('A machine-readable code, such as `error`, `rejected`, `budget_exceeded`.'),
       error: errorInfo,
       duration_ms: count(),
     },
@@ -71,9 +71,9 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
   'tool.requested': payload(
     {
       tool: toolRef,
-      args_digest: token('Digest of the arguments as they were.'),
+      args_digest: token('Digest of the original arguments.'),
       args_redacted: open('redacted', 'The arguments after the redaction pipeline.'),
-      args: open('full', 'The arguments as they are.'),
+      args: open('full', 'The original arguments.'),
     },
     ['tool'],
   ),
@@ -81,10 +81,10 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
     {
       tool: toolRef,
       duration_ms: count(),
-      status: token('Absent: `success`.'),
-      result_digest: token('Digest of the result as it was.'),
+      status: token('Defaults to `success`.'),
+      result_digest: token('Digest of the original result.'),
       result_redacted: openOrText('redacted', 'The result after the redaction pipeline.'),
-      result: openOrText('full', 'The result as it is.'),
+      result: openOrText('full', 'The original result.'),
       ...usageAndCost,
     },
     ['tool'],
@@ -105,7 +105,7 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
     {
       kind: oneOf(['permission', 'input', 'auth', 'review', 'form', 'other']),
       prompt: degraded(
-        token('Question, or title of a form. Below `redacted` made from agent, kind and subject.'),
+        token('The question or form title. Below `redacted`, it is generated from metadata.'),
         'prompt',
       ),
       options,
@@ -138,7 +138,7 @@ const task = object({ id: token(), title: text() });
 const child = object(
   { session: token(), run: token(), agent: token() },
   [],
-  'Handle of the child.',
+  'Identifies the subagent.',
 );
 
 /**
@@ -163,7 +163,7 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
     phase: token(),
     percent: number(undefined, { minimum: 0, maximum: 100 }),
   }),
-  'progress.task.planned': payload({ task, parent: token('Id of the task around it.') }),
+  'progress.task.planned': payload({ task, parent: token('The id of the parent task.') }),
   'progress.task.completed': payload({ task, status: token('`completed` by convention.') }),
   'progress.artifact.produced': payload({
     artifact: object({ id: token(), name: text(), mime: token(), bytes: count(), uri: text() }),
@@ -177,11 +177,11 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
   }),
   'attention.routed': payload({
     to: token('Surface, such as `slack`. Any string is allowed.'),
-    via: token('Mechanism of the router. Any string is allowed.'),
+    via: token('The routing mechanism. Any string is allowed.'),
   }),
   'agent.presence': payload({ state: oneOf(['online', 'offline', 'busy']) }, ['state']),
   'agent.idle': payload({
-    since_ms: count('Idle for how long.'),
+    since_ms: count('How long the agent has been idle.'),
     reason: token('Such as `awaiting_input`.'),
   }),
   'agent.health': payload({ status: oneOf(['ok', 'degraded', 'failing']), detail: text() }, [
@@ -194,7 +194,7 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
   'error.raised': payload({
     error: errorInfo,
     code: token(),
-    fatal: flag('Whether the run or session ended by it.'),
+    fatal: flag('Whether it ended the run or session.'),
   }),
   'state.snapshot': payload({
     state: open('redacted'),
@@ -208,19 +208,19 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
       'redacted',
     ),
     key: token('State channel.'),
-    rev: count('Revision reached.'),
+    rev: count('The resulting revision.'),
   }),
 
   'resource.retrieval.requested': payload({
     query: text(),
     query_digest: token(),
-    corpus: token('Index.'),
-    top_k: count('Documents asked for.'),
+    corpus: token('The index that was searched.'),
+    top_k: count('Number of documents requested.'),
   }),
   'resource.retrieval.returned': payload({
     documents: list(document),
     count: count('Documents returned.'),
-    corpus: token('Index.'),
+    corpus: token('The index that was searched.'),
     duration_ms: count(),
   }),
   'resource.retrieval.reranked': payload({
@@ -230,7 +230,7 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
     top_k: count('Documents kept.'),
     input_documents: list(document, 'The candidates.'),
     output_documents: list(document, 'Scored and in their new order.'),
-    count: count('Documents that came out.'),
+    count: count('Number of output documents.'),
     duration_ms: count(),
   }),
   'resource.citation.recorded': payload({
@@ -239,7 +239,7 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
   }),
   'assessment.evaluation.recorded': payload({
     'gen_ai.evaluation.name': token('Metric.'),
-    'gen_ai.evaluation.score.value': number('On a scale of its own.'),
+    'gen_ai.evaluation.score.value': number('The scale depends on the metric.'),
     'gen_ai.evaluation.score.label': token('Such as `pass`, `fail`.'),
     'gen_ai.evaluation.explanation': text(),
     evaluator: token('Judge or check.'),
