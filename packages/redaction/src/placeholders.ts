@@ -40,7 +40,7 @@ const FLAG_WORD =
   'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
 
 /** Words that follow a flag in prose, and the metavariables used in help text. */
-export const PROSE: RegExp = new RegExp(
+export const PROSE: Readonly<RegExp> = new RegExp(
   raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|TEXT|ID|PATH|FILE|URL))[\])>,.;]?$`,
 );
 

@@ -19,7 +19,7 @@ export const ASSIGNS: string = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(
 /** The text between a flag and its argument, in shells and in lists of strings. */
 export const ARGUMENT: string = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 
-export const NAMED: RegExp = new RegExp(CREDENTIAL, 'gi');
+export const NAMED: Readonly<RegExp> = new RegExp(CREDENTIAL, 'gi');
 
 /**
  * Builds the patterns for a rule that finds values after a credential name. `start` and `end` match
