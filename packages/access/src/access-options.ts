@@ -174,7 +174,7 @@ function checkExposure({ tls, tlsTerminatedByProxy }: AccessOptions, servesOther
   if (tls !== true && tlsTerminatedByProxy !== true) {
     throw new AccessConfigError(
       'tls-required',
-      'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it',
+      'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy if a proxy terminates it',
     );
   }
 }

@@ -57,7 +57,7 @@ export class AccessError extends CodedError<AccessErrorCode> {
 export function proofNeeded(): AccessError {
   return new AccessError(
     'proof-needed',
-    'the token from the file owner-token can only read and send Events, because agents can read that file. Use the page, or run aep in a terminal of your own, outside of any sandbox',
+    'the token in the owner-token file can only read and send Events, because agents can read that file. Use the page, or run aep in a terminal of your own, outside of any sandbox',
   );
 }
 
@@ -68,7 +68,11 @@ export function proofNeeded(): AccessError {
 export function streamRejection(thrown: unknown): RouteError {
   if (thrown instanceof RouteError) return thrown;
   if (!(thrown instanceof AccessError)) {
-    return new RouteError(500, 'internal-error', 'the endpoint failed; its log says why');
+    return new RouteError(
+      500,
+      'internal-error',
+      'internal error. See the endpoint log for details',
+    );
   }
   const { status, code, message, wwwAuthenticate } = thrown;
   return new RouteError(

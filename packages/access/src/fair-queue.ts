@@ -66,7 +66,7 @@ async function takeTurn(tasks: CallerTasks): Promise<void> {
   } else if (tasks.waiting.length < MAX_WAITING) {
     await new Promise<void>((start) => tasks.waiting.push(start));
   } else {
-    const detail = 'too many requests of this caller wait. Send fewer at a time';
+    const detail = 'too many requests from this caller are queued. Send fewer at a time';
     throw new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
   }
 

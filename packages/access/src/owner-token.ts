@@ -57,7 +57,7 @@ export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<
     const old = (await orMissing(readPrivateFile(file, MAX_BYTES))) ?? '';
     // A power cut can leave a file empty, or full of zeros.
     if (/[^\0]/.test(old) && parse(old) === undefined) {
-      throw new Error('another kind of file has this name. Move it away, or name another file');
+      throw new Error('an unrelated file already has this name. Move it, or choose another path');
     }
   }
   await replaceFile(file, `${JSON.stringify(owner)}\n`);

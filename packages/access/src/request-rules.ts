@@ -110,11 +110,11 @@ function checkFromHere(request: RequestInfo): void {
   if (!isFromElsewhere(request)) return;
   const problem =
     request.remoteAddress === undefined
-      ? 'the address of the caller is unknown'
+      ? 'the client address is unknown'
       : 'the request was not made on this machine';
   throw new AccessError(
     'proxied-without-token',
-    `no token is configured, and ${problem}. On the machine of this endpoint, create one: aep access create-token NAME --scope observe control`,
+    `no token is configured, and ${problem}. Create one on the machine that runs this endpoint: aep access create-token NAME --scope observe control`,
   );
 }
 
@@ -125,7 +125,7 @@ function checkFetchSite(request: RequestInfo): void {
   if (headerOf(request, 'sec-fetch-dest') === 'document') return;
   throw new AccessError(
     'origin-not-allowed',
-    'a page of another site sends this request. Open the address directly',
+    'this request came from another website. Open the address directly',
   );
 }
 

@@ -120,6 +120,6 @@ async function takeLock(lock: string): Promise<void> {
     }
     await sleep(RETRY_MS);
   }
-  const message = `another command is changing the tokens. If none runs, delete ${lock}`;
+  const message = `another command is changing the tokens. If none is running, delete ${lock}`;
   throw new TokenStoreError('locked', message);
 }

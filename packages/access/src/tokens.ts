@@ -99,9 +99,9 @@ export function checkEntry(entry: TokenEntry, place: string, line?: number): Tok
   if (!isTokenName(name)) throw invalid('invalid-name', `a name has ${NAME_RULE}`);
   if (!isTokenName(person)) throw invalid('invalid-name', `a person has ${NAME_RULE}`);
   if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) {
-    throw invalid('invalid-scope', `scopes are one or more of ${TOKEN_SCOPES.join(', ')}`);
+    throw invalid('invalid-scope', `scopes must be one or more of ${TOKEN_SCOPES.join(', ')}`);
   }
-  if (typeof token !== 'string') throw invalid('invalid-token', 'a token is a string');
+  if (typeof token !== 'string') throw invalid('invalid-token', 'a token must be a string');
   if (!Object.values(only ?? {}).every(isValueList)) {
     throw invalid(
       'invalid-limit',

@@ -56,9 +56,7 @@ describe('the file of an owner token', () => {
   ])('writeOwnerToken does not replace %s', async (_, text) => {
     await using dir = await tempDir();
     await writeFile(dir.file('file'), text, { mode: 0o600 });
-    await expect(writeOwnerToken(dir.file('file'), owner())).rejects.toThrow(
-      /another kind of file/,
-    );
+    await expect(writeOwnerToken(dir.file('file'), owner())).rejects.toThrow(/an unrelated file/);
     expect(await readFile(dir.file('file'), 'utf8')).toBe(text);
     await expect(writeOwnerToken(dir.file('no', 'folder'), owner())).rejects.toMatchObject({
       code: 'ENOENT',

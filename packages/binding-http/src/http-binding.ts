@@ -138,7 +138,7 @@ async function respond(
       return new Response(null, { status: 204, headers: preflightHeaders(origin) });
     }
     const allow = route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD';
-    throw rejection('method-not-allowed', `the methods here are ${allow}`, { headers: { allow } });
+    throw rejection('method-not-allowed', `allowed methods: ${allow}`, { headers: { allow } });
   } catch (thrown) {
     const error = toRejection(thrown);
     ignoreErrors(() =>
@@ -175,7 +175,7 @@ function unsupportedVersion(given: string | undefined, versions: readonly string
   // never see the response.
   const detail =
     given === undefined
-      ? 'the header AEP-Version is missing'
+      ? 'the AEP-Version header is missing'
       : 'AEP-Version is not a supported version';
   return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {
     versions,

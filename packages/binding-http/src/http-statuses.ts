@@ -35,7 +35,7 @@ export function rejection(
 export function bodyConsumed(): RouteError {
   return rejection(
     'body-consumed',
-    'a middleware of the server has read the body. Its developer must mount this route before body parsers such as express.json()',
+    'server middleware has already read the body. Mount this route before body parsers such as express.json()',
   );
 }
 

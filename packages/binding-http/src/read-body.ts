@@ -46,7 +46,7 @@ export function resolveBodyOptions(
   // The budget only has to fit one Event, so you can disable `maxBodyBytes` and still bound memory
   // with `maxPendingBytes`.
   if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) {
-    throw new RangeError('maxPendingBytes must not be smaller than one body');
+    throw new RangeError('maxPendingBytes must be large enough for one body');
   }
   return resolved;
 }

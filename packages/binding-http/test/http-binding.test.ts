@@ -207,7 +207,7 @@ describe('POST /events', () => {
       const response = await post(at.url, buildWire().json, { 'aep-version': version });
       const reason =
         version === null
-          ? 'the header AEP-Version is missing'
+          ? 'the AEP-Version header is missing'
           : 'AEP-Version is not a supported version';
       expect([response.status, await response.json()]).toEqual([
         426,

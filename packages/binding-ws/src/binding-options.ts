@@ -104,7 +104,7 @@ export function resolveBindingOptions(options: WebSocketBindingOptions): Resolve
   }
   if (limits.idleTimeoutMs <= limits.pingIntervalMs && limits.idleTimeoutMs !== Infinity) {
     throw new RangeError(
-      'idleTimeoutMs must be longer than pingIntervalMs, because healthy connections would end between two pings',
+      'idleTimeoutMs must be longer than pingIntervalMs, or healthy connections would time out between pings',
     );
   }
   if (options.identity?.agent === '') throw new TypeError('identity.agent must not be empty');

@@ -18,7 +18,7 @@ import { nodeWire, type Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
 const NO_WS =
-  "there is no WebSocket, because ws can't be loaded. Mark it as external in the bundler";
+  "WebSocket is unavailable, because ws can't be loaded. Mark it as external in the bundler";
 
 /** Each fragment costs an object, so many tiny ones would use far more memory than their size. */
 const MAX_FRAGMENTS = 4_096;

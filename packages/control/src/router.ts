@@ -310,7 +310,7 @@ export class Router implements Commands {
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
       return rejection(
         'unauthorized',
-        'commands need authentication and the scope control. Use a token that has it',
+        'commands need authentication and the control scope. Use a token that has it',
       );
     }
     if (!isCommand(type) || session === undefined || command.event.seq !== undefined) {
@@ -319,7 +319,7 @@ export class Router implements Commands {
 
     const owners = this.#findOwners(command.event, sender);
     if (!this.#isAllowed(command, from, session, owners)) {
-      return rejection('unauthorized', 'the policy of this endpoint does not allow it');
+      return rejection('unauthorized', 'denied by the command policy of this endpoint');
     }
     const [target] = owners;
     const agent = target?.connection.agent;
@@ -356,7 +356,7 @@ export class Router implements Commands {
       return { type: 'handed', connection: connection.id };
     }
     if (!known) handed.delete(key);
-    return rejection('no-route', 'the connection of the owner no longer accepts commands');
+    return rejection('no-route', 'the target connection no longer accepts commands');
   }
 }
 
@@ -365,14 +365,14 @@ function checkTarget({ connection, accepts }: Peer, type: string): Refused | und
   if (!connection.principal.authenticated) {
     return rejection(
       'unauthorized',
-      'the agent has connected without a token, so it cannot get commands. Whoever runs the agent must give it a token with the scope emit',
+      'the agent connected without a token, so it cannot receive commands. Give it a token with the emit scope',
     );
   }
   if (accepts === undefined) {
-    return rejection('unsupported', 'the owner of the session does not accept commands');
+    return rejection('unsupported', 'the target does not accept commands');
   }
   if (!accepts.has(type)) {
-    return rejection('unsupported', 'the owner of the session does not accept this type');
+    return rejection('unsupported', 'the target does not accept this type');
   }
   return undefined;
 }

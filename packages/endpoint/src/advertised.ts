@@ -21,7 +21,7 @@ export class Advertised {
     if (!isPath && !URL.canParse(reference)) {
       throw new TypeError(`the reference for ${name} must start with "/" or be a full URL`);
     }
-    if (this.#endpoints.has(name)) throw new TypeError(`${name} is advertised already`);
+    if (this.#endpoints.has(name)) throw new TypeError(`${name} is already advertised`);
     this.#endpoints.set(name, reference);
   };
 
@@ -32,7 +32,7 @@ export class Advertised {
   };
 
   readonly announce: Host['announce'] = (name, read) => {
-    if (this.#experimental.has(name)) throw new TypeError(`${name} is announced already`);
+    if (this.#experimental.has(name)) throw new TypeError(`${name} is already announced`);
     this.#experimental.set(name, read);
   };
 

@@ -13,7 +13,7 @@ type Properties = Readonly<Record<string, unknown>>;
 /** Throws a TypeError unless `value` is shaped like a plugin. */
 export function checkShape(value: unknown): Plugin {
   if (!isObject(value)) {
-    throw new TypeError('it must be an object with a name and a function setup');
+    throw new TypeError('it must be an object with a name and a setup function');
   }
   const {
     name,
@@ -34,7 +34,7 @@ export function checkShape(value: unknown): Plugin {
   insist(isTable(settings, isSetting), 'settings must be made with @aepkit/config');
   insist(
     Object.keys(settings as object).every((key) => NAME.test(key)),
-    'the keys of its settings must be lower-case letters, digits and dashes',
+    'its setting keys must be lower-case letters, digits and dashes',
   );
   insist(isTable(needs, isService), 'needs must be an object with services');
   insist(
@@ -77,7 +77,7 @@ export function checkComposition({ role, store, plugins }: EndpointDefinition): 
     for (const service of provides) {
       if (services.has(service.name)) {
         throw unusable(
-          `the plugin ${name} provides the service ${service.name}, which exists already`,
+          `the plugin ${name} provides the service ${service.name}, which already exists`,
         );
       }
       services.add(service.name);

@@ -181,7 +181,7 @@ async function checkHost(host: string): Promise<void> {
 
 /** Startup only creates the data folder, so any other folder for the token must already exist. */
 async function checkOwnerFolder(file: string): Promise<void> {
-  await wrapErrors('owner-token-unusable', `cannot write the token of the owner to ${file}`, () =>
+  await wrapErrors('owner-token-unusable', `cannot write the owner token to ${file}`, () =>
     access(dirname(file), constants.W_OK),
   );
 }

@@ -65,7 +65,7 @@ export function createHousekeeping({
     const found: string[] = [];
     const report = (subject: string) => (error: unknown) =>
       found.push(
-        `cannot load the new ${subject}, so the old ones stay in force: ${errorMessage(error)}`,
+        `cannot load the new ${subject}, so the old ones are still in effect: ${errorMessage(error)}`,
       );
     await reloadTokens().catch(report('tokens'));
     for (const request of listening()?.requests() ?? []) {

@@ -22,7 +22,7 @@ const PARSER_ERRORS: Readonly<
   Record<string, readonly [status: number, code: string, message: string]>
 > = {
   HPE_HEADER_OVERFLOW: [431, 'too-large', 'request line and headers are too long'],
-  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'too-large', 'the extensions of a chunk are too long'],
+  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'too-large', 'the chunk extensions are too long'],
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
 };
 
@@ -64,7 +64,7 @@ export function toRouteError(error: unknown, mapError?: ErrorMapper): RouteError
   return (
     mapKnownError(error) ??
     mapError?.(error) ??
-    httpError('internal-error', 'the endpoint failed; its log says why')
+    httpError('internal-error', 'internal error. See the endpoint log for details')
   );
 }
 

@@ -17,14 +17,14 @@ const UNKNOWN = 'unknown';
 
 const WRONG_PATH = 'Give the sender the base URL of this endpoint, without a path.';
 const REMEDIES: Readonly<Record<number, string>> = {
-  400: 'The response to the sender names the mistake. To check a log of Events, run: aep validate',
+  400: 'The response to the sender explains the error. To check an Event log, run: aep validate',
   401: 'Give the sender a valid token.',
-  403: 'Check that its token has the scope emit, for this agent and session.',
+  403: 'Check that its token has the emit scope for this agent and session.',
   404: WRONG_PATH,
   405: WRONG_PATH,
   413: 'Send smaller batches, or raise max-event-bytes and max-body-bytes.',
   415: 'Check the Content-Type and Content-Encoding that the sender uses.',
-  426: 'The sender has to speak AEP 0.1, and say so in the header AEP-Version.',
+  426: 'The sender has to speak AEP 0.1, and declare it in the AEP-Version header.',
   429: 'Senders usually retry. If this one needs more, raise rate-limit.',
 };
 

@@ -84,7 +84,7 @@ export async function listen({
         return json(
           {
             error: 'invalid-request',
-            detail: 'target and Host header of the request are not a valid URL',
+            detail: 'the request target and Host header do not form a valid URL',
           },
           400,
         );

@@ -104,7 +104,7 @@ export class LiveSettings implements SettingsControl {
       this.reload().catch((error: unknown) => {
         this.#log.warn(
           { err: error },
-          'cannot apply the changed settings file: the old settings stay in force',
+          'cannot apply the changed settings file: the old settings are still in effect',
         );
       });
     };
@@ -141,7 +141,7 @@ export class LiveSettings implements SettingsControl {
       const message =
         error.code === 'token-required'
           ? 'public-url needs a token. Run: aep access create-token'
-          : 'public-url must be addresses with https, such as https://aep.example';
+          : 'public-url must be https URLs, such as https://aep.example';
       throw new ConfigError('invalid-value', 'public-url', undefined, message);
     }
   }

@@ -77,7 +77,7 @@ function toAbsolute(path: string, folder: string | undefined): string {
   if (isAbsolute(path)) return path;
   if (path.startsWith('~/')) return join(homedir(), path.slice(2));
   if (!RELATIVE_PATH.test(path)) {
-    throw new Error('write the name of a package, or a path that starts with / or ./');
+    throw new Error('expected a package name, or a path that starts with / or ./');
   }
   if (folder === undefined) throw new Error('a path in AEP_PLUGINS must be absolute');
   return resolve(folder, path);

@@ -125,12 +125,12 @@ function hubMetrics(hub: EndpointHub): Metric[] {
     },
     {
       name: 'aep_subscriptions',
-      help: 'Subscriptions of consumers.',
+      help: 'Active consumer subscriptions.',
       read: () => hub.stats().subscriptions - hub.ofPlugins.subscriptions,
     },
     {
       name: 'aep_queue_bytes',
-      help: 'Size of the Events that wait.',
+      help: 'Size of queued Events.',
       label: 'queue',
       read: () => ({ consumers: hub.stats().queuedBytes, store: hub.stats().uncommittedBytes }),
     },
@@ -156,32 +156,32 @@ function resourceMetrics({ watermarks, storeBytes }: MetricSources): Metric[] {
     { name: 'aep_store_bytes', help: 'Size of the history on disk.', read: () => storeBytes?.() },
     {
       name: 'aep_disk_free_bytes',
-      help: 'Free space on the disk of the history.',
+      help: 'Free space on the disk that holds the history.',
       read: () => watermarks.freeBytes,
     },
     {
       name: 'aep_memory_bytes',
-      help: 'Memory that counts for max-memory-mb.',
+      help: 'Memory that counts toward max-memory-mb.',
       read: () => watermarks.memoryBytes,
     },
     {
       name: 'process_resident_memory_bytes',
-      help: 'Memory of the process, mapped files included.',
+      help: 'Resident memory, including mapped files.',
       read: () => process.memoryUsage.rss(),
     },
     {
       name: 'process_cpu_seconds_total',
-      help: 'Processor time of the process.',
+      help: 'Total user and system CPU time.',
       read: readCpuSeconds,
     },
     {
       name: 'process_start_time_seconds',
-      help: 'Start of the process, since 1970.',
+      help: 'Process start time since the Unix epoch.',
       read: () => Math.round(performance.timeOrigin / 1000),
     },
     {
       name: 'nodejs_heap_size_used_bytes',
-      help: 'JavaScript objects of the main thread.',
+      help: 'Heap used by the main thread.',
       read: () => process.memoryUsage().heapUsed,
     },
     {

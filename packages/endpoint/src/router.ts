@@ -104,7 +104,7 @@ export class Router {
       if (handler !== undefined) return checkResponse(await handler(c), path);
       this.#access.checkOrigin(honoRequestInfo(c));
       const allowed = [...handlers.keys()].join(', ');
-      throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
+      throw httpError('method-not-allowed', `allowed methods: ${allowed}`, { allow: allowed });
     });
     return handlers;
   }
@@ -129,7 +129,7 @@ export class Router {
     if (obeysSenders) return principal;
     throw new AccessError(
       'insufficient-scope',
-      'this concerns all sessions, but the token is limited to its own. Use another token',
+      'this route covers all sessions, but the token is limited to its own. Use another token',
     );
   }
 }

@@ -35,7 +35,7 @@ export class WorkerGuard implements ServiceWorkers {
     // Listeners sign browsers out, and this request is unauthenticated, so it has to be local.
     if (!isLocal(info)) return;
     for (const listener of this.#listeners) {
-      await callPlugin('plugin-failed', 'a plugin cannot react to a service worker', () =>
+      await callPlugin('plugin-failed', 'a plugin failed to handle a foreign service worker', () =>
         listener(request.headers.host ?? ''),
       );
     }

@@ -31,7 +31,7 @@ export async function loadTls(
   if (!leaf.checkPrivateKey(secret)) {
     throw new EndpointError(
       'tls-unusable',
-      `the key in ${key} does not belong to the certificate in ${cert}`,
+      `the key in ${key} does not match the certificate in ${cert}`,
     );
   }
   // Catches other problems, such as a broken chain or a weak key.

@@ -82,7 +82,7 @@ export function createTokenRecorder(
       await state.notices.add({
         id: NOTICE_ID,
         text: `The tokens in ${path} are gone. Callers without a token stay locked out.`,
-        remedy: `Restore the file, or run: aep access create-token NAME. To do without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`,
+        remedy: `Restore the file, or run: aep access create-token NAME. To run without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`,
       });
     } else await state.notices.remove(NOTICE_ID);
 

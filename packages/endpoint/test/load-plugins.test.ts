@@ -64,7 +64,7 @@ it.each(['data:text/javascript;0', 'node:fs', 'a/../b', '#internal'])(
   '%s is neither a name nor a path',
   async (item) => {
     await expect(loadNames({ flags: { plugins: item } })).rejects.toThrow(
-      /write the name of a package/,
+      /expected a package name/,
     );
   },
 );

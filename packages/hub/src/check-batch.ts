@@ -51,15 +51,15 @@ function checkCommand(
     throw new HubError('command-refused', detail, { index });
   }
   if (options.commands === undefined) {
-    const detail = 'this endpoint routes no commands. Send them to one that does';
+    const detail = 'this endpoint does not route commands. Send them to one that does';
     throw rejectedCommand('no-route', detail, index);
   }
   if (!principal.authenticated || !principal.scopes.has('control')) {
     const remedy =
       principal.needsProof === true
-        ? 'The token in the file of the owner lacks it. Run the command outside of any sandbox'
+        ? 'The token in the owner-token file lacks it. Run the command outside of any sandbox'
         : 'Use a token that has it';
-    const detail = `commands need authentication and the scope control. ${remedy}`;
+    const detail = `commands need authentication and the control scope. ${remedy}`;
     throw rejectedCommand('unauthorized', detail, index);
   }
   // Batches are atomic, but a delivered command can't be rolled back.
@@ -71,7 +71,7 @@ function checkCommand(
 
 function checkMayEmit(principal: Principal, { event }: WireEvent, index: number): void {
   if (!principal.scopes.has('emit')) {
-    const detail = 'the scope emit is needed. Use a token that has it';
+    const detail = 'the emit scope is required. Use a token that has it';
     throw new HubError('unauthorized', detail, { index });
   }
   if (!mayAccess(principal, event)) {
@@ -82,7 +82,7 @@ function checkMayEmit(principal: Principal, { event }: WireEvent, index: number)
 
 function checkRoom({ uncommitted }: HubState, caller: Principal, bytes: number): void {
   if (uncommitted.hasRoom(caller, bytes)) return;
-  throw new HubError('overloaded', 'too many bytes wait for their commit. Try again later');
+  throw new HubError('overloaded', 'too much data is waiting to be committed. Try again later');
 }
 
 function isWire(wire: unknown): wire is WireEvent {

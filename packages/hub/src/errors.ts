@@ -100,6 +100,6 @@ export class LogError<Code extends string = LogErrorCode> extends CodedError<Cod
 export function evictedError(): LogError {
   return new LogError(
     'replay-evicted',
-    'Events of this replay were deleted. Resume from the last position that you received',
+    'Events in this replay were deleted. Resume from the last position that you received',
   );
 }

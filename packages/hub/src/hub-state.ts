@@ -192,7 +192,7 @@ export function notifyCommands(
 
 export function resolveOptions(options: HubOptions): ResolvedOptions {
   if (options.id !== undefined && !isNonEmptyString(options.id)) {
-    throw new TypeError('id must be a string that is not empty');
+    throw new TypeError('id must be a non-empty string');
   }
   return {
     ...options,

@@ -42,7 +42,7 @@ export function checkRequest(
   if (senders !== undefined && options.log.findSessions === undefined) {
     throw new HubError(
       'unauthorized',
-      'the token is limited to its own sessions, but this endpoint stores no senders. Use a collector, or another token',
+      'the token is limited to its own sessions, but this endpoint does not track senders. Use a collector, or another token',
     );
   }
 
@@ -67,7 +67,7 @@ export function checkRequest(
 
 function checkId(id: unknown): string {
   if (typeof id !== 'string' || id === '') {
-    throw new HubError('invalid-filter', 'id: expected a string that is not empty');
+    throw new HubError('invalid-filter', 'id: expected a non-empty string');
   }
   if (id.length > MAX_ID_LENGTH) {
     throw new HubError(
@@ -168,7 +168,7 @@ function checkPosition(position: unknown, i: number): Position {
   if (!isObject(position)) throw new HubError('invalid-filter', `${path}: expected an object`);
   const session = own(position, 'session');
   if (typeof session !== 'string' || session === '') {
-    throw new HubError('invalid-filter', `${path}.session: expected a string that is not empty`);
+    throw new HubError('invalid-filter', `${path}.session: expected a non-empty string`);
   }
   return {
     session,

@@ -208,7 +208,7 @@ describe('the change from replay to live', () => {
     );
   });
 
-  it('hub sends several subscriptions of one connection their replays, and one live copy [B-162, B-163, B-164, B-215, B-224]', async () => {
+  it('hub sends several subscriptions on one connection their replays, and one live copy [B-162, B-163, B-164, B-215, B-224]', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(

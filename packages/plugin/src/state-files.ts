@@ -40,7 +40,7 @@ export function pluginStateFolder(data: string): string {
  */
 export function stateFile(data: string, name: string): string {
   if (!NAME.test(name)) {
-    throw new TypeError('the name of a state has 1 to 64 lower-case letters, digits and dashes');
+    throw new TypeError('a state name must be 1 to 64 lowercase letters, digits and dashes');
   }
   return join(pluginStateFolder(data), `${name}.json`);
 }

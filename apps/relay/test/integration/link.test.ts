@@ -190,9 +190,9 @@ describe('relay with an upstream', () => {
     expect(await post(relay.url, buildSession(1))).toBe(202);
     const top = await startRelay({ port });
     await watch.until(/^reading from upstream/);
-    expect(watch.messages.filter(([message]) => message.includes('does not answer'))).toHaveLength(
-      1,
-    );
+    expect(
+      watch.messages.filter(([message]) => message.includes('is not responding')),
+    ).toHaveLength(1);
     expect([...relay.service(UPSTREAMS)!().values()]).toEqual(['open']);
     await Promise.all([relay.close(), top.close()]);
   });
@@ -357,7 +357,7 @@ describe('relay with an unusable upstream', () => {
         endpoints: { stream: '/stream' },
         capabilities: capabilities({ id: 7 }),
       }),
-      /does not say clearly/,
+      /list of upstreams is malformed/,
     ],
     [
       'offers nothing to read',

@@ -121,7 +121,7 @@ function chooseCapture(
     );
   }
   if (capture === 'redacted' && redact === undefined) {
-    throw new ControlError('content-above-capture', 'capture: redacted requires the option redact');
+    throw new ControlError('content-above-capture', 'capture: redacted requires the redact option');
   }
   return capture;
 }

@@ -132,7 +132,7 @@ export class Dispatcher {
     if (!this.#commands.set(wire.event.id, command)) {
       throw new ControlError(
         'too-many-commands',
-        `${MAX_COMMANDS} commands wait for their answer. Await some before you send more`,
+        `${MAX_COMMANDS} commands are awaiting an ack. Let some settle before sending more`,
       );
     }
     this.#correlation.push(wire.event);

@@ -26,7 +26,7 @@ export function httpTarget(
   if (typeof target !== 'function') return target;
   return async (signal) => {
     const found = await abortable(target(), signal);
-    if (found === undefined) throw new ClientError('network', 'no address in time');
+    if (found === undefined) throw new ClientError('network', 'the address lookup timed out');
     return found;
   };
 }

@@ -51,7 +51,7 @@ function createPost(options: HttpUploaderOptions): PostBatch {
     if (response.ok && (await isWebPage(response))) {
       throw new ClientError(
         'unexpected-response',
-        `the answer is a web page with status ${response.status}, such as the login page of a proxy. Check the URL, and let requests to it pass the proxy`,
+        `the response is a web page with status ${response.status}, such as a proxy login page. Check the URL, and that the proxy lets requests through`,
         { status: response.status },
       );
     }

@@ -71,7 +71,7 @@ describe('opening of a connection', () => {
         {
           type: 'closed',
           reason: 'protocol',
-          detail: 'the first message of the endpoint must be a hello',
+          detail: 'the first message from the endpoint must be a hello',
           retryInMs: 250,
         },
       ]);

@@ -141,7 +141,7 @@ function findLines(bytes: Buffer, bounds: EventBounds): Line[] {
   }
   if (found.length === 0) {
     const members = { code: 'empty-batch' };
-    throw new RouteError(400, 'invalid-event', 'the batch contains no Event', {}, members);
+    throw new RouteError(400, 'invalid-event', 'the batch is empty', {}, members);
   }
   return found;
 }
@@ -155,7 +155,7 @@ function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
 }
 
 function tooManySessions({ maxSessions }: EventBounds): RouteError {
-  const detail = `the batch has Events of more than ${maxSessions} sessions. Send it in parts`;
+  const detail = `the batch spans more than ${maxSessions} sessions. Send it in parts`;
   return tooLarge(detail, { code: 'too-many-sessions' });
 }
 

@@ -11,10 +11,10 @@ export const identityPlugin = definePlugin({
   name: 'identity',
   settings: {
     'identity-keys': string({
-      help: 'File with the public keys of operators, as `aep identity keygen` prints them. The identity documents of agents are verified against them.',
+      help: 'File of operator public keys, as printed by `aep identity keygen`. Used to verify agent identity documents.',
     }),
     'identity-required': list({
-      help: 'Agents whose Events are accepted only from a connection with a valid identity document for them.',
+      help: 'Agents that must present a valid identity document before their Events are accepted.',
     }),
   },
   async check({ 'identity-keys': file, 'identity-required': required }) {

@@ -21,7 +21,7 @@ const EXPIRED: Verdict = {
   detail: 'the identity document has expired. Sign a new one, and connect again',
 };
 const OTHER_AGENT = 'card-mismatch: the identity document is for another agent';
-const NO_CARD = 'connect by WebSocket, and send it as identity.card of the hello';
+const NO_CARD = 'connect over WebSocket, and send it as identity.card in the hello';
 
 /**
  * Verifies peers' identity documents. It never rejects a `hello`, because the protocol doesn't make

@@ -60,7 +60,7 @@ export const redactPlugin = definePlugin({
       isAtIngest: at === 'ingest',
       secrets,
       readOptions: () => options,
-      onError: (error) => log.error({ err: error }, 'the thread for redaction has failed'),
+      onError: (error) => log.error({ err: error }, 'the redaction thread failed'),
     });
     if (at !== 'off') {
       hub.redactWith({ at, redact: (events, caller) => pipeline.redact(events, caller) });

@@ -5,28 +5,28 @@ export const settings = {
   'redact-at': choice({
     values: ['off', 'fan-out', 'ingest'],
     default: 'off',
-    help: 'Removes secrets from Events of the level `full`: for readers that ask for `redacted` (`fan-out`), or before they are stored (`ingest`).',
+    help: 'When to remove secrets from `full` Events: before storing them (`ingest`), or on delivery to readers that ask for `redacted` (`fan-out`).',
   }),
   'redact-env': list({
     live: true,
-    help: 'Names of environment variables with secret values. `redacted` removes these values.',
+    help: 'Environment variables whose values should be redacted.',
   }),
   'redact-file': string({
     live: true,
-    help: 'File with secret values, one per line. `redacted` removes them. The file is read at the start.',
+    help: 'File of secrets to redact, one per line. Read at startup.',
   }),
   'redact-prefix': list({
     live: true,
-    help: 'Prefixes of your own tokens, such as `acme_`. `redacted` removes tokens that start with one.',
+    help: 'Additional token prefixes to redact, such as `acme_`.',
   }),
   'redact-home': list({
     live: true,
-    help: 'Home folders in unusual places. `redacted` shortens them to `~`, as it does with `/home/…`, `/Users/…` and your own.',
+    help: 'Additional home folders for redaction to shorten to `~`, besides `/home/…`, `/Users/…` and your own.',
   }),
   'redact-pii': boolean({
     default: true,
     live: true,
-    help: 'Whether `redacted` removes e-mail addresses and phone numbers.',
+    help: 'Whether to redact email addresses and phone numbers.',
   }),
 };
 

@@ -240,7 +240,7 @@ export class Link {
       });
     }
     if (count === MAX_LOGGED_GAPS) {
-      this.#log('warn', 'further gaps of this connection are not logged');
+      this.#log('warn', 'further gaps on this connection are not logged');
     }
     await this.#ingest.flush();
     const isNamed = session !== undefined && earliest !== undefined;
@@ -270,7 +270,7 @@ export class Link {
         reason: this.#reported,
       });
     } else {
-      this.#log('warn', 'the upstream does not answer; trying again', { reason: this.#reported });
+      this.#log('warn', 'the upstream is not responding; trying again', { reason: this.#reported });
     }
   }
 

@@ -35,7 +35,7 @@ export async function loadUpstreams(
     }
     if (url === undefined && urls.length !== 1) {
       throw unusable(
-        `the token in ${place} needs exactly one upstream; for several, write one line "URL token" for each into upstream-token-file`,
+        `the token in ${place} needs exactly one upstream; for several, add a "URL token" line for each to upstream-token-file`,
       );
     }
     const upstream =
@@ -86,7 +86,7 @@ function baseUrl(text: string): string {
     throw unusable(`an upstream must be an http or https URL${suggestion}`);
   }
   if (url.username !== '' || url.password !== '') {
-    throw unusable('put the token for the upstream into upstream-token-file, not into the URL');
+    throw unusable('put the upstream token in upstream-token-file, not in the URL');
   }
   // AEP-0003 §8.1 requires TLS between machines. Plain HTTP is allowed for loopback, which includes
   // the local end of a tunnel.

@@ -41,9 +41,7 @@ export async function inspectUpstream(
 function checkChain(url: string, found: Discovery, chain: OwnChain): Chain | undefined {
   const theirs = readChain(found.capabilities);
   if (theirs === 'invalid') {
-    throw unusable(
-      'it does not say clearly which endpoints it reads from, so the link could create a loop',
-    );
+    throw unusable('its list of upstreams is malformed, so the link could create a loop');
   }
   if (theirs !== undefined && [theirs.id, ...theirs.from].includes(chain.id)) {
     // An earlier check may have added it.

@@ -5,16 +5,16 @@ export const settings = {
     help: 'URLs of collectors and relays to read from, such as `http://127.0.0.1:8787`.',
   }),
   'upstream-token-file': string({
-    help: 'File with the token for the upstream. For several upstreams, it has one line `URL token` for each.',
+    help: 'File containing the upstream token. For several upstreams, use one `URL token` line each.',
   }),
   'upstream-as-owner': boolean({
     default: true,
     flag: false,
-    help: 'Reads with your own key if an upstream without a token is your collector on this machine.',
+    help: 'Falls back to the owner token if an upstream is your own collector on this machine.',
   }),
   'upstream-token': string({
     secret: true,
     flag: false,
-    help: 'Token for the only upstream. It has no flag, because other users can see command lines.',
+    help: 'Token to use with a single upstream. There is no flag for it, because other users can see command lines.',
   }),
 };
