@@ -4,7 +4,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { createOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
+import { createSecret } from '@aepkit/access';
+import { writeOwnerToken } from '@aepkit/access/owner-token';
 import type { Host } from '@aepkit/commands';
 import {
   type RunningCommand,
@@ -97,7 +98,7 @@ export async function fakeCollector(
   answer: (socket: Socket) => void,
   asked?: Stranger,
 ): Promise<FakeCollector> {
-  const key = createOwnerToken();
+  const key = createSecret();
   const got: string[] = [];
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {

@@ -1,5 +1,4 @@
 import { createSecret, tokenLine } from '@aepkit/access';
-import { createOwnerToken } from '@aepkit/access/owner-token';
 import { variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
 import { createRedactor } from '@aepkit/redaction';
@@ -11,7 +10,7 @@ const { text } = createRedactor();
 
 it('redaction removes the keys that a collector creates, wherever they appear', () => {
   // Sign-in codes are the shortest.
-  for (const secret of [createOwnerToken(), createSecret(16)]) {
+  for (const secret of [createSecret(), createSecret(16)]) {
     expect(text(`try ${secret} now`)).toBe('try [REDACTED:secret] now');
   }
 });

@@ -80,7 +80,7 @@ export interface AccessOptions {
 export interface ResolvedAccess {
   readonly bound: ParsedHost;
   /** The address and port, for error messages. */
-  readonly place: string;
+  readonly address: string;
   readonly hasTlsProxy: boolean;
   readonly publicHosts: ReadonlySet<string>;
   readonly publicOrigins: ReadonlySet<string>;
@@ -89,7 +89,7 @@ export interface ResolvedAccess {
   readonly publicDiscovery: boolean;
   readonly anonymous: readonly Scope[];
   /** Whether other machines are served, in which case every caller needs a token. */
-  readonly servesOthers: boolean;
+  readonly allowsRemote: boolean;
   /** Whether the endpoint is only exposed through a public URL, with no tokens ever configured. */
   readonly isOpenedByUrl: boolean;
 }
@@ -164,8 +164,8 @@ function anonymousScopes({ anonymous, tokens }: AccessOptions): readonly Scope[]
 }
 
 /** An address that other machines can reach needs tokens and TLS (AEP-0003 §8.1). */
-function checkExposure({ tls, tlsTerminatedByProxy }: AccessOptions, servesOthers: boolean): void {
-  if (!servesOthers) {
+function checkExposure({ tls, tlsTerminatedByProxy }: AccessOptions, allowsRemote: boolean): void {
+  if (!allowsRemote) {
     throw new AccessConfigError(
       'token-required',
       'a host other than loopback needs a token for every caller. Configure one, or listen on 127.0.0.1',
@@ -201,18 +201,18 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
 
   const anonymous = anonymousScopes(options);
   // Anonymous access is only safe if other machines can't reach the endpoint (AEP-0003 §8.1).
-  const servesOthers = listTokens(options.tokens).length > 0 && anonymous.length === 0;
+  const allowsRemote = listTokens(options.tokens).length > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
-  if (!isLoopback(bound)) checkExposure(options, servesOthers);
+  if (!isLoopback(bound)) checkExposure(options, allowsRemote);
 
   const urls = toList(options.publicUrls).map((text, index) =>
-    publicUrl(text, index, servesOthers || options.ownerToken !== undefined),
+    publicUrl(text, index, allowsRemote || options.ownerToken !== undefined),
   );
   // A tunnel can make remote requests look local, so it rules out anonymous access.
   const hasTunnel = urls.some(({ isRemote }) => isRemote);
   return {
     bound,
-    place: formatAddress(bound, options.port),
+    address: formatAddress(bound, options.port),
     hasTlsProxy,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),
@@ -220,7 +220,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
     queryTokens: options.queryTokens ?? true,
     publicDiscovery: options.publicDiscovery ?? true,
     anonymous: hasTunnel ? [] : anonymous,
-    servesOthers: servesOthers || hasTunnel,
-    isOpenedByUrl: hasTunnel && !servesOthers,
+    allowsRemote: allowsRemote || hasTunnel,
+    isOpenedByUrl: hasTunnel && !allowsRemote,
   };
 }

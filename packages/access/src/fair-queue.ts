@@ -12,7 +12,7 @@ const MAX_RUNNING = 2;
 const MAX_WAITING = 256;
 /** Tasks that block the thread for less than this aren't followed by a pause. */
 const QUICK_MS = 10;
-const MAX_GAP_MS = 200;
+const MAX_PAUSE_MS = 200;
 
 interface CallerTasks {
   running: number;
@@ -46,21 +46,21 @@ export class FairQueue {
 
     const tasks = this.#callers.get(sender) ?? { running: 0, waiting: [], notBefore: 0 };
     this.#callers.set(sender, tasks);
-    await takeTurn(tasks);
+    await acquireSlot(tasks);
 
     const before = performance.eventLoopUtilization();
     try {
       return await task();
     } finally {
       const busyMs = performance.eventLoopUtilization(before).active;
-      if (busyMs >= QUICK_MS) tasks.notBefore = performance.now() + Math.min(busyMs, MAX_GAP_MS);
-      passTurn(tasks);
+      if (busyMs >= QUICK_MS) tasks.notBefore = performance.now() + Math.min(busyMs, MAX_PAUSE_MS);
+      releaseSlot(tasks);
       if (tasks.running === 0) this.#callers.delete(sender);
     }
   }
 }
 
-async function takeTurn(tasks: CallerTasks): Promise<void> {
+async function acquireSlot(tasks: CallerTasks): Promise<void> {
   if (tasks.running < MAX_RUNNING) {
     tasks.running += 1;
   } else if (tasks.waiting.length < MAX_WAITING) {
@@ -78,7 +78,7 @@ async function takeTurn(tasks: CallerTasks): Promise<void> {
   }
 }
 
-function passTurn(tasks: CallerTasks): void {
+function releaseSlot(tasks: CallerTasks): void {
   const start = tasks.waiting.shift();
   if (start === undefined) tasks.running -= 1;
   else start();

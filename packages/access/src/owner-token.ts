@@ -39,11 +39,6 @@ export function localUrl(url: string): string {
   return url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
 }
 
-/** Returns a new token with 256 random bits. */
-export function createOwnerToken(): string {
-  return createSecret();
-}
-
 /**
  * Writes the private token file for an endpoint that has just started, replacing the one from any
  * earlier run.
@@ -91,6 +86,7 @@ export async function readOwnerToken(
 ): Promise<OwnerToken | undefined> {
   const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
   if (owner === undefined) return undefined;
+  // Signal 0 fails if the process has exited, or if its pid now belongs to another user.
   if (!isRunning && !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
 }
@@ -123,7 +119,7 @@ export async function proveOwner(
   const owner = await readOwnerToken(file, url === undefined ? {} : { url });
   if (owner === undefined) return undefined;
 
-  const secret = createOwnerToken();
+  const secret = createSecret();
   const proof = proofFile(file, secret);
   try {
     // An empty file fits even on a full disk, when the owner most needs to delete data.
@@ -172,18 +168,21 @@ function parse(text: string): OwnerToken | undefined {
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) {
     return undefined;
   }
-  // 256 bits are 43 characters in base64url. Earlier versions wrote no prefix.
+  // An owner token has 43 characters after its prefix, and a hook key has 43 in total.
   if (typeof token !== 'string' || !/^(?:aepk_)?[\w-]{43}$/.test(token)) return undefined;
   if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
   return { url, token, pid };
 }
 
 function isSameEndpoint(wanted: string | URL, actual: string): boolean {
-  const mine = new URL(actual);
+  const actualUrl = new URL(actual);
   if (!URL.canParse(String(wanted))) return false;
-  const meant = new URL(wanted);
-  if (meant.hostname === 'localhost' && /^(?:127(?:\.\d+){3}|\[::1\])$/.test(mine.hostname)) {
-    meant.hostname = mine.hostname;
+  const wantedUrl = new URL(wanted);
+  if (
+    wantedUrl.hostname === 'localhost' &&
+    /^(?:127(?:\.\d+){3}|\[::1\])$/.test(actualUrl.hostname)
+  ) {
+    wantedUrl.hostname = actualUrl.hostname;
   }
-  return meant.origin === mine.origin;
+  return wantedUrl.origin === actualUrl.origin;
 }

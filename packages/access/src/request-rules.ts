@@ -30,7 +30,7 @@ const PROXY_HEADERS: ReadonlySet<string> = new Set([
   'fastly-client-ip',
 ]);
 
-const MAX_CHARS = 512;
+const MAX_MEMOIZED_CHARS = 512;
 
 const parseHostCached: (text: string) => ParsedHost | undefined = memoizeLast(parseHost);
 const isLocalPeer: (address: string) => boolean = memoizeLast(isLoopbackHost);
@@ -45,11 +45,11 @@ export function headerOf(request: RequestInfo, name: string): string | undefined
  */
 export function isLocal(request: RequestInfo): boolean {
   const host = parseHostCached(headerOf(request, 'host') ?? '');
-  return host !== undefined && isLoopback(host) && !isFromElsewhere(request);
+  return host !== undefined && isLoopback(host) && !mayBeRemote(request);
 }
 
 /** Returns whether a request may be remote or proxied. An unknown address fails closed. */
-function isFromElsewhere(request: RequestInfo): boolean {
+function mayBeRemote(request: RequestInfo): boolean {
   const remote = request.remoteAddress;
   if (remote === undefined || !isLocalPeer(remote)) return true;
   return (
@@ -78,14 +78,14 @@ function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
  */
 export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
   // Binding to loopback isn't enough, because a proxy can still expose the port.
-  if (!access.servesOthers) checkFromHere(request);
+  if (!access.allowsRemote) checkLocal(request);
 
   const host = parseHostCached(headerOf(request, 'host') ?? '');
   const isOwn = host !== undefined && isOwnHost(host, access);
   if (host === undefined || !(isOwn || access.publicHosts.has(host.name))) {
     throw new AccessError(
       'host-not-allowed',
-      `the Host header names neither loopback, nor ${access.place}, nor a configured public URL. Use one of these, or add a public URL`,
+      `the Host header names neither loopback, nor ${access.address}, nor a configured public URL. Use one of these, or add a public URL`,
     );
   }
 
@@ -106,8 +106,8 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess)
   );
 }
 
-function checkFromHere(request: RequestInfo): void {
-  if (!isFromElsewhere(request)) return;
+function checkLocal(request: RequestInfo): void {
+  if (!mayBeRemote(request)) return;
   const problem =
     request.remoteAddress === undefined
       ? 'the client address is unknown'
@@ -135,7 +135,7 @@ export function memoizeLast<T>(compute: (text: string) => T): (text: string) => 
   return (text) => {
     if (last?.text === text) return last.result;
     const result = compute(text);
-    if (text.length <= MAX_CHARS) last = { text, result };
+    if (text.length <= MAX_MEMOIZED_CHARS) last = { text, result };
     return result;
   };
 }

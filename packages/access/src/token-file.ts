@@ -44,11 +44,11 @@ export function parseTokenFile(text: string): TokenEntry[] {
 }
 
 function parseLine(content: string, line: number): TokenEntry {
-  const place = `line ${line}`;
+  const location = `line ${line}`;
   const invalid = (): AccessConfigError =>
     new AccessConfigError(
       'invalid-line',
-      `${place}: expected "name scopes token", then at most one each of agent=, session=, expires=, rate=, person= and only=own`,
+      `${location}: expected "name scopes token", then at most one each of agent=, session=, expires=, rate=, person= and only=own`,
       line,
     );
 
@@ -70,7 +70,7 @@ function parseLine(content: string, line: number): TokenEntry {
     seen.add(limit);
     entry = withLimit(entry, limit, value);
   }
-  return checkEntry(entry, place, line);
+  return checkEntry(entry, location, line);
 }
 
 /** An invalid time or rate becomes NaN, which `checkEntry` rejects. */

@@ -9,8 +9,8 @@ import { errorCode, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 import type { TokenEntry } from './tokens.js';
 
-const WAIT_MS = 10_000;
-const RETRY_MS = 50;
+const LOCK_TIMEOUT_MS = 10_000;
+const LOCK_RETRY_MS = 50;
 
 /**
  * Why a token file couldn't be read or changed.
@@ -99,7 +99,7 @@ async function changeTokenFile(
   change: (content: Content) => string,
 ): Promise<number> {
   const lock = `${file}.lock`;
-  await takeLock(lock);
+  await acquireLock(lock);
   try {
     const text = change(await readTokenFile(file));
     const entries = parseTokenFile(text);
@@ -110,15 +110,15 @@ async function changeTokenFile(
   }
 }
 
-async function takeLock(lock: string): Promise<void> {
-  for (let waited = 0; waited <= WAIT_MS; waited += RETRY_MS) {
+async function acquireLock(lock: string): Promise<void> {
+  for (let waited = 0; waited <= LOCK_TIMEOUT_MS; waited += LOCK_RETRY_MS) {
     try {
       await writeFile(lock, '', { flag: 'wx', mode: 0o600 });
       return;
     } catch (error) {
       if (errorCode(error) !== 'EEXIST') throw error;
     }
-    await sleep(RETRY_MS);
+    await sleep(LOCK_RETRY_MS);
   }
   const message = `another command is changing the tokens. If none is running, delete ${lock}`;
   throw new TokenStoreError('locked', message);

@@ -79,23 +79,23 @@ const HASHED = /^sha256:([0-9a-f]{64})$/;
 const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and is none of: ${OWNER}, ${ANONYMOUS}, ${UNKNOWN}`;
 
 /** Validates a token and returns it as `sha256:<hex>`. */
-function hashToken(token: string, place: string, line?: number): string {
+function hashToken(token: string, location: string, line?: number): string {
   if (HASHED.test(token)) return token;
   if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) {
     return `sha256:${hash('sha256', token)}`;
   }
   const rule = `a token has ${MIN_TOKEN_CHARS} to ${MAX_TOKEN_CHARS} characters of A-Z a-z 0-9 . _ ~ + / - and "=" at the end`;
-  throw new AccessConfigError('invalid-token', `${place}: ${rule}`, line);
+  throw new AccessConfigError('invalid-token', `${location}: ${rule}`, line);
 }
 
 /**
  * Validates and normalizes an entry. Errors name its location but never quote a value, since a typo
  * in a token file could put the token in any field.
  */
-export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
+export function checkEntry(entry: TokenEntry, location: string, line?: number): TokenEntry {
   const { name, person = name, token, scopes, only, expiresAt, rate } = entry;
   const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError =>
-    new AccessConfigError(code, `${place}: ${rule}`, line);
+    new AccessConfigError(code, `${location}: ${rule}`, line);
   if (!isTokenName(name)) throw invalid('invalid-name', `a name has ${NAME_RULE}`);
   if (!isTokenName(person)) throw invalid('invalid-name', `a person has ${NAME_RULE}`);
   if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) {
@@ -116,7 +116,7 @@ export function checkEntry(entry: TokenEntry, place: string, line?: number): Tok
   }
   return {
     ...entry,
-    token: isPeerToken(token) ? token : hashToken(token, place, line),
+    token: isPeerToken(token) ? token : hashToken(token, location, line),
     scopes: TOKEN_SCOPES.filter((scope) => scopes.includes(scope)),
   };
 }
@@ -166,7 +166,7 @@ export const LIMITED_OWNER: Principal = Object.freeze({
  */
 export function checkUnique(
   entries: readonly TokenEntry[],
-  place: (index: number) => string,
+  location: (index: number) => string,
   lines?: readonly number[],
 ): void {
   if (entries.length > MAX_TOKENS) {
@@ -178,14 +178,14 @@ export function checkUnique(
     if (names.has(name)) {
       throw new AccessConfigError(
         'duplicate-name',
-        `${place(index)}: this name is used above. Choose another one`,
+        `${location(index)}: this name is used above. Choose another one`,
         lines?.[index],
       );
     }
     if (tokens.has(token)) {
       throw new AccessConfigError(
         'duplicate-token',
-        `${place(index)}: this token is used above. Remove one of the two`,
+        `${location(index)}: this token is used above. Remove one of the two`,
         lines?.[index],
       );
     }

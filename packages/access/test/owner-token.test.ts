@@ -5,17 +5,17 @@ import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import {
-  createOwnerToken,
   type OwnerToken,
   readOwnerToken,
   removeOwnerToken,
   writeOwnerToken,
 } from '../src/owner-token.js';
+import { createSecret } from '../src/secrets.js';
 
 const URL_OF = 'http://127.0.0.1:8787';
 const owner = (members: Partial<OwnerToken> = {}): OwnerToken => ({
   url: URL_OF,
-  token: createOwnerToken(),
+  token: createSecret(),
   pid: process.pid,
   ...members,
 });
@@ -161,8 +161,8 @@ describe('a client of the owner', () => {
     expect(await readOwnerToken(dir.file('owner-token'))).toBeUndefined();
   });
 
-  it('createOwnerToken returns a token that cannot be guessed', () => {
-    const tokens = new Set(Array.from({ length: 100 }, createOwnerToken));
+  it('createSecret returns a token that cannot be guessed', () => {
+    const tokens = new Set(Array.from({ length: 100 }, () => createSecret()));
     expect(tokens.size).toBe(100);
     for (const token of tokens) expect(token).toMatch(/^aepk_[\w-]{43}$/);
   });

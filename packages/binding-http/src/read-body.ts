@@ -99,7 +99,7 @@ export function sharedBodyReader({
   const pendingBytes = new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
   // Decompress one body at a time, since the output is only charged to the budget once it's
   // complete. This also leaves a core free for the event loop.
-  const inTurn = createTurns();
+  const enqueue = createRoundRobin();
   return async (request, { caller, maxBytes }, use) => {
     const { header, incoming } = request;
     const coding = contentCoding(header('content-encoding'));
@@ -122,7 +122,7 @@ export function sharedBodyReader({
       // Express leaves a body that looks unused, but is empty.
       if (sent.length === 0 && incoming?.readableDidRead === true) throw bodyConsumed();
       const body =
-        coding === undefined ? sent : await inTurn(caller, () => inflate(sent, coding, bounds));
+        coding === undefined ? sent : await enqueue(caller, () => inflate(sent, coding, bounds));
       return await use(body);
     } finally {
       pendingBytes.release(caller, reservedBytes);
@@ -131,14 +131,14 @@ export function sharedBodyReader({
 }
 
 /** Runs tasks one at a time, round-robin by caller, so that one caller can't starve the rest. */
-function createTurns(): (caller: Principal, task: () => Promise<Buffer>) => Promise<Buffer> {
-  const oneAtATime = serial();
+function createRoundRobin(): (caller: Principal, task: () => Promise<Buffer>) => Promise<Buffer> {
+  const sharedQueue = serial();
   const queues = new BoundedMap<ReturnType<typeof serial>>(MAX_CALLERS);
   return (caller, task) => {
     const sender = senderOf(caller);
-    const ofCaller = queues.get(sender) ?? serial();
-    queues.set(sender, ofCaller);
-    return ofCaller(() => oneAtATime(task));
+    const callerQueue = queues.get(sender) ?? serial();
+    queues.set(sender, callerQueue);
+    return callerQueue(() => sharedQueue(task));
   };
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { readLastEventId } from '../src/format.js';
+import { readLastEventId } from '../src/last-event-id.js';
 
 const latin1 = (text: string) => Buffer.from(text).toString('latin1');
 

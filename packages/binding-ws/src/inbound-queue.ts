@@ -60,7 +60,7 @@ export class InboundQueue {
   /** The next messages, already decoded. */
   #next: InboundMessage[] = [];
   /** Events from a rejected batch, to be retried individually. */
-  readonly #suspects = new WeakSet<WireEvent>();
+  readonly #isolated = new WeakSet<WireEvent>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
   /** The last batch, until the hub has accepted it. */
@@ -162,7 +162,7 @@ export class InboundQueue {
 
   #ingest(first: WireEvent): void {
     const batch: Batch = { events: [first], bytes: first.json.length, pongs: [] };
-    const isAlone = isCommand(first.event.type) || this.#suspects.has(first);
+    const isAlone = isCommand(first.event.type) || this.#isolated.has(first);
     const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
     while (batch.events.length < maxEvents && batch.bytes < MAX_BATCH_LENGTH) {
       const next = this.#peek();
@@ -240,13 +240,13 @@ export class InboundQueue {
     const ahead = new Set(later.flatMap(({ events }) => events.map(({ event }) => event.session)));
     const retried = batch.events.filter(({ event }) => !ahead.has(event.session));
     const pings = [batch, ...later].flatMap(({ pongs }) => pongs.splice(0));
-    for (const wire of retried) this.#suspects.add(wire);
+    for (const wire of retried) this.#isolated.add(wire);
     this.#next = [
       ...retried.map((wire) => ({ type: 'event', wire }) as const),
       ...pings.map((pong) => ({ type: 'frame', frame: { ...pong, type: 'ping' } }) as const),
       ...this.#next,
     ];
-    return batch.events.filter((wire) => !this.#suspects.has(wire));
+    return batch.events.filter((wire) => !this.#isolated.has(wire));
   }
 
   /** Marks a batch as stored or rejected, and sends any pongs that this unblocks. */

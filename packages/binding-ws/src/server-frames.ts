@@ -1,5 +1,4 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import {
   CLOSE_CODES,
   type CloseCode,
@@ -51,7 +50,7 @@ export function wsEncoder(wire: WireEvent): Uint8Array {
 /** Returns the first offered version that is supported, or `undefined` (AEP-0003 §4). */
 export function selectVersion(
   offered: readonly string[],
-  supported: readonly string[] = SUPPORTED_VERSIONS,
+  supported: readonly string[],
 ): string | undefined {
   return offered.find((version) => supported.includes(version));
 }

@@ -140,7 +140,7 @@ export class WebSocketBinding {
   #accept(ws: WebSocket, socket: Duplex, principal: Principal): void {
     lastId += 1;
     const id = `ws${lastId}`;
-    const gone = (): void => {
+    const closed = (): void => {
       this.#peers.delete(id);
       if (this.#peers.size === 0) this.#empty.wake();
     };
@@ -157,7 +157,7 @@ export class WebSocketBinding {
       opened: () => {
         this.#opening -= 1;
       },
-      gone,
+      closed,
     });
     this.#opening += 1;
     this.#peers.set(id, { connection, wire });

@@ -35,7 +35,7 @@ export interface WireListener {
   /** Some buffered bytes were sent. */
   sent(): void;
   /** The connection has ended. This is the last call. */
-  gone(): void;
+  closed(): void;
 
   receive(message: Message): void;
 }
@@ -100,7 +100,7 @@ export function nodeWire(
   });
   ws.on('close', () => {
     setUnfinished(0);
-    listener().gone();
+    listener().closed();
   });
 
   return {

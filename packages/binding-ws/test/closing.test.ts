@@ -56,13 +56,13 @@ describe('the end of a connection', () => {
     const peer = await opened();
     peer.connection.end('idle-timeout');
     expect(peer.hub.stats().connections).toBe(0);
-    expect(peer.calls).toEqual({ opened: 1, gone: 0 });
+    expect(peer.calls).toEqual({ opened: 1, closed: 0 });
     await peer.clock.advance(9_999);
     expect(peer.wire.destroyed).toBe(false);
     await peer.clock.advance(1);
     expect(peer.wire.destroyed).toBe(true);
-    peer.connection.gone();
-    expect(peer.calls).toEqual({ opened: 1, gone: 1 });
+    peer.connection.closed();
+    expect(peer.calls).toEqual({ opened: 1, closed: 1 });
     expect(peer.clock.pending()).toBe(0);
   });
 
@@ -75,16 +75,16 @@ describe('the end of a connection', () => {
     await settle();
     expect(peer.heard()).toEqual([]);
     expect(peer.hub.stats().admitted).toBe(0);
-    peer.connection.gone();
+    peer.connection.closed();
     expect(peer.clock.pending()).toBe(0);
   });
 
   it('server closes the connection when the peer does', async () => {
     const peer = await opened();
     await peer.say({ type: 'subscribe', id: 's' });
-    peer.connection.gone();
-    peer.connection.gone();
-    expect(peer.calls.gone).toBe(1);
+    peer.connection.closed();
+    peer.connection.closed();
+    expect(peer.calls.closed).toBe(1);
     expect(peer.hub.stats()).toMatchObject({
       connections: 0,
       subscriptions: 0,
@@ -258,7 +258,7 @@ describe('a slow consumer', () => {
     const waiting = [wait(), wait()];
     await settle();
     expect(settled).toBe(0);
-    peer.connection.gone();
+    peer.connection.closed();
     await Promise.all(waiting);
     expect(settled).toBe(2);
   });

@@ -89,9 +89,9 @@ describe('textFrame', () => {
 
 describe('selectVersion', () => {
   it('selectVersion returns the first offered version that is supported [B-066]', () => {
-    expect(selectVersion(['9', '0.1'])).toBe('0.1');
+    expect(selectVersion(['9', '0.1'], ['0.1'])).toBe('0.1');
     expect(selectVersion(['2', '1', '3'], ['1', '2'])).toBe('2');
     expect(selectVersion([], ['1'])).toBeUndefined();
-    expect(selectVersion(['0.1.0', ' 0.1', '0'])).toBeUndefined();
+    expect(selectVersion(['0.1.0', ' 0.1', '0'], ['0.1'])).toBeUndefined();
   });
 });

@@ -161,8 +161,8 @@ describe('random and mutated messages', () => {
             expect(peer.wire.closed?.code).not.toBe(1011);
             peer.connection.end('shutdown');
             emitter.connection.end('shutdown');
-            peer.connection.gone();
-            emitter.connection.gone();
+            peer.connection.closed();
+            emitter.connection.closed();
             await hub.close();
             expect(hub.stats()).toMatchObject({
               connections: 0,
@@ -172,7 +172,7 @@ describe('random and mutated messages', () => {
             });
             expect(peer.connection.pendingBytes).toBe(0);
             expect(peer.clock.pending()).toBe(0);
-            expect(peer.calls).toEqual({ opened: 1, gone: 1 });
+            expect(peer.calls).toEqual({ opened: 1, closed: 1 });
           },
         ),
         runs(60),

@@ -259,7 +259,7 @@ describe('InboundQueue', () => {
     await peer.clock.advance(40);
     expect(peer.heard()).toEqual([{ type: 'closing', reason: 'unavailable', delivered: [] }]);
     expect(peer.wire.closed?.code).toBe(1013);
-    peer.connection.gone();
+    peer.connection.closed();
     expect(peer.clock.pending()).toBe(0);
   });
 
@@ -267,7 +267,7 @@ describe('InboundQueue', () => {
     const peer = await slow();
     peer.state.room = false;
     await peer.say(event('1'));
-    peer.connection.gone();
+    peer.connection.closed();
     expect(peer.clock.pending()).toBe(0);
   });
 });

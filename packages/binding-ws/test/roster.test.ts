@@ -52,7 +52,7 @@ describe('the roster', () => {
     const sessions = async () =>
       ((await entries(peer)) as { session: string }[]).map(({ session }) => session).toSorted();
     expect(await sessions()).toEqual(['a', 'a', 'b']);
-    one.connection.gone();
+    one.connection.closed();
     expect(await sessions()).toEqual(['a']);
     two.connection.end('idle-timeout');
     expect(await sessions()).toEqual([]);
@@ -65,7 +65,7 @@ describe('the roster', () => {
     const full = `{"type":"hello","versions":["0.1"],"role":"emitter","identity":{"agent":"declared","instance":"i9","card":null},"capabilities":{"control":${control},"emits":["run","x"],"capture":["none"],"secret":1}}`;
     const peer = await opened({ hub, hello: CONSUMER });
     const rich = await opened({ hub, hello: EMITTER });
-    rich.connection.gone();
+    rich.connection.closed();
     const raw = await openedRaw(hub, full);
     await raw.say(event('s'));
     const bare = await opened({ hub, hello: { ...EMITTER, identity: { agent: 'bare' } } });
@@ -98,7 +98,7 @@ describe('the roster', () => {
     ];
     expect(await entries(peer, '1')).toEqual([]);
     await emitter.say(event('a'));
-    emitter.connection.gone();
+    emitter.connection.closed();
     const next = await opened({ hub, hello: EMITTER });
     await next.say(event('b'));
     expect(peer.heard()).toEqual([]);

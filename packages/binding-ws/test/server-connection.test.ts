@@ -38,7 +38,7 @@ describe('the opening', () => {
         },
       },
     ]);
-    expect(peer.calls).toEqual({ opened: 1, gone: 0 });
+    expect(peer.calls).toEqual({ opened: 1, closed: 0 });
   });
 
   it.each([
@@ -78,7 +78,7 @@ describe('the opening', () => {
     await peer.clock.advance(1);
     expect(peer.heard()).toMatchObject([{ type: 'error', code: 'hello-required' }]);
     expect(peer.wire.closed).toEqual({ code: 1002, reason: 'hello-required' });
-    peer.connection.gone();
+    peer.connection.closed();
     expect(peer.clock.pending()).toBe(0);
   });
 

@@ -179,7 +179,7 @@ export function machine(options: MachineOptions = {}): Machine {
   const hub = options.hub ?? newHub(options);
   const clock = fakeClock();
   const wire = new FakeWire();
-  const calls = { opened: 0, gone: 0 };
+  const calls = { opened: 0, closed: 0 };
   let peer: PeerConnection | undefined;
   const connect: Hub['connect'] = (given) => {
     ({ peer } = given);
@@ -197,8 +197,8 @@ export function machine(options: MachineOptions = {}): Machine {
     opened: () => {
       calls.opened++;
     },
-    gone: () => {
-      calls.gone++;
+    closed: () => {
+      calls.closed++;
     },
   });
   let heard = 0;

@@ -106,7 +106,7 @@ export class Router implements Commands {
   readonly #peers = new Map<string, Peer>();
   /** The reverse index of `Peer.claims`. */
   readonly #claimants = new Map<string, Set<Peer>>();
-  #handOvers = 0;
+  #deliveryCount = 0;
 
   constructor(options: RouterOptions) {
     this.#options = options;
@@ -346,8 +346,8 @@ export class Router implements Commands {
     const key = handedKey(command.event);
     const known = handed.has(key);
     if (!known) {
-      handed.set(key, this.#handOvers, key.length);
-      this.#handOvers += 1;
+      handed.set(key, this.#deliveryCount, key.length);
+      this.#deliveryCount += 1;
       this.#options.onChange?.(connection);
     }
     // Only `false` guarantees that nothing was written. An exception counts as sent, or the target

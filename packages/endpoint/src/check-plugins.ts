@@ -24,20 +24,20 @@ export function checkShape(value: unknown): Plugin {
     needs = {},
     provides = [],
   } = value as Properties;
-  insist(
+  assertShape(
     typeof name === 'string' && NAME.test(name),
     'name must be lower-case letters, digits and dashes',
   );
-  insist(typeof setup === 'function', 'setup must be a function');
-  insist(isOptionalFunction(check), 'check must be a function');
-  insist(isOptionalFunction(doctor), 'doctor must be a function');
-  insist(isTable(settings, isSetting), 'settings must be made with @aepkit/config');
-  insist(
+  assertShape(typeof setup === 'function', 'setup must be a function');
+  assertShape(isOptionalFunction(check), 'check must be a function');
+  assertShape(isOptionalFunction(doctor), 'doctor must be a function');
+  assertShape(isRecordOf(settings, isSetting), 'settings must be made with @aepkit/config');
+  assertShape(
     Object.keys(settings as object).every((key) => NAME.test(key)),
     'its setting keys must be lower-case letters, digits and dashes',
   );
-  insist(isTable(needs, isService), 'needs must be an object with services');
-  insist(
+  assertShape(isRecordOf(needs, isService), 'needs must be an object with services');
+  assertShape(
     Array.isArray(provides) && provides.every(isService),
     'provides must be a list of services',
   );
@@ -49,7 +49,7 @@ export function checkLifecycle(value: unknown): void {
   if (value === undefined) return;
   const steps = ['start', 'ready', 'describe', 'reload', 'stop', 'close'];
   const isLifecycle = isObject(value) && steps.every((step) => isOptionalFunction(value[step]));
-  insist(
+  assertShape(
     isLifecycle,
     'setup must return nothing, or an object with functions such as start and close',
   );
@@ -89,16 +89,16 @@ function unusable(message: string): EndpointError {
   return new EndpointError('plugin-unusable', message);
 }
 
-function insist(isTrue: boolean, rule: string): void {
-  if (!isTrue) throw new TypeError(rule);
+function assertShape(condition: boolean, rule: string): void {
+  if (!condition) throw new TypeError(rule);
 }
 
 function isOptionalFunction(value: unknown): boolean {
   return value === undefined || typeof value === 'function';
 }
 
-function isTable(table: unknown, isRow: (row: unknown) => boolean): boolean {
-  return isObject(table) && Object.values(table).every(isRow);
+function isRecordOf(record: unknown, isValue: (value: unknown) => boolean): boolean {
+  return isObject(record) && Object.values(record).every(isValue);
 }
 
 function isSetting(value: unknown): boolean {

@@ -14,7 +14,7 @@ import type { Watermarks } from './limits.js';
  * How long a failed commit marks the endpoint as not ready. It can't wait for the next successful
  * one, because a load balancer stops sending Events.
  */
-const FAILED_MS = 10_000;
+const FAILURE_COOLDOWN_MS = 10_000;
 
 export interface EndpointDeps {
   /** The effective settings, updated in place on reload. */
@@ -40,7 +40,7 @@ export class EndpointHub extends Hub {
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
   /** What plugins opened during setup, which the metrics exclude. */
-  ofPlugins = { connections: 0, subscriptions: 0 };
+  pluginBaseline = { connections: 0, subscriptions: 0 };
   /** Called with each batch's commit latency. */
   onStored: ((seconds: number) => void) | undefined;
   /** Error responses by status. Common ones are seeded, so their series exist from the start. */
@@ -83,7 +83,7 @@ export class EndpointHub extends Hub {
   /** Why the endpoint isn't ready for Events, if it isn't. */
   get problem(): string | undefined {
     if (this.state !== 'running') return `the endpoint is ${this.state}`;
-    const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
+    const hasFailed = performance.now() - this.#failedAt < FAILURE_COOLDOWN_MS;
     return (
       this.#deps.watermarks.problem ??
       (hasFailed ? describeStoreError('Events could not be stored', this.#failure) : undefined)

@@ -73,14 +73,14 @@ const READABLE_ERRORS: ReadonlySet<string> = new Set([
 ]);
 
 /** Generous, because it only has to catch hangs, and a busy machine can take minutes to start. */
-const MAX_STEP_MS = 600_000;
+const STEP_TIMEOUT_MS = 600_000;
 
 /** Runs plugin code with a timeout, and wraps unexpected errors in a one-line EndpointError. */
 export async function callPlugin<T>(
   code: EndpointErrorCode,
   problem: string,
   step: () => T | Promise<T>,
-  timeoutMs: number = MAX_STEP_MS,
+  timeoutMs: number = STEP_TIMEOUT_MS,
 ): Promise<T> {
   const run = async () => ({ result: await step() });
   try {

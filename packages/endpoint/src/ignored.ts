@@ -1,7 +1,7 @@
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 
-import { type Principal, senderOf } from '@aepkit/access';
+import { type Principal, senderOf, UNKNOWN } from '@aepkit/access';
 import type { Ignored, IgnoredInput, IgnoredTotal } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 import type { RejectedRequest } from '@aepkit/utils/http';
@@ -12,8 +12,6 @@ const MAX_SENDERS = 50;
 const MAX_TOTALS_PER_SENDER = 20;
 const MAX_CHARS = 200;
 const LIFETIME_MS = 86_400_000;
-/** The sender of unauthenticated input. */
-const UNKNOWN = 'unknown';
 
 const WRONG_PATH = 'Give the sender the base URL of this endpoint, without a path.';
 const REMEDIES: Readonly<Record<number, string>> = {

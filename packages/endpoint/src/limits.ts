@@ -15,7 +15,7 @@ const MB = 1024 ** 2;
 /** The default memory limit, as a fraction of what's available. */
 const MEMORY_SHARE = 0.9;
 /** Minimum interval between forced garbage collections. */
-const COLLECT_MS = 10_000;
+const GC_INTERVAL_MS = 10_000;
 
 /**
  * A token bucket for each configured token. A request costs one, or one per Event. Large batches
@@ -137,7 +137,7 @@ export class Watermarks {
     if (this.memoryBytes <= (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) {
       return false;
     }
-    if (performance.now() - this.#collectedAt >= COLLECT_MS) {
+    if (performance.now() - this.#collectedAt >= GC_INTERVAL_MS) {
       this.#collectedAt = performance.now();
       // Node can be built without the inspector.
       collectGarbage().catch(() => undefined);

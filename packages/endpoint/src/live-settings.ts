@@ -19,7 +19,7 @@ import type { AllValues, Configuration } from './configuration.js';
 import { checkTokenSetting } from './endpoint-access.js';
 import type { PluginRunner } from './plugin-runner.js';
 
-const WATCH_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /** Applies the settings with `live: true` while an endpoint runs. */
 export class LiveSettings implements SettingsControl {
@@ -28,7 +28,7 @@ export class LiveSettings implements SettingsControl {
   readonly #access: Access;
   readonly #log: Log;
   readonly #keys: readonly string[];
-  readonly #inOrder = serial();
+  readonly #enqueue = serial();
   #values: AllValues;
   #origins: Resolved<Settings>['origins'];
 
@@ -53,7 +53,7 @@ export class LiveSettings implements SettingsControl {
 
   /** Applies the live settings, and resolves with every value it read, live or not. */
   reload(): Promise<AllValues> {
-    return this.#inOrder(() => this.#reload());
+    return this.#enqueue(() => this.#reload());
   }
 
   editable(): EditableSetting[] {
@@ -70,7 +70,7 @@ export class LiveSettings implements SettingsControl {
   }
 
   change(changes: SettingChanges): Promise<void> {
-    return this.#inOrder(async () => {
+    return this.#enqueue(async () => {
       const { settings, sources } = this.#configuration;
       const undo = Object.fromEntries(
         Object.keys(changes).map((key) => [key, this.#findSaved(key)]),
@@ -85,7 +85,7 @@ export class LiveSettings implements SettingsControl {
         const loaded = resolveSettings(settings, { ...sources, file: { text, name } });
         const next = this.#withLive(loaded);
         await this.#plugins.check(next);
-        this.#checkSecretsStay(changes, next);
+        this.#checkSecretDestinations(changes, next);
       });
       try {
         await this.#reload();
@@ -108,7 +108,7 @@ export class LiveSettings implements SettingsControl {
         );
       });
     };
-    watchFile(file, { interval: WATCH_MS, persistent: false }, onChange);
+    watchFile(file, { interval: POLL_INTERVAL_MS, persistent: false }, onChange);
     return () => unwatchFile(file, onChange);
   }
 
@@ -147,7 +147,7 @@ export class LiveSettings implements SettingsControl {
   }
 
   /** Stops a caller from exfiltrating a stored secret by changing the server it's sent to. */
-  #checkSecretsStay(changes: SettingChanges, next: AllValues): void {
+  #checkSecretDestinations(changes: SettingChanges, next: AllValues): void {
     for (const [key, { sentTo }] of Object.entries(this.#configuration.settings)) {
       if (sentTo === undefined || !Object.hasOwn(changes, sentTo)) continue;
       const isKept = next[key] !== undefined && !Object.hasOwn(changes, key);

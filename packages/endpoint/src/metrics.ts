@@ -121,12 +121,12 @@ function hubMetrics(hub: EndpointHub): Metric[] {
     {
       name: 'aep_connections',
       help: 'Open streams and WebSockets.',
-      read: () => hub.stats().connections - hub.ofPlugins.connections,
+      read: () => hub.stats().connections - hub.pluginBaseline.connections,
     },
     {
       name: 'aep_subscriptions',
       help: 'Active consumer subscriptions.',
-      read: () => hub.stats().subscriptions - hub.ofPlugins.subscriptions,
+      read: () => hub.stats().subscriptions - hub.pluginBaseline.subscriptions,
     },
     {
       name: 'aep_queue_bytes',

@@ -1,12 +1,7 @@
 // Agents can read their user's files, so the token on disk can't answer requests or change the
 // endpoint. The full token stays in memory, for callers who prove they can write next to that file.
-import { proofNeeded } from '@aepkit/access';
-import {
-  createOwnerToken,
-  takeWriteProof,
-  WRITE_PROOF_HEADER,
-  WRITE_PROOF_PATH,
-} from '@aepkit/access/owner-token';
+import { createSecret, proofNeeded } from '@aepkit/access';
+import { takeWriteProof, WRITE_PROOF_HEADER, WRITE_PROOF_PATH } from '@aepkit/access/owner-token';
 import { json } from '@aepkit/plugin';
 
 import type { Router } from './router.js';
@@ -22,7 +17,7 @@ export interface Owner {
 }
 
 export function createOwner(file: string): Owner {
-  return { token: createOwnerToken(), limitedToken: createOwnerToken(), file };
+  return { token: createSecret(), limitedToken: createSecret(), file };
 }
 
 /** Adds the route that `proveOwner` calls. */
@@ -31,6 +26,6 @@ export function addWriteProofRoute({ route }: Router, { token, file }: Owner): v
     const secret = c.req.header(WRITE_PROOF_HEADER) ?? '';
     const isProven = caller.needsProof === true && (await takeWriteProof(file, secret));
     if (!isProven) throw proofNeeded();
-    return json({ token }, 200, { 'cache-control': 'no-store' });
+    return json({ token });
   });
 }

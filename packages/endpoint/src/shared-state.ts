@@ -36,7 +36,7 @@ export class SharedState<T> implements State<T> {
   readonly #syncListeners: (() => void)[] = [];
   readonly #all: SharedStates;
   readonly #parse: (json: string) => Promise<T | undefined>;
-  readonly #inOrder = serial();
+  readonly #enqueue = serial();
 
   constructor(all: SharedStates, name: string, parse: (json: string) => Promise<T | undefined>) {
     this.name = name;
@@ -58,7 +58,7 @@ export class SharedState<T> implements State<T> {
   async update(change: (value: T | undefined) => T | undefined): Promise<T | undefined> {
     // Outside the queue, so that calls fail together while the database is down.
     await this.sync();
-    return await this.#inOrder(async () => {
+    return await this.#enqueue(async () => {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
         const { name, value, version } = this;
         const next = change(value);

@@ -61,8 +61,8 @@ class OpenState<T> implements State<T> {
   readonly listeners: ((session: SessionRef) => void)[] = [];
   readonly #flush: () => Promise<void>;
 
-  constructor(write: (value: T | undefined) => Promise<void>, inOrder: ReturnType<typeof serial>) {
-    this.#flush = coalesced(() => write(this.value), inOrder);
+  constructor(write: (value: T | undefined) => Promise<void>, enqueue: ReturnType<typeof serial>) {
+    this.#flush = coalesced(() => write(this.value), enqueue);
   }
 
   save(value: T | undefined): Promise<void> {
@@ -97,7 +97,7 @@ export class EndpointState implements StateStore {
   readonly #shared: SharedStates | undefined;
   readonly #open = new Map<string, OpenState<unknown> | SharedState<unknown>>();
   /** Serializes file access, so a sweep never deletes the temporary file of a write in flight. */
-  readonly #inOrder = serial();
+  readonly #enqueue = serial();
   /** States whose last write failed. They're retried, or a restart could undo a revocation. */
   readonly #unsaved = new Map<string, OpenState<unknown>>();
   #cancelRetry: (() => void) | undefined;
@@ -148,22 +148,22 @@ export class EndpointState implements StateStore {
   async forgetSessions(exists: (session: SessionRef) => Promise<boolean>): Promise<void> {
     const data = this.#data;
     for (const state of this.#open.values()) {
-      const gone = await findGone(state.value, exists);
-      if (gone.length === 0) continue;
-      const saved = state.update((value) => withoutSessions(value, gone));
-      for (const session of gone) for (const listener of state.listeners) listener(session);
+      const deleted = await findDeleted(state.value, exists);
+      if (deleted.length === 0) continue;
+      const saved = state.update((value) => withoutSessions(value, deleted));
+      for (const session of deleted) for (const listener of state.listeners) listener(session);
       await saved;
     }
     if (data === undefined) return;
 
     // Also sweep the files of disabled or removed plugins.
-    await this.#inOrder(async () => {
+    await this.#enqueue(async () => {
       for (const name of await sweepStates(data)) {
         if (this.#open.has(name)) continue;
         const stored = { name, schema: (value: unknown): value is unknown => value !== undefined };
         const { value } = await readState(data, stored);
-        const gone = await findGone(value, exists);
-        if (gone.length > 0) await writeState(data, stored, withoutSessions(value, gone));
+        const deleted = await findDeleted(value, exists);
+        if (deleted.length > 0) await writeState(data, stored, withoutSessions(value, deleted));
       }
     });
   }
@@ -172,7 +172,7 @@ export class EndpointState implements StateStore {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#retry();
-    await this.#inOrder(() => undefined);
+    await this.#enqueue(() => undefined);
   }
 
   async #share<T>(
@@ -207,7 +207,7 @@ export class EndpointState implements StateStore {
         throw error;
       }
       if (this.#unsaved.delete(name)) void this.notices.remove(`unsaved-${name}`);
-    }, this.#inOrder);
+    }, this.#enqueue);
     this.#open.set(name, state);
     return state;
   }
@@ -236,7 +236,7 @@ export class EndpointState implements StateStore {
     const data = this.#data;
     if (data === undefined || definition.ephemeral === true) return;
     const file = stateFile(data, definition.name);
-    const { value, damage } = await this.#inOrder(() => readState(data, definition));
+    const { value, damage } = await this.#enqueue(() => readState(data, definition));
     state.value = value;
     if (damage === undefined) return;
 
@@ -264,20 +264,20 @@ function toSession(entry: unknown): SessionRef | undefined {
   return agent === undefined || session === undefined ? undefined : { agent, session };
 }
 
-async function findGone(
+async function findDeleted(
   value: unknown,
   exists: (session: SessionRef) => Promise<boolean>,
 ): Promise<SessionRef[]> {
-  const gone: SessionRef[] = [];
+  const deleted: SessionRef[] = [];
   for (const session of elementsOf(own(value, 'sessions')).map(toSession)) {
-    if (session !== undefined && !(await exists(session))) gone.push(session);
+    if (session !== undefined && !(await exists(session))) deleted.push(session);
   }
-  return gone;
+  return deleted;
 }
 
-function withoutSessions(value: unknown, gone: readonly SessionRef[]): unknown {
+function withoutSessions(value: unknown, deleted: readonly SessionRef[]): unknown {
   if (!isObject(value)) return value;
-  const keys = new Set(gone.map((session) => JSON.stringify(session)));
+  const keys = new Set(deleted.map((session) => JSON.stringify(session)));
   const isKept = (entry: unknown): boolean => !keys.has(JSON.stringify(toSession(entry)));
   return { ...value, sessions: elementsOf(value.sessions).filter(isKept) };
 }

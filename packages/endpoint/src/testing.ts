@@ -6,13 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
-import { OWNER, type Principal, type TokenEntry, tokenLine } from '@aepkit/access';
-import {
-  createOwnerToken,
-  ownerTokenFile,
-  proveOwner,
-  readOwnerToken,
-} from '@aepkit/access/owner-token';
+import { createSecret, OWNER, type Principal, type TokenEntry, tokenLine } from '@aepkit/access';
+import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { dataSettings, type SettingSources } from '@aepkit/config';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
@@ -226,7 +221,7 @@ function createAuthorizer(
 ): TestEndpoint['authorize'] {
   const known = new Map<string, string | undefined>();
   const lines: string[] = [];
-  const inOrder = serial();
+  const enqueue = serial();
 
   async function createToken(caller: Caller): Promise<string | undefined> {
     if (caller === 'anonymous') return undefined;
@@ -240,7 +235,7 @@ function createAuthorizer(
       });
       return proved?.token;
     }
-    const token = createOwnerToken();
+    const token = createSecret();
     lines.push(`${tokenLine({ name: `token-${lines.length + 1}`, ...caller, token })}\n`);
     await replaceFile(files.tokens, lines.join(''));
     await endpoint.reload();
@@ -248,7 +243,7 @@ function createAuthorizer(
   }
 
   return (caller) =>
-    inOrder(async () => {
+    enqueue(async () => {
       const key = JSON.stringify(caller);
       if (!known.has(key)) known.set(key, await createToken(caller));
       const token = known.get(key);

@@ -10,7 +10,7 @@ const QUIET_TICKS = 5;
 
 /** A connection with a subscription that has asked for cursors. */
 export interface CursorConsumer {
-  offerCursor(evenIfQuiet: boolean): void;
+  offerCursor(options: { readonly evenIfQuiet: boolean }): void;
   withdrawCursor(): void;
 }
 
@@ -46,8 +46,8 @@ export class Cursors {
   /** Also accepts a mid-replay checkpoint, `CURSOR~OFFSET`, which is valid as long as CURSOR is. */
   async resolve(cursor: string): Promise<LogOffset | undefined> {
     if (!isCursor(cursor)) return undefined;
-    const [ofLog = '', reached = Infinity] = cursor.split('~');
-    const offset = await this.#log.resolveCursor?.(ofLog);
+    const [logCursor = '', reached = Infinity] = cursor.split('~');
+    const offset = await this.#log.resolveCursor?.(logCursor);
     return offset === undefined ? undefined : Math.min(offset, Number(reached));
   }
 
@@ -69,14 +69,14 @@ export class Cursors {
     this.#cancelTick = undefined;
   }
 
-  offer(evenIfQuiet: boolean): void {
-    for (const consumer of this.consumers) consumer.offerCursor(evenIfQuiet);
+  offer({ evenIfQuiet }: { readonly evenIfQuiet: boolean }): void {
+    for (const consumer of this.consumers) consumer.offerCursor({ evenIfQuiet });
   }
 
   readonly #tick = (): void => {
     this.#ticks += 1;
     this.#cancelTick =
       this.#ticks < this.#lastTick ? after(backgroundTimers, TICK_MS, this.#tick) : undefined;
-    this.offer(this.#ticks % QUIET_TICKS === 0);
+    this.offer({ evenIfQuiet: this.#ticks % QUIET_TICKS === 0 });
   };
 }

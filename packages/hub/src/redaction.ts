@@ -54,11 +54,11 @@ export class Redaction {
     append: (events: readonly WireEvent[]) => Promise<T>,
   ): Promise<T> {
     // Content above an Event's declared level would otherwise bypass the pipeline.
-    const honest = events.map((wire) => gate(wire, captureOf(wire.event)));
+    const gated = events.map((wire) => gate(wire, captureOf(wire.event)));
     const sender = senderOf(caller);
     const earlier = this.#latest.get(sender);
-    if (earlier === undefined && !honest.some((wire) => needsPipeline(wire, 'redacted'))) {
-      return await append(honest);
+    if (earlier === undefined && !gated.some((wire) => needsPipeline(wire, 'redacted'))) {
+      return await append(gated);
     }
 
     const { promise: appended, resolve } = withResolvers<undefined>();
@@ -66,7 +66,7 @@ export class Redaction {
     let commit: Promise<T>;
     try {
       await earlier;
-      commit = append(await this.redactAll(honest, caller));
+      commit = append(await this.redactAll(gated, caller));
     } finally {
       if (this.#latest.get(sender) === appended) this.#latest.delete(sender);
       resolve(undefined);

@@ -157,7 +157,7 @@ export async function* readReplay(
   { from, upTo, wanted }: ReplaySegment,
 ): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
-  const sole = findSole(wanted);
+  const sole = wanted.length === 1 ? wanted[0] : undefined;
   // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
@@ -190,8 +190,8 @@ export async function* readReplay(
         deliveries.push(toDelivery(step.wire, widest(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);
       }
-      // Unmatched Events count too, so a batch can be empty.
       offset = step.offset;
+      // Unmatched Events count too, so a batch can be empty.
       scannedChars += step.wire.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
       scannedChars = 0;
@@ -209,13 +209,13 @@ function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDe
 }
 
 function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {
-  const sessions = unite(subscriptions.map(({ filter }) => filter.sessions));
-  const types = unite(subscriptions.map(({ filter }) => toTypePrefixes(filter)));
+  const sessions = union(subscriptions.map(({ filter }) => filter.sessions));
+  const types = union(subscriptions.map(({ filter }) => toTypePrefixes(filter)));
   return defined({ sessions, typePrefixes: types && [...types] });
 }
 
 /** `undefined` stands for all values. */
-function unite(lists: readonly (Iterable<string> | undefined)[]): Set<string> | undefined {
+function union(lists: readonly (Iterable<string> | undefined)[]): Set<string> | undefined {
   return lists.includes(undefined) ? undefined : new Set(lists.flatMap((list = []) => [...list]));
 }
 
@@ -240,8 +240,4 @@ async function limitToSenders(
   const { sessions, ...rest } = toReplayHint(subscriptions);
   const own = (await log.findSessions?.(subscriptions[0]?.senders ?? [])) ?? [];
   return { ...rest, sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
-}
-
-function findSole(wanted: readonly LiveSubscription[]): LiveSubscription | undefined {
-  return wanted.length === 1 ? wanted[0] : undefined;
 }

@@ -17,17 +17,17 @@ export function toSender(events: readonly WireEvent[], { principal, via }: Ingre
 
   const name = emitsAs(principal);
   // Any agent can read the keys of local programs, so those get no rights over other sessions.
-  const hasStanding =
+  const isPrivileged =
     principal.authenticated &&
     isTrusted(name) &&
     name !== LOCAL_PROGRAMS &&
     principal.only?.sender === undefined;
-  const mayRecord = hasStanding && principal.scopes.has('control');
+  const mayRecord = isPrivileged && principal.scopes.has('control');
   return {
     name,
-    mayAdopt: hasStanding,
+    mayAdopt: isPrivileged,
     isExempt: ({ type }) =>
-      type === 'attention.routed' ? hasStanding : mayRecord && isCommand(type),
+      type === 'attention.routed' ? isPrivileged : mayRecord && isCommand(type),
   };
 }
 

@@ -109,8 +109,8 @@ class OwnerTable {
     for (const other of this.#byName.values()) {
       if (other.sessions.size > largest.sessions.size) largest = other;
     }
-    const [quietest = ''] = largest.sessions.keys();
-    this.delete(quietest);
+    const [oldest = ''] = largest.sessions.keys();
+    this.delete(oldest);
   }
 
   delete(session: string): void {

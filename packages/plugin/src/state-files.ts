@@ -1,7 +1,7 @@
 // `@aepkit/plugin/state-files`: the files behind `host.state`. Commands and a plugin's `doctor` use
 // them directly, since they run outside the endpoint.
 import { chmod, readdir, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 import {
   errorCode,
@@ -121,6 +121,8 @@ export async function sweepStates(data: string): Promise<string[]> {
   for (const draft of files.filter((file) => file.endsWith('.tmp'))) {
     await rm(join(folder, draft), { force: true });
   }
-  const names = files.filter((file) => file.endsWith('.json')).map((file) => file.slice(0, -5));
+  const names = files
+    .filter((file) => file.endsWith('.json'))
+    .map((file) => basename(file, '.json'));
   return names.filter((name) => NAME.test(name));
 }

@@ -68,7 +68,7 @@ export function draftCommand(
   const capture = chooseCapture(type, request, author);
   const data = dataAt(capture, type, request, author);
   const nextId = author.createId ?? createId;
-  const wire = serialise(
+  const wire = serialize(
     defined({
       aep: '0.1',
       id: nextId(),
@@ -94,7 +94,7 @@ export function draftCommand(
   return wire;
 }
 
-function serialise(command: AepEvent): WireEvent {
+function serialize(command: AepEvent): WireEvent {
   try {
     return wireEvent(command);
   } catch (cause) {

@@ -90,7 +90,7 @@ export async function discover(
     const { status } = response;
     if (status !== 200) {
       await response.body?.cancel();
-      throw new ClientError(toErrorCode(status), describeStatus(status), { status });
+      throw new ClientError(toDiscoveryErrorCode(status), describeStatus(status), { status });
     }
     const text = await responseText(response, maxMessageBytes);
     if (text === undefined) throw invalid('is too large');
@@ -107,7 +107,7 @@ export async function discover(
   }
 }
 
-function toErrorCode(status: number): ClientErrorCode {
+function toDiscoveryErrorCode(status: number): ClientErrorCode {
   if (status === 401 || status === 403) return 'unauthorized';
   return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
 }

@@ -13,7 +13,7 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   readonly #stop = new AbortController();
 
   constructor(signal: AbortSignal | undefined) {
-    this.closed = either(this.#stop.signal, signal);
+    this.closed = combineSignals(this.#stop.signal, signal);
   }
 
   /**
@@ -29,7 +29,10 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   subscribe(options?: StreamOptions): Stream;
   subscribe(options: StreamOptions = {}): Stream {
     if (this.closed.aborted) throw closedError();
-    return this.createSubscription({ ...options, signal: either(this.closed, options.signal) });
+    return this.createSubscription({
+      ...options,
+      signal: combineSignals(this.closed, options.signal),
+    });
   }
 
   /**
@@ -41,7 +44,7 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
    */
   async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
     try {
-      return await this.uploader.send(events, { signal: either(this.closed, signal) });
+      return await this.uploader.send(events, { signal: combineSignals(this.closed, signal) });
     } catch (error) {
       const isAborted = error instanceof ClientError && error.code === 'aborted';
       throw isAborted && this.closed.aborted ? closedError({ accepted: error.accepted }) : error;
@@ -61,6 +64,6 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   protected abstract createSubscription(options: StreamOptions): Stream;
 }
 
-function either(first: AbortSignal, second: AbortSignal | undefined): AbortSignal {
+function combineSignals(first: AbortSignal, second: AbortSignal | undefined): AbortSignal {
   return second === undefined ? first : AbortSignal.any([first, second]);
 }

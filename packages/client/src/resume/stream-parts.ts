@@ -1,6 +1,6 @@
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
-import { describeStatus, toErrorCode } from '../errors.js';
+import { describeStatus, MAX_DETAIL_LENGTH, toErrorCode } from '../errors.js';
 import type { EndpointResponse } from './batch-uploader.js';
 import type { Closed, Rejected } from './items.js';
 import type { SubscribeOptions } from './subscription.js';
@@ -93,5 +93,5 @@ export function toStreamFailure({
 }
 
 function shorten(value: unknown): string | undefined {
-  return typeof value === 'string' ? value.slice(0, 1_000) : undefined;
+  return typeof value === 'string' ? value.slice(0, MAX_DETAIL_LENGTH) : undefined;
 }

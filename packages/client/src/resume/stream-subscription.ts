@@ -88,7 +88,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
 
     let rejection: Rejected | undefined;
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
-      const result = await this.#openInTime(request);
+      const result = await this.#openWithTimeout(request);
       if (result.type === 'closed') return result;
       if (result.type === 'stream') return this.#readStream(request, result);
       const { status, detail } = result;
@@ -107,7 +107,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     );
   }
 
-  async #openInTime(request: ResumeRequest): Promise<OpenedStream<Chunk>> {
+  async #openWithTimeout(request: ResumeRequest): Promise<OpenedStream<Chunk>> {
     const abort = this.#request;
     const cancelTimer = after(systemTimers, this.#limits.connectTimeoutMs, () => abort.abort());
     const result = await this.open(request, abort.signal).finally(cancelTimer);

@@ -102,7 +102,7 @@ export class SendQueue {
 
     this.bytes += bytes;
     for (const entry of entries) this.#waiting.push(entry);
-    const abort = (): void => this.#giveUp(entries, abortedError(signal));
+    const abort = (): void => this.#abandon(entries, abortedError(signal));
     signal?.addEventListener('abort', abort);
     this.flush();
     await call.settle.promise.finally(() => signal?.removeEventListener('abort', abort));
@@ -114,11 +114,11 @@ export class SendQueue {
     const written = this.#written.splice(0);
     this.#writtenBytes = 0;
     this.#waiting = [...written, ...this.#waiting];
-    this.#giveUp(
+    this.#abandon(
       written.filter(({ call }) => call.once),
       disconnectedError('written'),
     );
-    this.#giveUp(
+    this.#abandon(
       this.#waiting.filter(({ call }) => call.once),
       disconnectedError('not-written'),
     );
@@ -141,7 +141,7 @@ export class SendQueue {
       return;
     }
     const reach = ping > 0 ? 'written' : 'not-written';
-    this.#giveUp(
+    this.#abandon(
       [first],
       call.rejection ?? disconnectedError(reach, { status, accepted, attempts }),
     );
@@ -154,12 +154,12 @@ export class SendQueue {
   end(error: ClientError): void {
     const entries = [...this.#written, ...this.#waiting];
     if (error.code === 'closed') {
-      this.#giveUp(
+      this.#abandon(
         entries.filter(({ ping }) => ping > 0),
         new ClientError('closed', error.message, { reason: 'written' }),
       );
     }
-    this.#giveUp(entries, error);
+    this.#abandon(entries, error);
   }
 
   /** Confirms the Events before the ping with this `t`. */
@@ -196,7 +196,7 @@ export class SendQueue {
     });
     // Fail the call with its rejection now. Otherwise `closed` would fail it with `disconnected`,
     // and the caller would send the same Event again and again.
-    if (largest.call.once) this.#giveUp([largest], largest.call.rejection);
+    if (largest.call.once) this.#abandon([largest], largest.call.rejection);
   }
 
   #isSuspect(entry: Entry | undefined): boolean {
@@ -273,7 +273,7 @@ export class SendQueue {
   }
 
   /** Rejects these entries' calls. Entries that are already in flight stay until they settle. */
-  #giveUp(entries: readonly Entry[], reason: unknown): void {
+  #abandon(entries: readonly Entry[], reason: unknown): void {
     for (const { call } of entries) {
       call.isAbandoned = true;
       call.settle.reject(reason);

@@ -40,11 +40,11 @@ interface Line {
 }
 
 /** Parsing yields to the event loop after this many bytes, so large bodies don't block others. */
-const TICK_BYTES = 131_072;
+const YIELD_BYTES = 131_072;
 /** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
 const MAX_BATCH_VALUES = 1_500_000;
 /** The hub weighs a batch only once it's parsed, so many half-parsed ones could fill the heap. */
-const oneDenseBodyAtATime = serial();
+const denseBodyQueue = serial();
 const LF = 0x0a;
 const CR = 0x0d;
 const SPACE = 0x20;
@@ -67,9 +67,9 @@ export async function readEvents(
   const found =
     shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
   const read = () => parseLines(bytes, found, bounds);
-  const takesTicks = (found.at(-1)?.start ?? 0) >= TICK_BYTES;
-  const isDense = takesTicks && jsonWeight(bytes.toString('latin1')) > bytes.length;
-  const events = await (isDense ? oneDenseBodyAtATime(read) : read());
+  const willYield = (found.at(-1)?.start ?? 0) >= YIELD_BYTES;
+  const isDense = willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;
+  const events = await (isDense ? denseBodyQueue(read) : read());
   return { events, lines: found.map(({ line }) => line) };
 }
 
@@ -86,7 +86,7 @@ async function parseLines(
   let values = 0;
   let tickStart = 0;
   for (const next of found) {
-    if (next.start - tickStart >= TICK_BYTES) {
+    if (next.start - tickStart >= YIELD_BYTES) {
       tickStart = next.start;
       await nextTick();
     }

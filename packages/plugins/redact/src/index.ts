@@ -1,7 +1,12 @@
 import { toStranger } from '@aepkit/access';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
-import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
+import {
+  createRedactor,
+  type Redactor,
+  type RedactorOptions,
+  SessionSecrets,
+} from '@aepkit/redaction';
 
 import { Pipeline } from './pipeline.js';
 import { pickRedactionValues, settings } from './settings.js';
@@ -49,9 +54,7 @@ export const redactPlugin = definePlugin({
         const session = redactor.remembering();
         const known = secrets.of(from.session, toStranger(from.sender));
         for (const secret of known.values()) session.memory.add(secret);
-        const hidden = session.find(text).filter(({ kind }) => kind === 'secret');
-        const kept = hidden.map(({ start }, index) => text.slice(hidden[index - 1]?.end, start));
-        return [...kept, text.slice(hidden.at(-1)?.end)].join('[REDACTED:secret]');
+        return replaceSecrets(text, session);
       },
     });
 
@@ -88,6 +91,17 @@ export const redactPlugin = definePlugin({
 });
 
 export { redactPlugin as default };
+
+function replaceSecrets(text: string, redactor: Redactor): string {
+  let result = '';
+  let offset = 0;
+  for (const { kind, start, end } of redactor.find(text)) {
+    if (kind !== 'secret') continue;
+    result += `${text.slice(offset, start)}[REDACTED:secret]`;
+    offset = end;
+  }
+  return result + text.slice(offset);
+}
 
 function loadOptions(values: RedactionValues): RedactorOptions {
   try {

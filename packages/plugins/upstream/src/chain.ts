@@ -5,6 +5,7 @@ import { own } from '@aepkit/utils';
 export const CHAIN_MEMBER = 'aepkit.chain';
 /** Maximum length of `from`, whether received or announced. */
 export const MAX_CHAIN = 1000;
+const MAX_ID_LENGTH = 256;
 
 /** An endpoint and its transitive upstreams. Finding your own id in an upstream's means a loop. */
 export interface Chain {
@@ -44,5 +45,5 @@ export function readChain(capabilities: unknown): Chain | 'invalid' | undefined 
 }
 
 function isId(value: unknown): value is string {
-  return typeof value === 'string' && value.length > 0 && value.length <= 256;
+  return typeof value === 'string' && value.length > 0 && value.length <= MAX_ID_LENGTH;
 }

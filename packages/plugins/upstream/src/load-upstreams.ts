@@ -29,18 +29,19 @@ export async function loadUpstreams(
 
   const tokens = new Map<string, string>();
   // Errors never quote `token` or `url`, since even the URL may be a misplaced token.
-  const assign = (place: string, token: string, url?: string): void => {
+  const assign = (location: string, token: string, url?: string): void => {
     if (!TOKEN.test(token)) {
-      throw unusable(`the token in ${place} has characters that a header cannot contain`);
+      throw unusable(`the token in ${location} has characters that a header cannot contain`);
     }
     if (url === undefined && urls.length !== 1) {
       throw unusable(
-        `the token in ${place} needs exactly one upstream; for several, add a "URL token" line for each to upstream-token-file`,
+        `the token in ${location} needs exactly one upstream; for several, add a "URL token" line for each to upstream-token-file`,
       );
     }
     const upstream =
       url === undefined ? urls[0] : urls.find((each) => URL.canParse(url) && baseUrl(url) === each);
-    if (upstream === undefined) throw unusable(`the URL in ${place} is not one of the upstreams`);
+    if (upstream === undefined)
+      throw unusable(`the URL in ${location} is not one of the upstreams`);
     tokens.set(upstream, token);
   };
 
@@ -48,11 +49,11 @@ export async function loadUpstreams(
   const lines = (await readTokenFile(file)).split(/\r?\n/);
   for (const [index, line] of lines.entries()) {
     const [first = '', second, ...others] = line.trim().split(/[ \t]+/);
-    const place = `line ${index + 1} of ${file}`;
+    const location = `line ${index + 1} of ${file}`;
     if (first === '' || first.startsWith('#')) continue;
-    if (others.length > 0) throw unusable(`${place} must be a token, or "URL token"`);
-    if (second === undefined) assign(place, first);
-    else assign(place, second, first);
+    if (others.length > 0) throw unusable(`${location} must be a token, or "URL token"`);
+    if (second === undefined) assign(location, first);
+    else assign(location, second, first);
   }
   if (values['upstream-token'] !== undefined) assign('upstream-token', values['upstream-token']);
   return urls.map((url) => ({ url, token: tokens.get(url) }));

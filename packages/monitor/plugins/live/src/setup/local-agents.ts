@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 
-import { LOCAL_PROGRAMS, type Principal } from '@aepkit/access';
-import { createOwnerToken, localUrl } from '@aepkit/access/owner-token';
+import { createSecret, LOCAL_PROGRAMS, type Principal } from '@aepkit/access';
+import { localUrl } from '@aepkit/access/owner-token';
 import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
 import { definePlugin, json } from '@aepkit/plugin';
 import { DATA_FOLDER } from '@aepkit/storage';
@@ -25,7 +25,7 @@ export const localAgentsPlugin = definePlugin({
   name: 'local-agents',
   needs: { data: DATA_FOLDER },
   setup(host, _values, { data }) {
-    const token = createOwnerToken();
+    const token = createSecret();
     const digest = hash('sha256', token);
     const files: string[] = [];
 
