@@ -20,23 +20,21 @@ export const REQUEST_TYPES: readonly string[] = [
   'session.ended',
 ];
 
-/**
- * Maximum number of open requests, and of remembered ends. An end can arrive before its request.
- */
+/** Applies separately to open requests and to their endings, which can arrive first. */
 const MAX_REQUESTS = 10_000;
 
 /**
- * Finds the open requests in a stream of Events. An answer closes its request even if the answer
- * arrives first. `session.ended` closes only requests that have already arrived. Only the source
- * of a request can close it. Otherwise, any emitter could hide one.
+ * Tracks the open requests (permission prompts and questions) in a stream of Events.
  *
- * A request also stops being open at its `expires_at`, and with a `control.accepted` that has it
- * as its subject: an answer is then on its way. `@aepkit/activity` has the same rule.
+ * An answer closes its request even if it arrives first, while `session.ended` only closes those
+ * already seen. A request also closes at its `expires_at`, or with a `control.accepted` that names
+ * it as its subject, as in `@aepkit/activity`. Only a request's own source can close it, so that
+ * other emitters can't hide it.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
   readonly #ended = new BoundedMap<AepEvent>(MAX_REQUESTS);
-  /** `source` of the latest request with each `id`, to notice two sources that use the same id. */
+  /** The latest `source` for each request id, used to detect collisions. */
   readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
   readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
 
@@ -71,8 +69,8 @@ export class OpenRequests {
   }
 
   /**
-   * Returns whether another request has the same id. An answer names only the id, so an attacker
-   * could show a harmless request and get the answer for a dangerous one.
+   * Returns whether a different request has the same id. Answers only name the id, so an attacker
+   * could show a harmless request to get approval for a dangerous one.
    */
   isDisputed({ id }: AepEvent): boolean {
     return this.#disputedIds.has(id);
@@ -109,10 +107,7 @@ function hasExpired({ data }: AepEvent): boolean {
   return Date.parse(ownString(data, 'expires_at') ?? '') <= Date.now();
 }
 
-/**
- * Returns whether both Events have the same source and session, and the request has the lower
- * position.
- */
+/** Whether `request` precedes `end` in the same source and session. */
 function isBefore(request: AepEvent, end: AepEvent): boolean {
   const from = positionOf(request);
   const to = positionOf(end);
@@ -123,9 +118,8 @@ function isBefore(request: AepEvent, end: AepEvent): boolean {
 }
 
 /**
- * Returns whether two Events with the same source and id are the same request. A relay may have
- * removed content from one of them. An attacker could send another text under the same id, and get
- * the answer to the real request.
+ * Returns whether two Events with the same source and id are really the same request, allowing for
+ * content that a relay removed. This detects an attacker who reuses an id with different text.
  */
 export function isSameRequest(one: WireEvent, other: WireEvent): boolean {
   if (one.json === other.json) return true;
@@ -140,16 +134,13 @@ function serializeContent({ session, run, agent, subject, data }: AepEvent): str
   return canonicalJson([session ?? null, run ?? null, agent, subject ?? null, data ?? null]);
 }
 
-/**
- * Returns whether the request can be answered with a command. Undefined if it does not say
- * (AEP-0008).
- */
+/** Whether a command can answer a request, or undefined if it doesn't say (AEP-0008). */
 export function isAnswerable(event: AepEvent): boolean | undefined {
   const via = own(event.data, 'respond_via');
   return Array.isArray(via) ? via.includes('control') : undefined;
 }
 
-/** Type of the command that answers a request. */
+/** The command type that answers a request. */
 export const RESPOND = 'control.attention.respond';
 
 /** Whether an Event is a request that a command may answer. Without `data`, assumes that it may. */

@@ -53,7 +53,7 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
   return editor.result();
 }
 
-/** Nobody allows what they cannot see. So a request must say if redaction has hidden a part. */
+/** Flags a request that redaction has partly hidden, so nobody allows what they can't see. */
 function withShownIn(
   { type, data }: AepEvent,
   { capture, data: redacted = {} }: LoweredData,
