@@ -32,7 +32,7 @@ const STATUS = {
 
 /**
  * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It never contains a token or header
- * value, so it's safe to log and to send to the client. `instanceof` also recognises errors from
+ * value, so it's safe to log and to send to the client. `instanceof` also recognizes errors from
  * another copy of this package.
  */
 export class AccessError extends CodedError<AccessErrorCode> {

@@ -10,7 +10,7 @@ interface NodeRequest {
 /** The parts of a request that {@link Access} checks. {@link requestInfo} creates them for HTTP. */
 export interface RequestInfo {
   /**
-   * Returns the value of a header by its lower-case name. A repeated header must be joined with
+   * Returns the value of a header by its lowercase name. A repeated header must be joined with
    * `, `, so that it's rejected instead of partly read.
    */
   readonly header: (name: string) => string | null | undefined;

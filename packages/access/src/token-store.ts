@@ -27,7 +27,7 @@ export class TokenStoreError extends CodedError<TokenStoreErrorCode> {
   override readonly name = 'TokenStoreError';
 }
 
-/** Creates a random token. Its prefix lets redaction recognise it as a secret. */
+/** Creates a random token. Its prefix lets redaction recognize it as a secret. */
 export function createToken(): string {
   return `aep_${randomBytes(32).toString('hex')}`;
 }

@@ -33,7 +33,7 @@ export interface TokenEntry {
    */
   readonly ownSessions?: boolean | undefined;
   /**
-   * The token itself, or `sha256:` and the 64 lower-case hex digits of its SHA-256. For a caller
+   * The token itself, or `sha256:` and the 64 lowercase hex digits of its SHA-256. For a caller
    * authenticated by its transport, it is the result of {@link toPeerToken}.
    */
   readonly token: string;

@@ -100,7 +100,7 @@ it('a broken token file changes nothing, and is logged once without its content'
     ),
   ).toEqual([202, 202, 401]);
   expect(server.messages.slice(0, -1)).toEqual([
-    [expect.stringMatching(/old ones stay in force: line 1/), {}],
+    [expect.stringMatching(/old ones are still in effect: line 1/), {}],
   ]);
   expect(JSON.stringify(server.messages)).not.toContain(secret('new'));
 });

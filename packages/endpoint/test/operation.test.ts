@@ -157,7 +157,7 @@ it('new TLS files count when both have changed, and open connections continue', 
   };
   await writeFile(dir.file('cert'), second.cert);
   await server.reload();
-  await server.until(/old ones stay in force: the key/);
+  await server.until(/old ones are still in effect: the key/);
   const before = await open();
   await writeFile(dir.file('key'), second.key);
   await server.until(/loaded the new TLS files/);

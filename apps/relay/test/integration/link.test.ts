@@ -185,7 +185,7 @@ describe('relay with an upstream', () => {
       { port: 0, upstream: [`http://127.0.0.1:${String(port)}`] },
       { log: watch.log },
     );
-    await watch.until(/^the upstream does not answer/);
+    await watch.until(/^the upstream is not responding/);
     expect([...relay.service(UPSTREAMS)!().values()]).toEqual(['connecting']);
     expect(await post(relay.url, buildSession(1))).toBe(202);
     const top = await startRelay({ port });
