@@ -53,7 +53,7 @@ const collector = await startCollector(
 const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
 const start = Date.now() - 1_600_000;
 
-/** Events of a session: prompts, and calls with their ends. */
+/** Generates a session's prompts, calls and results. */
 function events(session, from, count, time) {
   const lines = [];
   for (let seq = from; seq < from + count; seq += 1) {
@@ -96,7 +96,7 @@ const REMARKS = [
   "The migration waits now:\n\n```sql\nSET lock_timeout = '2min';\nALTER TABLE refunds ADD COLUMN reason text;\n```",
 ];
 
-/** Events of a session with much text: 25 messages in each turn, and a call after each. */
+/** Generates a text-heavy session with 25 messages per turn, each followed by a call. */
 function talk(session) {
   const lines = [];
   const add = (turn, type, data) => {
@@ -192,7 +192,7 @@ if (isEmpty) {
   for (let from = 0; from < LONG; from += 10_000) {
     await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
   }
-  // The index of words is the last thing that catches up.
+  // The search index is the last to catch up.
   while ((await get(`find?text=part-${LONG - 1}`)).hits?.[0] === undefined) {
     await pause(size(5000, 50));
   }
@@ -209,8 +209,7 @@ async function extendLong(count) {
 }
 
 /**
- * Sends Events to the long session until some work is done. Returns a note with the rate at which
- * they arrived.
+ * Streams Events to the long session while the work runs, and returns a note with the actual rate.
  */
 async function underLoad(work) {
   let isDone = false;
@@ -220,7 +219,7 @@ async function underLoad(work) {
   while (!isDone) {
     await extendLong(PER_SECOND / 4);
     batches += 1;
-    // By the clock, so that the sender catches up after a slow batch.
+    // Pace by elapsed time, so that sending catches up after a slow batch.
     await pause(Math.max(0, from + batches * 250 - performance.now()));
   }
   await finished;
@@ -236,14 +235,13 @@ await send(talk(`talk${start}`));
 
 const browser = await launchBrowser(['--js-flags=--expose-gc']);
 try {
-  // The browser has its key already, as on every day but the first.
+  // Pair the browser up front, since that only happens on first use.
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   const entrance = await context.newPage();
   await entrance.goto(await pageAddress(owner));
   // A prompt shows that the key is stored.
   await entrance.getByText('Step 0 of long').waitFor();
-  // Its window stays open, as a person's does. A new window would compete with the page for the
-  // processor.
+  // Keep the window open, since starting a new one would compete with the page for CPU.
   await entrance.goto('about:blank');
   const firsts = [];
   const paints = [];
@@ -329,7 +327,7 @@ try {
     }
   })()`);
   const cdp = await page.context().newCDPSession(page);
-  // Time of the processor, also on a busy machine.
+  // CPU time stays meaningful on a busy machine.
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
   const metric = async (name) =>
     (await cdp.send('Performance.getMetrics')).metrics.find((each) => each.name === name).value;
@@ -382,7 +380,7 @@ try {
     { unit: 'rows', atMost: 0, note: scrolledRate },
   );
 
-  // The browser reports only keys that take 16 ms or more.
+  // The browser only reports key presses that take at least 16 ms.
   await page.evaluate(`globalThis.slowKeys = []; new PerformanceObserver((list) => {
     slowKeys.push(...list.getEntriesByName('keydown').map(({ duration }) => duration));
   }).observe({ type: 'event', durationThreshold: 16 })`);

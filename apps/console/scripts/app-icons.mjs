@@ -6,7 +6,7 @@ import { launchBrowser } from '@aepkit/testkit/browser';
 
 const folder = join(import.meta.dirname, '../src/public/assets');
 const svg = readFileSync(join(folder, 'icon.svg'), 'utf8');
-// Phones cut their own shape out of an icon, and use only the opaque part of a badge.
+// Phones apply their own mask to an icon, and only use a badge's alpha channel.
 const ICONS = [
   ['app-192', 192, 'rect { rx: 0 }'],
   ['app-512', 512, 'rect { rx: 0 }'],

@@ -1,5 +1,4 @@
-// Made-up work of several agents in the last week, for pictures and for looking at the page by
-// hand.
+// A week of sample sessions from several agents, for screenshots and manual testing.
 
 const MODELS = {
   'claude-code': 'claude-opus-4-5',
@@ -23,7 +22,7 @@ const FILES = [
   'tokens.ts',
 ];
 
-/** Adds the Events of one session to `events`, from `minutes` before `now` on. */
+/** Appends a session's Events to `events`, starting `minutes` before `now`. */
 function startSession({ events, now }, agent, id, folder, minutes, branch = 'main') {
   const source = `aep://laptop/agent/${agent}/session/${id}`;
   let time = now - minutes * 60_000;
@@ -57,7 +56,7 @@ function startSession({ events, now }, agent, id, folder, minutes, branch = 'mai
       add('run.started', { trigger: 'user', prompt });
       return script;
     },
-    /** Without `seconds` the call still runs. */
+    /** Omit `seconds` to leave the call running. */
     call(name, input, seconds, error, result = { stdout: 'ok' }) {
       const tool = { name };
       const cause = add(
@@ -76,8 +75,7 @@ function startSession({ events, now }, agent, id, folder, minutes, branch = 'mai
       return script;
     },
     /**
-     * Adds `count` calls, on average `pauseSeconds` apart, and the tokens of `requests` requests to
-     * the model.
+     * Adds `count` calls about `pauseSeconds` apart, and token usage for `requests` model requests.
      */
     calls(count, pauseSeconds = 16, requests = count) {
       for (let n = 0; n < count; n += 1) {
@@ -331,8 +329,8 @@ function addToday(session) {
   }
 }
 
-// Work of the last days. `PAST` has the number of calls and the subject of each day, the oldest
-// first. The number in `TASKS` scales tokens and times.
+// Earlier sessions. `PAST` lists each day's call count and topic, oldest first, and the number in
+// `TASKS` scales tokens and durations.
 const PAST = [
   [11, 'the settlement job'],
   [0, ''],

@@ -41,9 +41,9 @@ const PAGE = {
     modulePreload: false,
     rolldownOptions: {
       output: {
-        // This needs no hash: browsers ask the collector each time whether a file has changed.
+        // The entry doesn't need a hash, since browsers revalidate it on every load.
         entryFileNames: 'assets/main.mjs',
-        // A page that is open during an upgrade must not load a part of the new version.
+        // Hashes keep a page that's open during an upgrade from loading the new version's chunks.
         chunkFileNames: 'assets/[name]-[hash].mjs',
         assetFileNames: 'assets/[name]-[hash][extname]',
       },
@@ -107,7 +107,7 @@ function writeIcons({ dir }) {
   }
 }
 
-/** Vite collects the licences of scripts only. */
+/** Vite only collects licenses for scripts, not fonts. */
 function writeFontLicenses({ dir }) {
   const texts = ['geist', 'geist-mono'].map((font) =>
     readFileSync(`node_modules/@fontsource-variable/${font}/LICENSE`, 'utf8'),
@@ -115,7 +115,7 @@ function writeFontLicenses({ dir }) {
   writeFileSync(`${dir}/assets/OFL.txt`, texts.join('\n'));
 }
 
-/** Writes the page for addresses that are one folder below its root, such as `s/1`. */
+/** Writes a copy of the page for nested URLs, such as `s/1`. */
 function writeNestedPage() {
   const page = readFileSync('dist/page/index.html', 'utf8');
   writeFileSync('dist/page/nested.html', page.replace('<base href="./"', '<base href="../"'));
