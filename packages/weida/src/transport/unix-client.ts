@@ -19,8 +19,8 @@ import { Link, type LinkHandler, type UnixPeer } from './link.js';
 import { endOfBurst, nextReplacementTick } from './pacing.js';
 import {
   detectFraming,
-  type Framing,
   EMPTY,
+  type Framing,
   onPeerGone,
   SocketStream,
   toWire,
