@@ -71,7 +71,7 @@ async function storeLargeSession() {
     }),
   );
   while (events.length > 0) await post('/events', toBody(events.splice(0, 1000)));
-  await get('/api/find?limit=1');
+  await get('/api/insights?limit=1');
 }
 
 /** Repeats a request until the flood has ended. Returns the times in milliseconds. */
@@ -131,7 +131,7 @@ try {
     await measure(`15 MB in ${count} hook records`, post('/hooks/claude-code', records));
   }
   await measure('50 overviews', readOften('/api/sessions/1/overview'));
-  await measure('50 reports over 399 days', readOften(`/api/tools?since=${since}`));
+  await measure('50 reports over 399 days', readOften(`/api/insights?since=${since}`));
   await measure('100 streams', openStreams());
 
   const batch = createSessions(size(10_000, 501), 'whole');

@@ -219,17 +219,12 @@ it('each route answers as the description says', async () => {
       event(11, 'run.finished', {}, { time: later }),
     ]),
   );
-  // Words are read last.
-  await vi.waitFor(
-    async () => expect((await get('find', 'text=rule')).hits).toHaveLength(1),
-    20_000,
-  );
   const session = { sessionId: 1 };
   expect((await get('sessions', 'folder=~/code')).sessions).toHaveLength(1);
   for (const name of ['', '/overview']) {
     await get(`sessions/{sessionId}${name}`, undefined, session);
   }
-  for (const table of ['turns', 'calls', 'requests', 'usages']) {
+  for (const table of ['turns', 'calls', 'requests']) {
     expect((await get(`sessions/{sessionId}/${table}`, undefined, session)).rows).not.toHaveLength(
       0,
     );
@@ -253,13 +248,10 @@ it('each route answers as the description says', async () => {
   await get('facets');
   expect((await get('projects')).projects).toHaveLength(1);
   expect((await get('search', 'text=rule')).results).toHaveLength(1);
-  await get('find/counts', 'outcome=failed,completed');
   for (const by of ['day', 'model', 'agent', 'project', 'branch', 'folder', 'session', 'turn']) {
     expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
   }
   for (const name of [
-    'waits',
-    'tools',
     'insights',
     'seen',
     'agents',

@@ -295,7 +295,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     /** Soon, the search has exactly one result for a word. */
     finds(text) {
-      const count = async () => (await aep.call('GET /api/find', { text })).hits.length;
+      const count = async () => (await aep.call('GET /api/search', { text })).total.hits;
       return t.expect(`results of the search for ${text}`, count, 1);
     },
 

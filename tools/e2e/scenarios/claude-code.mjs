@@ -70,8 +70,8 @@ export const scenarios = [
         'old.js deleted +0 -1',
       ]);
       t.expectNow('the diff', JSON.stringify(edits), /\+const tax = 19;/);
-      const { hits } = await t.aep.call('GET /api/find', { text: 'medlar' });
-      t.expectNow('hits for a line of .env', hits, []);
+      const { results } = await t.aep.call('GET /api/search', { text: 'medlar' });
+      t.expectNow('hits for a line of .env', results, []);
       const { stdout } = await t.aep.run('search', '--changed', 'cart.js');
       t.expectNow('aep search --changed', stdout, /cart\.js/);
     },

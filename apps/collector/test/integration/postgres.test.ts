@@ -191,7 +191,6 @@ describe(
         [`${rows}?at=same-3`]: { from: 1 },
         [`${rows}?at=same-4`]: { from: 2 },
         '/api/facets?until=1600000000000': { agent: [{ sessions: 1 }] },
-        '/api/find/counts?top=1': { by: { tool: { Bash: 2 } } },
       };
       for (const [path, part] of Object.entries(expected)) {
         await expect.poll(() => ask(sqlite, path), PATIENT).toMatchObject(part);
@@ -239,11 +238,9 @@ describe(
         headers,
       );
       await expect
-        .poll(() => ask(reader, '/api/find?text=ZEBRA'), PATIENT)
+        .poll(() => ask(reader, '/api/search?text=ZEBRA'), PATIENT)
         .toMatchObject({
-          looked: 1,
-          hits: [{ turn: { number: 1 } }],
-          sessions: [{ session: 'asked' }],
+          results: [{ session: { session: 'asked' }, hits: [{ turn: 1 }] }],
         });
       expect(await ask(reader, '/api/usage?by=agent&since=1600000000000')).toMatchObject({
         total: { turns: 1 },

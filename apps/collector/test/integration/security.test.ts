@@ -200,7 +200,7 @@ it('hostile names in Events, paths and queries break no route and reach no file,
     );
     attacks.push(
       ...['text', 'tool', 'folder', 'place', 'outcome'].map(
-        (parameter) => `GET /api/find/counts?${parameter}=${value}`,
+        (parameter) => `GET /api/search?${parameter}=${value}&text=a`,
       ),
     );
   }

@@ -231,7 +231,6 @@ describe('a token that is limited to its own sessions', () => {
         path.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? 1)),
       );
     paths.push(
-      `/api/find?text=${SECRET}`,
       `/api/search?text=${SECRET}`,
       '/api/facets?person=ann',
       '/api/sessions?person=ann',
@@ -248,8 +247,8 @@ describe('a token that is limited to its own sessions', () => {
     };
     expect((await findLeaks('ann-phone')).length).toBeGreaterThan(12);
     expect(await findLeaks('bob-phone')).toEqual([]);
-    expect(await team.api('bob-phone').call('GET /api/find', { text: SECRET })).toMatchObject({
-      looked: 0,
+    expect(await team.api('bob-phone').call('GET /api/search', { text: SECRET })).toMatchObject({
+      total: { sessions: 0, hits: 0 },
     });
   });
 
@@ -303,8 +302,8 @@ describe('a token that is limited to its own sessions', () => {
     expect(await sendersOf('ann')).toEqual(new Set(['ann-laptop', 'ann-new']));
     expect(await sendersOf('ann-new')).toEqual(new Set(['ann-new']));
     expect(await sendersOf('nobody')).toEqual(new Set());
-    const tools = await team.api('lead').call('GET /api/tools', { person: 'bob' });
-    expect(JSON.stringify(tools)).not.toMatch(SECRET);
+    const found = await team.api('lead').call('GET /api/search', { text: SECRET, person: 'bob' });
+    expect(found.results).toEqual([]);
   });
 });
 

@@ -30,18 +30,9 @@ export {
   type Request,
   TURN,
   type Turn,
-  USAGE,
-  type Usage,
 } from './routes/rows.js';
 export type { OftenAllowed } from './routes/rules.js';
-export {
-  type Hit,
-  type HitCounts,
-  type Hits,
-  type SearchConditions,
-  type SearchResult,
-  type SessionSearch,
-} from './routes/search.js';
+export { type SearchResult, type SessionSearch } from './routes/search.js';
 export { type SenderInfo } from './routes/senders.js';
 export {
   CHANGES,
@@ -77,12 +68,9 @@ export {
 } from './routes/transcripts.js';
 export {
   type PeriodParameters,
-  type Tools,
   type UsageReport,
   type UsageRow,
   type UsageSums,
-  WAITS,
-  type Waits,
 } from './routes/trends.js';
 export type { Project } from './routes/projects.js';
 export type { CostFinding, FailureFinding, Insights } from './routes/insights.js';

@@ -65,21 +65,19 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
 
   const hits: SearchHit[] = [];
   let before = top;
-  let looked = 0;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
     const candidates = await readCandidates(query, { wanted, words }, { before, end });
-    looked += candidates.length;
     // `limitBytes` can cut a step short, so only an empty step shows that the range has ended.
     const last = candidates.at(-1);
-    if (last === undefined) return { hits, looked, next: end === floor ? undefined : end };
+    if (last === undefined) return { hits, next: end === floor ? undefined : end };
 
     for (const { hit, recency } of await findHits(query, { wanted, words }, candidates)) {
       hits.push(hit);
-      if (hits.length === limit) return { hits, looked, next: recency };
+      if (hits.length === limit) return { hits, next: recency };
     }
     before = last.recency;
   }
-  return { hits, looked, next: before };
+  return { hits, next: before };
 }
 
 /** Returns the newest candidates with a recency from below `before` down to `end`. */
@@ -90,7 +88,6 @@ function readCandidates(
 ): Promise<Candidate[]> {
   const parts = toPathParts(wanted)?.map((part) => part.replaceAll('\0', '\ufffd'));
   const where = conditions({
-    'session = ?': wanted.sessionId,
     'session = ANY (?)': wanted.sessionIds,
     [OF_SENDERS]: wanted.senders,
     'time >= ?': wanted.since,

@@ -1,13 +1,6 @@
 // The table `facts` has a row for each turn, call, request (kind `requests`) and token usage of a
 // session. Its details are JSON in `data`.
-import type {
-  NotableCall,
-  PeriodQuery,
-  SessionOfPeriod,
-  ToolTotals,
-  TurnUsage,
-  Wait,
-} from '@aepkit/history';
+import type { NotableCall, PeriodQuery, SessionOfPeriod, TurnUsage, Wait } from '@aepkit/history';
 import { QUARTER_MS, sizeClass, TOKENS } from '@aepkit/history/rules';
 import { type Query, sqlInteger, unescaped } from '@aepkit/log-postgres/extend';
 
@@ -61,19 +54,6 @@ export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
 /** Returns the commands and failures of a period. */
 export function notableCalls(query: Query, period: PeriodQuery): AsyncIterable<NotableCall> {
   return bySession(query, NOTABLE_CALLS, period);
-}
-
-/** Adds up the calls of a period by tool. */
-export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> {
-  const where = conditions({
-    ...selectSessions(period),
-    'time >= ?': period.since,
-    'time < ?': period.until,
-  });
-  const sql = `SELECT data ->> 'tool' AS tool, count(*) AS calls, count(*) FILTER (WHERE data ->> 'outcome' = 'failed') AS failed,
-      coalesce(sum(${number('ms')}), 0) AS ms, percentile_disc(0.5) WITHIN GROUP (ORDER BY ${number('ms')}) AS "medianMs"
-    FROM aepkit.facts JOIN aepkit.sessions USING (session) JOIN aepkit.activities USING (session) WHERE kind = 'calls' AND ${where.sql} GROUP BY 1 ORDER BY ms DESC, calls DESC`;
-  return query(sql, ...where.values);
 }
 
 /**

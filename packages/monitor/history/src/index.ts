@@ -31,7 +31,6 @@ export type {
   NotableCall,
   PeriodQuery,
   SessionOfPeriod,
-  ToolTotals,
   TurnUsage,
   Wait,
 } from './trend-queries.js';

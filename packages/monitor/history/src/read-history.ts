@@ -24,7 +24,7 @@ import { readState } from './schema.js';
 import { search } from './search-queries.js';
 import { senders } from './senders.js';
 import { changes, rows, sessions } from './session-queries.js';
-import { notableCalls, tools, usage, waits } from './trend-queries.js';
+import { notableCalls, usage, waits } from './trend-queries.js';
 
 /**
  * Length of a step that derives Events, and of the pause after it, in which a running collector can
@@ -99,7 +99,6 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     usage: (query) => reader.items(usage(db, query)),
     waits: (query) => reader.items(waits(db, query)),
     notableCalls: (query) => reader.items(notableCalls(db, query)),
-    tools: (query) => reader.result(tools(db, query)),
     search: (query) => reader.result(search(db, query)),
   };
 }

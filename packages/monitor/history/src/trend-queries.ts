@@ -67,17 +67,6 @@ type NotableColumn =
   | 'errorLine'
   | 'exitCode';
 
-/** All calls of one tool. */
-export interface ToolTotals {
-  readonly tool: string;
-  readonly calls: number;
-  readonly failed: number;
-  /** Time in the tool, in milliseconds. Calls that run at the same time count separately. */
-  readonly ms: number;
-  /** Half of the calls took less, in milliseconds and within 3 %. Null if no call has ended. */
-  readonly medianMs: number | null;
-}
-
 /** Rows that one step adds up. */
 const STEP_ROWS = 10_000;
 /** Sessions that one query reads. */
@@ -89,11 +78,6 @@ const STEP_SESSIONS = 100;
 export const QUARTER_MS = 900_000;
 /** Sizes of a request, in tokens, above which some model costs more. The largest comes first. */
 const LONG_REQUESTS = [512_000, 272_000, 256_000, 200_000, 128_000, 100_000];
-/**
- * For the median, durations are counted in a histogram with this many buckets per power of ten.
- * Each is 6 % wider than the one before.
- */
-const BUCKETS = 40;
 
 /** The columns of a usage that add up, and are 0 for a turn without tokens. */
 export const TOKENS: readonly string[] = [
@@ -128,21 +112,6 @@ const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS 
 const NOTABLE_CALLS = `SELECT number, turn, tool, command, iif(outcome = 'failed', text, NULL) AS text, text IS NOT NULL AS hasInput, startedAt, ms, outcome, errorLine, exitCode
   FROM calls WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND +startedAt >= :since AND +startedAt < :until
     AND (command IS NOT NULL OR outcome = 'failed' OR text IS NULL)`;
-
-const CALLS_BETWEEN = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
-const CALLS = `SELECT sessionId, tool, ms, outcome = 'failed' ${CALLS_BETWEEN}`;
-
-/** A row of `CALLS`. */
-type CallRow = readonly [sessionId: number, tool: string, ms: number | null, failed: 0 | 1];
-
-/** The calls of one tool that were read so far. */
-interface Tally {
-  calls: number;
-  failed: number;
-  ms: number;
-  /** Number of calls by their duration. Empty buckets are holes in the array. */
-  readonly histogram: (number | undefined)[];
-}
 
 /** See {@link History.usage}. */
 export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
@@ -180,61 +149,6 @@ export function* waits(db: Database, query: PeriodQuery): Read<Wait> {
   }
 }
 
-/** See {@link History.tools}. Adding up here takes a third of the time that `GROUP BY` needs. */
-export function* tools(db: Database, query: PeriodQuery): Read<never, readonly ToolTotals[]> {
-  const sessionIds = new Set<number>();
-  for (const { sessionId } of readSessions(db, query)) {
-    sessionIds.add(sessionId);
-    yield;
-  }
-
-  const tallies = new Map<string, Tally>();
-  let { since } = query;
-  while (since < query.until) {
-    const until = findEndOfStep(db, since, query.until);
-    for (const [sessionId, tool, ms, failed] of db.arrays<CallRow>(CALLS, since, until)) {
-      if (sessionIds.has(sessionId)) addCall(tallyFor(tallies, tool), ms, failed);
-    }
-    since = until;
-    yield;
-  }
-
-  const totals = Array.from(tallies, ([tool, { histogram, ...sums }]) => ({
-    tool,
-    ...sums,
-    medianMs: estimateMedian(histogram),
-  }));
-  return totals.sort((a, b) => b.ms - a.ms || b.calls - a.calls);
-}
-
-/** Returns the end of a period that has about `STEP_ROWS` calls. */
-function findEndOfStep(db: Database, since: number, until: number): number {
-  const sql = `SELECT startedAt ${CALLS_BETWEEN} ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`;
-  const next = db.value(sql, since, until) ?? until;
-  // If more than `STEP_ROWS` calls start in one millisecond, `next` can equal `since`. The report
-  // must still advance.
-  return Math.max(next, since + 1);
-}
-
-function tallyFor(tallies: Map<string, Tally>, tool: string): Tally {
-  let tally = tallies.get(tool);
-  if (tally === undefined) {
-    tally = { calls: 0, failed: 0, ms: 0, histogram: [] };
-    tallies.set(tool, tally);
-  }
-  return tally;
-}
-
-function addCall(tally: Tally, ms: number | null, failed: 0 | 1): void {
-  tally.calls += 1;
-  tally.failed += failed;
-  if (ms === null) return;
-
-  tally.ms += ms;
-  const bucket = Math.floor(Math.log10(Math.max(1, ms)) * BUCKETS);
-  tally.histogram[bucket] = (tally.histogram[bucket] ?? 0) + 1;
-}
-
 function* readSessions(
   db: Database,
   { since, until, sessionIds, senders, sessionId }: PeriodQuery,
@@ -263,15 +177,4 @@ function* withSession<Row extends SessionOfPeriod>(
 ): Read<Row> {
   for (const row of rows) yield Object.assign(row, owner, { branch: row.branch ?? owner.branch });
   yield;
-}
-
-/** Returns the middle of the bucket that has the median, in milliseconds. */
-function estimateMedian(histogram: Tally['histogram']): number | null {
-  const total = histogram.reduce<number>((sum, count = 0) => sum + count, 0);
-  let seen = 0;
-  for (const [bucket, count = 0] of histogram.entries()) {
-    seen += count;
-    if (seen >= total / 2) return Math.round(10 ** ((bucket + 0.5) / BUCKETS));
-  }
-  return null;
 }

@@ -93,41 +93,16 @@ it('the history adds up tokens by turn and model, with long requests apart from 
   ).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
 });
 
-it('the history adds up calls by tool, and finds the requests of a period', async () => {
+it('the history finds the requests of a period', async () => {
   await using store = await testStore();
-  const call = (
-    name: string,
-    ms: number,
-    type = 'tool.completed',
-  ): readonly [string, string, object] => [
-    type,
-    'r',
-    { tool: { name }, duration_ms: ms, ...(type === 'tool.failed' ? { error: {} } : {}) },
-  ];
   await store.history.append([
-    ...session('shop', '~/shop', [
-      call('Bash', 10),
-      call('Bash', 1000),
-      call('Bash', 100_000, 'tool.failed'),
-      call('Read', 5),
-      ['tool.requested', 'r', { tool: { name: 'Task' } }],
-    ]),
+    ...session('shop', '~/shop', []),
     ...session('other', '~/blog', [
-      call('Read', 7),
+      ['tool.requested', 'r', { tool: { name: 'Read' } }],
       ['attention.requested', 'r', { kind: 'permission' }],
     ]),
   ]);
   await store.history.caughtUp();
-  const [bash, ...rest] = await store.history.tools(ALL_TIME);
-  expect(bash).toMatchObject({ tool: 'Bash', calls: 3, failed: 1, ms: 101_010 });
-  expect(Math.abs((bash?.medianMs ?? 0) / 1000 - 1)).toBeLessThan(0.03);
-  expect(rest).toMatchObject([
-    { tool: 'Read', calls: 2, ms: 12 },
-    { tool: 'Task', calls: 1, ms: 0, medianMs: null },
-  ]);
-  expect(await store.history.tools({ ...ALL_TIME, sessionIds: [2] })).toMatchObject([
-    { tool: 'Read', calls: 1 },
-  ]);
   expect(await all(store.history.waits(ALL_TIME))).toEqual([
     {
       sessionId: 2,

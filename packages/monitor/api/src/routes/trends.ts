@@ -8,7 +8,6 @@ import {
   METADATA,
   nullable,
   NUMBER,
-  NUMBER_OR_NULL,
   prefiltered,
   withDefault,
 } from '../schema.js';
@@ -75,32 +74,6 @@ const USAGE_REPORT = Type.Object({
  */
 export type UsageReport = Data<typeof USAGE_REPORT>;
 
-const WAIT_SUMS = {
-  requests: NUMBER,
-  waitedMs: NUMBER,
-  answered: NUMBER,
-  medianMs: NUMBER_OR_NULL,
-};
-/** Schema of {@link Waits}. */
-export const WAITS = Type.Object({
-  ...PERIOD,
-  zone: METADATA,
-  total: Type.Object(WAIT_SUMS),
-  rows: Type.Array(Type.Object({ ...PERIOD, ...WAIT_SUMS, key: METADATA })),
-});
-/** How long agents waited for people, with a row for each day. */
-export type Waits = Data<typeof WAITS>;
-
-const TOOL_SUMS = { calls: NUMBER, failed: NUMBER, toolMs: NUMBER };
-const TOOLS = Type.Object({
-  ...PERIOD,
-  total: Type.Object(TOOL_SUMS),
-  groups: NUMBER,
-  rows: Type.Array(Type.Object({ ...TOOL_SUMS, key: METADATA, medianMs: NUMBER_OR_NULL })),
-});
-/** Calls, failures and time, with a row for each tool. */
-export type Tools = Data<typeof TOOLS>;
-
 /** Dates after the year 9999 do not sort as strings. */
 const MAX_TIME = Date.UTC(9999, 0);
 
@@ -114,28 +87,16 @@ export const PERIOD_PARAMETERS = {
 /** The parameters that choose a period and its sessions. */
 export type PeriodParameters = Given<typeof PERIOD_PARAMETERS>;
 
-const LIMIT = limit({ max: 1000, byDefault: 100 });
-
 /** Routes of the trends. */
 export const TREND_ROUTES = routeTable(
   defineRoute('GET /api/usage', {
     summary: 'tokens, turns, calls and cost of a period, the most expensive first',
     scope: 'observe',
-    parameters: { by: withDefault(USAGE_GROUP, 'day'), ...PERIOD_PARAMETERS, limit: LIMIT },
+    parameters: {
+      by: withDefault(USAGE_GROUP, 'day'),
+      ...PERIOD_PARAMETERS,
+      limit: limit({ max: 1000, byDefault: 100 }),
+    },
     response: USAGE_REPORT,
-  }),
-
-  defineRoute('GET /api/waits', {
-    summary: 'how long agents waited for people, by day',
-    scope: 'observe',
-    parameters: PERIOD_PARAMETERS,
-    response: WAITS,
-  }),
-
-  defineRoute('GET /api/tools', {
-    summary: 'calls, failures and time by tool',
-    scope: 'observe',
-    parameters: { ...PERIOD_PARAMETERS, limit: LIMIT },
-    response: TOOLS,
   }),
 );

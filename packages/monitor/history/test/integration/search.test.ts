@@ -206,11 +206,9 @@ describe('search', () => {
     ]);
     const conditions: readonly (readonly [SearchQuery, string[]])[] = [
       [{ tool: 'Read' }, ['b']],
-      [{ agent: 'codex' }, ['c']],
       [{ outcomes: ['completed'] }, ['c']],
-      [{ sessionId: 2 }, ['e']],
+      [{ sessionIds: [2] }, ['e']],
       [{ since: START + HOUR, until: START + 1.5 * HOUR }, ['b']],
-      [{ matches: ({ id }) => id === 'a' }, ['a']],
     ];
     for (const [query, expected] of conditions) {
       expect(await found(store.history, { text: 'npm test', ...query })).toEqual(expected);

@@ -121,7 +121,7 @@ it('each query with senders leaves out the sessions of other senders', async () 
   expect((await history.search({ senders, text: 'shared' })).hits).toMatchObject(ofBob);
   expect(await Array.fromAsync(history.usage(period))).toMatchObject(ofBob);
   expect(await Array.fromAsync(history.waits(period))).toMatchObject(ofBob);
-  expect(await history.tools(period)).toMatchObject([{ tool: 'bob' }]);
+  expect(await Array.fromAsync(history.notableCalls(period))).toMatchObject([{ tool: 'bob' }]);
   expect(await query(history, { senders })).toHaveLength(3);
   expect(await query(history, { senders, session: 'alice' })).toEqual([]);
   expect(await history.findSessions?.(senders)).toEqual(['bob']);

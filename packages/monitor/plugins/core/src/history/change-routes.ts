@@ -23,8 +23,6 @@ const MAX_CLIENTS = 100;
 interface Subscription {
   /** Revision to continue from. */
   readonly after: number;
-  /** The only session to report. Default: all. */
-  readonly sessionId: number | undefined;
   readonly caller: Principal;
 }
 
@@ -42,7 +40,7 @@ export function changeRoutes(
 
   api(
     ROUTES['GET /api/changes'],
-    ({ after, sessionId, person }, caller, c) => {
+    ({ after, person }, caller, c) => {
       const senders = selectSenders(caller, person, readPeople());
       const visible = senders === undefined ? history : limitHistory(history, senders);
       if (!budget.take(caller)) {
@@ -64,7 +62,7 @@ export function changeRoutes(
       return async function* (left) {
         left.addEventListener('abort', () => client.abort());
         try {
-          yield* updates(visible, { after: revision, sessionId, caller }, client.signal);
+          yield* updates(visible, { after: revision, caller }, client.signal);
         } finally {
           clients.delete(client);
           budget.release(caller);
@@ -121,10 +119,9 @@ async function waitForChange(history: History, signal: AbortSignal): Promise<boo
 /** `reported` has the sessions whose conflict the client may know, and is updated. */
 async function readChanges(
   history: CatalogReader,
-  { after, sessionId, caller }: Subscription,
+  { after, caller }: Subscription,
   reported: Set<number>,
 ): Promise<Changes> {
-  const isWanted = (id: number): boolean => sessionId === undefined || id === sessionId;
   const now = Date.now();
   const changes = await history.changes(after, MAX_SESSIONS);
 
@@ -137,7 +134,6 @@ async function readChanges(
   const sessionIds = [...unchanged];
   const affected = sessionIds.length === 0 ? [] : await history.sessions({ sessionIds });
 
-  const wanted = [...changes.sessions, ...affected].filter((each) => isWanted(each.sessionId));
-  const sessions = await viewRows(history, wanted, caller);
-  return { now, revision: changes.revision, sessions, deleted: changes.deleted.filter(isWanted) };
+  const sessions = await viewRows(history, [...changes.sessions, ...affected], caller);
+  return { now, revision: changes.revision, sessions, deleted: changes.deleted };
 }

@@ -50,7 +50,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     usage: (query) => history.usage({ ...query, senders }),
     waits: (query) => history.waits({ ...query, senders }),
     notableCalls: (query) => history.notableCalls({ ...query, senders }),
-    tools: (query) => history.tools({ ...query, senders }),
+    search: (query) => history.search({ ...query, senders }),
     gaps: async (sessionId) => ((await isOwn({ sessionId })) ? history.gaps(sessionId) : []),
     deletedPosition: () => Promise.resolve(undefined),
     async senders() {
@@ -62,11 +62,6 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
         ...changes,
         sessions: changes.sessions.filter(({ sender }) => senders.includes(sender)),
       };
-    },
-    async search(query) {
-      const page = await history.search({ ...query, senders });
-      // `looked` would count the Events of others that contain the words.
-      return { ...page, looked: page.hits.length };
     },
     async event(source, id) {
       const stored = await history.event(source, id);

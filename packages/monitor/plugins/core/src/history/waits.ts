@@ -1,9 +1,10 @@
 // Measures how long agents have waited for people. All times are in milliseconds.
-import type { Waits } from '@aepkit/api';
+import type { Insights } from '@aepkit/api';
 import type { HistoryReader, PeriodQuery, Wait } from '@aepkit/history';
 
 import { type Day, findDay } from './days.js';
 
+type WaitSums = Pick<Insights['waiting'], 'requests' | 'waitedMs' | 'answered' | 'medianMs'>;
 type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
 
 /**
@@ -33,7 +34,7 @@ export async function readWaits(
   history: HistoryReader,
   period: PeriodQuery,
   days: readonly Day[],
-): Promise<Pick<Waits, 'total' | 'rows'> & { readonly sessionIds: ReadonlySet<number> }> {
+): Promise<{ total: WaitSums; rows: (Day & WaitSums)[]; sessionIds: ReadonlySet<number> }> {
   const waits = await Array.fromAsync(history.waits(period));
   const byDay = Map.groupBy(waits, ({ askedAt }) => findDay(days, askedAt));
   const now = Date.now();
@@ -44,7 +45,7 @@ export async function readWaits(
   };
 }
 
-function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
+function sumWaits(waits: readonly Wait[], now: number): WaitSums {
   const answeredMs = waits
     .filter(({ outcome }) => outcome === 'answered')
     .map((wait) => lengthOfWait(wait, now))

@@ -69,7 +69,10 @@ beforeAll(async () => {
     collector.url,
     ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...requests])]),
   );
-  await vi.waitFor(async () => expect((await get('find?text=Write')).hits).toHaveLength(1), 20_000);
+  await vi.waitFor(
+    async () => expect((await get('search?text=Write')).results).toHaveLength(1),
+    20_000,
+  );
 }, 30_000);
 
 afterAll(async () => {
@@ -97,7 +100,7 @@ it('calls, counts and the search for sessions reveal no content without a key', 
     output: null,
     missing: ['input', 'output'],
   });
-  for (const path of ['sessions/1/calls/2', 'find/counts']) {
+  for (const path of ['sessions/1/calls/2', 'sessions/1/calls']) {
     expect(JSON.stringify(await get(path, {}))).not.toContain('no rule');
   }
   expect(await get('search?text=make', {})).toMatchObject({ error: 'key-needed' });
@@ -132,32 +135,6 @@ it('rows can begin at an Event of the session', async () => {
   expect(await get('sessions/1/turns/1/rows?at=blog-0')).toMatchObject({ error: 'unknown-event' });
 });
 
-it('each page of a search is sorted by time, also if the Events of an hour arrived in another order', async () => {
-  const hits = (await allPages('find?limit=8', 'hits')) as { time: number; event: string }[];
-  expect(hits.map(({ time }) => (time - START) / 1000)).toEqual([
-    7, 6, 5, 5, 4, 4, 4, 0, 4, 3, 2, 1, 0,
-  ]);
-  expect(new Set(hits.map(({ event }) => event)).size).toBe(13);
-});
-
-it('a search says how many Events it has checked', async () => {
-  expect(await get('find?agent=other')).toMatchObject({ hits: [], looked: 13 });
-});
-
-it('counts can be limited to the largest, and keep each step of time', async () => {
-  const { by } = await get('find/counts?top=1&step=5000');
-  expect(by).toHaveProperty('type', { 'attention.requested': 6 });
-  expect(by).toHaveProperty('time', { [START]: 9, [START + 5000]: 4 });
-});
-
-it('Events are counted by type, error and a step of time', async () => {
-  expect((await get('find/counts?step=1000')).by).toMatchObject({
-    type: { 'run.started': 2 },
-    error: { 'no rule': 1 },
-    time: { [START]: 2 },
-  });
-});
-
 /** Returns the session ids in the first message of a stream of changes. */
 async function changedIds(query: string, headers: Record<string, string> = {}): Promise<number[]> {
   const { body } = await fetch(`${collector.url}/api/changes?${query}`, { headers });
@@ -168,10 +145,6 @@ async function changedIds(query: string, headers: Record<string, string> = {}): 
   }
   return Array.from(text.matchAll(/"sessionId":(\d+)/g), (match) => Number(match[1]));
 }
-
-it('changes can be limited to one session', async () => {
-  expect(await changedIds('after=0&sessionId=2')).toEqual([2]);
-});
 
 it('changes continue after Last-Event-ID, also if the address has an earlier revision', async () => {
   const headers = { 'last-event-id': String((await get('sessions')).revision) };

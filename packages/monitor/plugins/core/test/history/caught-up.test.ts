@@ -51,8 +51,8 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   expect(await (await askData(dir.path, '/api/sessions')).json()).toMatchObject({
     sessions: [{ calls: 2 }],
   });
-  expect(await (await askData(dir.path, '/api/find?text=paint')).json()).toMatchObject({
-    hits: [{ place: 'prompt' }],
+  expect(await (await askData(dir.path, '/api/search?text=paint')).json()).toMatchObject({
+    results: [{ hits: [{ place: 'prompt' }] }],
   });
 });
 

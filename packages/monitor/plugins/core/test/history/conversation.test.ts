@@ -124,8 +124,9 @@ it('a conversation folds calls between texts, and puts a late message at its tim
 
   const fold = await api.call(`${CONVERSATION}/{item}/calls`, { sessionId, item: 'calls-1' });
   expect(fold.calls).toMatchObject([{ text: 'a' }]);
-  const { hits } = await api.call('GET /api/find', { text: 'Hm', sessionId });
-  expect(hits).toMatchObject([{ place: 'thinking', turn: { number: 1 } }]);
+  const { results } = await api.call('GET /api/search', { text: 'Hm', sessionId: [sessionId] });
+  const hits = results[0]?.hits ?? [];
+  expect(hits).toMatchObject([{ place: 'thinking', turn: 1 }]);
   expect(await read({ at: hits[0]?.event, count: 1 })).toEqual(['thinking: Hm.']);
 
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
@@ -267,8 +268,8 @@ it('the changes have only edits that happened, and no lines of a binary file', a
     { prompt: 'Mend it', lines: 3, hunks: [{ newStart: 1, lines: ['+1', '+2'] }] },
     { noDiff: 'binary', hunks: [] },
   ]);
-  expect((await api.call('GET /api/find', { changed: './src' })).hits).toMatchObject([
-    { sessionId, call: { text: 'src/b.ts' } },
+  expect((await api.call('GET /api/search', { changed: './src' })).results).toMatchObject([
+    { session: { sessionId }, hits: [{ text: 'src/b.ts' }] },
   ]);
 });
 
@@ -372,8 +373,8 @@ it('a caller without a key gets the shape of a conversation, and nothing of its 
   });
   for (const refused of [
     () => guest.call('GET /api/sessions/{sessionId}/markdown', { sessionId }),
-    () => guest.call('GET /api/sessions/{sessionId}/edits', { sessionId, path: '/shop/a' }),
-    () => guest.call('GET /api/find', { changed: 'a' }),
+    () => guest.call('GET /api/sessions/{sessionId}/files', { sessionId, path: '/shop/a' }),
+    () => guest.call('GET /api/search', { changed: 'a' }),
   ]) {
     await expect(refused()).rejects.toMatchObject({ code: 'key-needed' });
   }

@@ -49,7 +49,7 @@ it('lists, searches and usage count a repository as one project', async () => {
   expect(await usage('by=branch')).toEqual(['1 shop main', '320 shop tax', '4000 acme/web main']);
   expect(await usage('by=folder&folder=~/shop')).toEqual(['21  ~/shop', '300  ~/tax']);
   expect(await usage('by=project&branch=tax')).toEqual(['320 shop ~/shop']);
-  expect((await collector.call('GET /api/find?folder=~/shop')).body).toMatchObject({
+  expect((await collector.call('GET /api/sessions?folder=~/shop')).body).toMatchObject({
     sessions: [{ session: 'b' }, { session: 'a' }],
   });
 });
@@ -59,7 +59,7 @@ it('a caller without a token learns no project and no branch', async () => {
   await store(collector, 'a', '~/shop/.worktrees/tax', branch('tax'), tokens(1));
   const ask = (path: string) => collector.call(`GET /api/${path}`, { as: 'anonymous' });
 
-  for (const path of ['projects', 'sessions', 'sessions/1/usages', 'usage?by=session']) {
+  for (const path of ['projects', 'sessions', 'usage?by=session']) {
     expect(JSON.stringify((await ask(path)).body)).not.toMatch(/shop|tax/);
   }
   for (const path of ['usage?by=project', 'usage?by=branch', 'sessions?scope=~/shop']) {

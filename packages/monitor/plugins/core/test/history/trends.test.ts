@@ -78,7 +78,7 @@ beforeAll(async () => {
   expect((await post(collector.url, ndjson(events))).status).toBeLessThan(300);
   // Words are read last.
   await vi.waitFor(async () => {
-    expect((await get('find?text=write')).body.hits).toHaveLength(1);
+    expect((await get('search?text=write')).body.results).toHaveLength(1);
   }, 20_000);
 });
 
@@ -172,17 +172,18 @@ it.each([
   });
 });
 
-it('the trends API adds up waits by day, and time and failures by tool', async () => {
-  expect((await get(`waits?${PERIOD}`)).body).toMatchObject({
-    total: { requests: 1, waitedMs: 1000, answered: 1, medianMs: 1000 },
-    rows: [
-      { requests: 0, medianMs: null },
-      { key: '2026-03-30', waitedMs: 1000 },
-    ],
-  });
-  expect((await get(`tools?${PERIOD}`)).body).toMatchObject({
-    total: { calls: 2, failed: 1, toolMs: 1000 },
-    rows: [{ key: 'Bash', calls: 2, failed: 1 }],
+it('the trends API adds up waits by day', async () => {
+  expect((await get(`insights?${PERIOD}`)).body).toMatchObject({
+    waiting: {
+      requests: 1,
+      waitedMs: 1000,
+      answered: 1,
+      medianMs: 1000,
+      days: [
+        { requests: 0, medianMs: null },
+        { key: '2026-03-30', waitedMs: 1000 },
+      ],
+    },
   });
 });
 
@@ -194,19 +195,18 @@ it('the trends API filters by agent, folder and session', async () => {
       { key: 2, turn: 2 },
     ],
   });
-  expect((await get('tools?sessionId=1')).body).toMatchObject({ total: { calls: 2 } });
+  expect((await get('usage?sessionId=1')).body).toMatchObject({ total: { calls: 2 } });
   expect((await get(`usage?agent=codex&${PERIOD}`)).body).toMatchObject({ total: { turns: 2 } });
-  expect((await get(`tools?folder=~/code/blog&${PERIOD}`)).body).toMatchObject({
+  expect((await get(`usage?folder=~/code/blog&${PERIOD}`)).body).toMatchObject({
     total: { calls: 0 },
-    rows: [],
   });
-  expect((await get(`waits?folder=~/code/shop&${PERIOD}`)).body).toMatchObject({
-    total: { requests: 0, medianMs: null },
+  expect((await get(`insights?folder=~/code/shop&${PERIOD}`)).body).toMatchObject({
+    waiting: { requests: 0, medianMs: null },
   });
 });
 
 it('the trends API shows folders and prompts only to readers with a key', async () => {
-  for (const path of ['usage?by=folder', 'usage?folder=~/code/shop', 'tools?folder=x']) {
+  for (const path of ['usage?by=folder', 'usage?folder=~/code/shop', 'usage?folder=x']) {
     expect(await get(path, {})).toMatchObject({ status: 403, body: { error: 'key-needed' } });
   }
   for (const by of ['session', 'turn']) {
@@ -220,11 +220,11 @@ it.each([
   'usage?by=x',
   'usage?by=toString',
   'usage?zone=Mars/Base',
-  'waits?since=5&until=5',
+  'insights?since=5&until=5',
   'usage?since=1',
-  'tools?limit=0',
-  'waits?since=8639999999999999&until=8640000000000000',
-  'tools?until=9999999999999999',
+  'usage?limit=0',
+  'insights?since=8639999999999999&until=8640000000000000',
+  'usage?until=9999999999999999',
 ])('%s is rejected', async (path) => {
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
 });
@@ -283,8 +283,5 @@ it('a folder counts once, also if some sessions have it with ~ and others with t
   });
   expect((await get(`usage?folder=${short}&${period}`)).body).toMatchObject({
     total: { turns: 2 },
-  });
-  expect((await get(`find/counts?${period}`)).body).toMatchObject({
-    by: { folder: { [short]: 4, [outside]: 2 } },
   });
 });

@@ -93,9 +93,6 @@ it('no route reports a running turn or call of a quiet session', async () => {
     turn: 1,
   });
   expect(rows).toMatchObject([{ call }]);
-  expect((await api.call('GET /api/find', { text: 'quince' })).hits).toMatchObject([
-    { turn, call },
-  ]);
 });
 
 it('a call of a working session runs', async () => {

@@ -3,7 +3,6 @@ import {
   type DoneEdit,
   type FileHistory,
   findToolAction,
-  groupByFile,
   listChangedFiles,
   listEdits,
   type NetChange,
@@ -110,17 +109,13 @@ export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: Chan
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/edits'], async (input, caller) => {
-    const { sessionId, path, call, number, from, count } = input;
-    if (path !== undefined) requireContentRight(caller);
+    const { sessionId, call, from, count } = input;
     const session = await open(sessionId, caller);
-    const done = listDone(session.rows).filter(({ turn }) => (input.turn ?? turn) === turn);
-    const ofFile = groupByFile(done).find((file) => file.path === path)?.edits ?? [];
     // A move is one edit here, though it has a row for each of its paths.
-    const all = (path === undefined ? done : ofFile).filter(
+    const all = listDone(session.rows).filter(
       (edit, index, list) =>
         !(edit.change === 'deleted' && list[index + 1]?.movedFrom === edit.path) &&
-        (call ?? edit.call) === edit.call &&
-        (number ?? edit.number) === edit.number,
+        (call ?? edit.call) === edit.call,
     );
     const edits = await readEdits(session, all.slice(from, from + count), input.lines);
     return { total: all.length, edits };

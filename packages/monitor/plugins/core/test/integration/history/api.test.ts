@@ -37,7 +37,7 @@ async function startShop(): Promise<() => Promise<void>> {
   );
   // Words are read last.
   await vi.waitFor(async () => {
-    expect((await get('find?text=rule')).body.hits).toHaveLength(1);
+    expect((await get('search?text=rule')).body.results).toHaveLength(1);
   }, 20_000);
   return () => collector.close();
 }
@@ -149,64 +149,6 @@ describe('/api/sessions/{sessionId}/turns/{turn}/rows', () => {
       waits: [],
     });
   });
-});
-
-describe('/api/find', () => {
-  beforeAll(startShop);
-
-  it('/api/find counts what it finds by session, tool, outcome, place and time', async () => {
-    const { body } = await get('find/counts?text=make');
-    expect(body).toMatchObject({
-      hits: 1,
-      sessions: { 1: { name: 'Add a test' } },
-      by: {
-        sessionId: { 1: 1 },
-        tool: { Bash: 1 },
-        outcome: { running: 1 },
-        place: { command: 1 },
-        turn: { '1 1': 1 },
-      },
-    });
-    expect(body).not.toHaveProperty('next');
-    expect((await get('find?text=make&place=output')).body).toMatchObject({ hits: [] });
-    expect((await get('find/counts?text=make', {})).status).toBe(403);
-  });
-
-  it('/api/find finds words, and says where they are', async () => {
-    const { body } = await get(
-      'find?text=make&tool=Bash&filter=%7B%22type%22%3A%22tool.requested%22%7D',
-    );
-    expect(body).toMatchObject({
-      hits: [
-        {
-          event: 'shop-2',
-          sessionId: 1,
-          place: 'command',
-          text: 'make',
-          matches: [[0, 4]],
-          call: { outcome: 'running' },
-        },
-      ],
-      sessions: [{ sessionId: 1, name: 'Add a test' }],
-    });
-  });
-
-  it('/api/find finds no words for a client without a key', async () => {
-    expect(await get('find?text=make', {})).toMatchObject({
-      status: 403,
-      body: { error: 'key-needed' },
-    });
-    const { status, body } = await get('find?outcome=failed', {});
-    expect([status, body.hits]).toMatchObject([200, [{ event: 'shop-3' }]]);
-    expect(JSON.stringify(body)).not.toMatch(/Add a test|make|no rule|code\/shop/);
-  });
-
-  it.each(['text=', 'filter=x', 'limit=201', 'sessionId=x'])(
-    '/api/find rejects %s',
-    async (query) => {
-      expect((await get(`find?${query}`)).status).toBe(400);
-    },
-  );
 });
 
 describe('/api/requests', () => {

@@ -47,6 +47,6 @@ it('a session that was imported without messages gains them from the next import
   await runImport(second, projects);
   await runImport(second, projects);
   expect(await readConversation(second)).toEqual(whole);
-  const found = await second.call(`GET /api/find?text=${encodeURIComponent(`"${MESSAGE}"`)}`);
-  expect(found.body).toMatchObject({ hits: [{ place: expect.any(String) as string }] });
+  const found = await second.call(`GET /api/search?text=${encodeURIComponent(`"${MESSAGE}"`)}`);
+  expect(found.body).toMatchObject({ total: { hits: 1 } });
 }, 60_000);

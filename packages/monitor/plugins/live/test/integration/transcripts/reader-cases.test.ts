@@ -343,8 +343,8 @@ describe('messages', () => {
       '🚀',
     ]) {
       await expect
-        .poll(async () => (await api.call('GET /api/find', { text: words })).hits)
-        .toHaveLength(1);
+        .poll(async () => (await api.call('GET /api/search', { text: words })).total.hits)
+        .toBe(1);
     }
   });
 });

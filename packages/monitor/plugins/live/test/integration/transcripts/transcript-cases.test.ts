@@ -466,7 +466,7 @@ describe('words', () => {
     const typed = c.event(3, 'user_message', { message: 'Leave the zebra module alone.' });
     write(c.file, c.meta(), c.turn(1, 'Run the tests.', 1000, [typed]));
     await runImport();
-    expect((await api.call('GET /api/find', { text: 'zebra' })).hits).toHaveLength(1);
+    expect((await api.call('GET /api/search', { text: 'zebra' })).total.hits).toBe(1);
   });
 
   it('code stays readable unless the floor of the specification matches it, and the user name is removed', async () => {

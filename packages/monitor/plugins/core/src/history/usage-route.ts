@@ -11,17 +11,6 @@ import type { CatalogReader } from './sessions/catalog.js';
 import { findProjectNames } from './sessions/rows.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { requireContentRight, viewSessions } from './views.js';
-import { readWaits } from './waits.js';
-
-/**
- * Adds the routes of the trends: what agents cost, how long they waited for people, and the time
- * and failures of their tools.
- */
-export function trendRoutes(api: AddRoute, history: CatalogReader, prices: Prices): void {
-  usageRoute(api, history, prices);
-  waitsRoute(api, history);
-  toolsRoute(api, history);
-}
 
 /** A `since` of 0 means all time, whose days begin with the first session. */
 async function listDays(history: CatalogReader, calendar: Calendar, { since, until }: PeriodQuery) {
@@ -30,7 +19,7 @@ async function listDays(history: CatalogReader, calendar: Calendar, { since, unt
   return calendar.listDays(Math.max(first, until - MAX_LISTED_MS), until);
 }
 
-function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
+export function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/usage'], async ({ by, limit, ...parameters }, caller) => {
     const isByProject = by === 'project' || by === 'branch';
     if (isByProject || by === 'folder') requireContentRight(caller);
@@ -69,34 +58,6 @@ function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void
     }
     const rows = shown.map((group) => viewGroup(history, group, { by, caller }));
     return { ...report, groups: groups.length, rows: await Promise.all(rows) };
-  });
-}
-
-function waitsRoute(api: AddRoute, history: CatalogReader): void {
-  api(ROUTES['GET /api/waits'], async (parameters, caller) => {
-    const { period, calendar } = await resolvePeriod(history, parameters, caller);
-    const { since, until } = period;
-    const { total, rows } = await readWaits(history, period, calendar.listDays(since, until));
-    return { since, until, zone: calendar.zone, total, rows };
-  });
-}
-
-function toolsRoute(api: AddRoute, history: CatalogReader): void {
-  api(ROUTES['GET /api/tools'], async ({ limit, ...parameters }, caller) => {
-    const { period } = await resolvePeriod(history, parameters, caller);
-    const tools = await history.tools(period);
-
-    const total = { calls: 0, failed: 0, toolMs: 0 };
-    for (const { calls, failed, ms } of tools) {
-      total.calls += calls;
-      total.failed += failed;
-      total.toolMs += ms;
-    }
-
-    const rows = tools.slice(0, limit).map(({ tool, calls, failed, ms, medianMs }) => {
-      return { key: tool, calls, failed, toolMs: ms, medianMs };
-    });
-    return { since: period.since, until: period.until, total, groups: tools.length, rows };
   });
 }
 
