@@ -163,8 +163,7 @@ const LOG_RULES = `
 export const HISTORY_SCHEMA: Schema = {
   versionTable: 'aepkit.history_version',
   migrations: [
-    { from: 0, to: 1, sql: TABLES },
-    { from: 1, to: 2, sql: REBUILD },
+    { from: 0, to: 2, sql: TABLES },
     { from: 2, to: 3, sql: DELETE + MOVE + LOG_RULES },
     { from: 3, to: 4, sql: PLUGIN_STATE },
     { from: 4, to: 5, sql: REBUILD, isBreaking: true },
@@ -178,14 +177,9 @@ export const HISTORY_SCHEMA: Schema = {
  * new schema.
  */
 export const MOVE_OLD_TABLES = `
-  DECLARE old int; name text;
+  DECLARE name text;
   BEGIN
-    IF to_regclass('aep_version') IS NULL THEN RETURN; END IF;
-    SELECT version INTO old FROM aep_version;
-    IF old > 9 THEN RETURN; END IF;
-    IF old < 6 THEN
-      RAISE 'the database is too old to be upgraded. Export its Events with the version that wrote it, or use a new database';
-    END IF;
+    IF (SELECT version FROM aep_version) > 9 THEN RETURN; END IF;
     -- Running collectors take these locks in any order. Give way to them instead of deadlocking.
     SET LOCAL lock_timeout = 100;
     LOOP
@@ -199,15 +193,15 @@ export const MOVE_OLD_TABLES = `
     END LOOP;
     DROP FUNCTION aep_commit, aep_after, aep_delete, aep_erase, aep_tidy, aep_move;
     DROP TABLE claims, replicas, messages;
-    ALTER TABLE state DROP IF EXISTS worker, DROP IF EXISTS holder, DROP lease;
-    ALTER TABLE sessions DROP IF EXISTS calls_pending, ADD IF NOT EXISTS reviewed_edit text, ADD IF NOT EXISTS reviewed_at bigint NOT NULL DEFAULT 0;
+    ALTER TABLE state DROP holder, DROP lease;
+    ALTER TABLE sessions DROP IF EXISTS calls_pending;
     FOREACH name IN ARRAY ARRAY(SELECT partitions.name FROM partitions)
       || '{head,commits,events,partitions,repeats,sessions,deleted,checkpoints,state,search,activities,facts}'::text[]
     LOOP
       EXECUTE format('ALTER TABLE %I SET SCHEMA aepkit', name);
     END LOOP;
     CREATE TABLE aepkit.log_version AS SELECT 1 AS version, 0 AS oldest;
-    CREATE TABLE aepkit.history_version AS SELECT CASE old WHEN 6 THEN 1 ELSE 2 END AS version, 0 AS oldest;
+    CREATE TABLE aepkit.history_version AS SELECT 2 AS version, 0 AS oldest;
     UPDATE aep_version SET version = 10, oldest = 10;
     CREATE TABLE IF NOT EXISTS aepkit.aep_version AS TABLE aep_version;
   END;`;

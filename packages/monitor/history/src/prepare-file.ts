@@ -25,6 +25,7 @@ import {
   damagedError,
   findProblem,
   HistoryError,
+  olderSchemaError,
   toHistoryError,
   withFileErrors,
 } from './errors.js';
@@ -147,13 +148,7 @@ export function hasContent(path: string): boolean {
 export function readSchemaVersion(db: Database, path: string): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistory(path);
   const found = db.value('PRAGMA user_version') ?? 0;
-  if (found < OLDEST_VERSION) {
-    const problem = `${path} is too old to be upgraded (schema ${found}, this version needs ${OLDEST_VERSION} or later)`;
-    throw new HistoryError(
-      'older-schema',
-      `${problem}. Export its Events with the version that wrote it, or move it away to start a new history`,
-    );
-  }
+  if (found < OLDEST_VERSION) throw tooOld(path);
   if (found > SCHEMA_VERSION) {
     const problem = `${path} was written by a newer version (schema ${found}, this version knows ${SCHEMA_VERSION})`;
     throw new HistoryError(
@@ -172,6 +167,18 @@ function readHead(path: string): string {
   } finally {
     closeSync(file);
   }
+}
+
+/** A collector only opens a file named `history.sqlite`, so a backup has to be copied first. */
+function tooOld(path: string): HistoryError {
+  if (basename(path) === 'history.sqlite') {
+    return olderSchemaError(path, `--data "${dirname(resolve(path))}"`);
+  }
+  const { code, message } = olderSchemaError(path, '--data FOLDER');
+  return new HistoryError(
+    code,
+    `${message}. FOLDER is the absolute path of a folder with a copy of this file, named history.sqlite`,
+  );
 }
 
 function notAHistory(path: string): HistoryError {

@@ -75,6 +75,8 @@ export function rescueHistory(path: string): Rescued {
     if (!hasContent(file)) {
       throw new HistoryError('not-a-history', `${file} is empty. Check its path`);
     }
+    // Check before ATTACH, which opens the file for writing.
+    withDatabase(file, (db) => readSchemaVersion(db, file), { readOnly: true });
     withDatabase(draft, (db) => {
       migrate(db, 0);
       db.run('ATTACH ? AS damaged', file);
@@ -88,9 +90,6 @@ function copyReadable(
   db: Database,
   path: string,
 ): { readonly events: number; readonly lost: number } {
-  // The tables that a rescue copies have only gained columns since the oldest supported version.
-  withDatabase(path, (damaged) => readSchemaVersion(damaged, path), { readOnly: true });
-
   // A query that meets damage counts as 0.
   const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
   // If the end of a table is damaged, `+` makes SQLite read an index instead.
@@ -147,13 +146,11 @@ function copyRows(db: Database, table: string, lastRowId: number): void {
   }
 }
 
-/** `table_info` leaves out the columns that SQLite computes. */
+/** Lists the columns that both schemas have. `table_info` omits generated columns. */
 function listColumns(db: Database, table: string): string {
-  const sql = "SELECT name FROM pragma_table_info(?, 'damaged')";
-  return db
-    .all<{ name: string }>(sql, table)
-    .map(({ name }) => name)
-    .join();
+  const sql = `SELECT name FROM pragma_table_info(:table, 'damaged')
+    INTERSECT SELECT name FROM pragma_table_info(:table, 'main')`;
+  return db.column<string>(sql, { table }).join();
 }
 
 /** Returns false if the statement meets damage. Throws other errors, such as a full disk. */

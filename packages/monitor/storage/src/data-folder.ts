@@ -17,26 +17,18 @@ export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
 }
 
-/** The state files that earlier versions kept directly in the data folder. */
-export const OLD_STATE_FILE =
-  /^(?:browser-keys|limits|live-sessions|marks|mcp|notifications|replies|tailscale|transcripts|web-push)\.json$/;
-/** The same in its subfolder `follow`. */
-export const OLD_POSITIONS_FILE = /^[\da-f]{16}\.json$/;
-
 const DATA_FILE =
-  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|endpoint-id|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|follow|hook|hook-keys|terminals)$/;
+  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|hook|hook-keys|terminals)$/;
 
 /** What aepkit writes into a data folder. `aep uninstall` deletes nothing else there. */
 export const DATA_LAYOUT = {
   owns: (name: string, isFolder: boolean): boolean =>
     DATA_FILE.test(name) ||
-    OLD_STATE_FILE.test(name) ||
     name === basename(pluginStateFolder('')) ||
     // aepkit writes `tokens` as a file, so a folder of that name belongs to the user.
     (name === 'tokens' && !isFolder),
   sharedFolders: new Map([
     ['hook', /^(?:agent-key|closed-gates|key|socket|spool|started|(?:settings|lost)\.json)$/],
     ['terminals', /^[\da-f]{8}$/],
-    ['follow', OLD_POSITIONS_FILE],
   ]),
 };

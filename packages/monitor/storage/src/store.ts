@@ -12,7 +12,6 @@ import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils
 import { historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
 import { checkStorage } from './doctor.js';
 import { loadIdentity } from './identity.js';
-import { moveOldState } from './move-old-state.js';
 import { readPositions } from './positions.js';
 import { balanceReserve, withReserve } from './reserve.js';
 
@@ -146,7 +145,6 @@ async function openData(values: StoreValues, log: Log): Promise<OpenData> {
   const { data, store, buffer } = values;
   makeFolder(data);
   if (store !== undefined) {
-    await moveOldState(data);
     const history = await inDatabase(() => openDatabase(store, values, log));
     return { id: history.id, history, notices: [], states: history.states };
   }
@@ -162,7 +160,6 @@ async function openData(values: StoreValues, log: Log): Promise<OpenData> {
   });
   try {
     // The lock of the history keeps other collectors away from the state, too.
-    await moveOldState(data);
     return { ...(await loadIdentity(data, hadHistory)), history: withReserve(history, data) };
   } catch (error) {
     await history.close();

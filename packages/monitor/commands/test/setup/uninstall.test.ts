@@ -19,7 +19,6 @@ it('uninstall deletes a history that was moved to another disk with a link', asy
   await using home = await tempDir();
   await writeFiles(home, {
     'disk/history.sqlite': '',
-    'disk/follow/0123456789abcdef.json': '',
     'disk/hook/closed-gates': '',
     'disk/weida-key.pem': '',
     'disk/thesis.txt': 'mine',
@@ -32,11 +31,9 @@ it('uninstall deletes a history that was moved to another disk with a link', asy
   expect(await readdir(home.file('disk'))).toEqual(['thesis.txt']);
 });
 
-it('uninstall keeps the files of a person in folders named follow, hook and tokens', async () => {
+it('uninstall keeps the files of a person in folders named hook and tokens', async () => {
   await using home = await tempDir();
   await writeFiles(home, {
-    'work/follow/people.json': 'mine',
-    'work/follow/0123456789abcdef.json': '',
     'work/hook/deploy.mjs': 'mine',
     'work/tokens/colours.css': 'mine',
     'work/hook/pi.mjs': '',
@@ -49,8 +46,6 @@ it('uninstall keeps the files of a person in folders named follow, hook and toke
   ).toMatchObject({ code: 0 });
   const left = await readdir(home.file('work'), { recursive: true });
   expect(left.map((path) => path.replaceAll('\\', '/')).sort()).toEqual([
-    'follow',
-    'follow/people.json',
     'hook',
     'hook/deploy.mjs',
     'tokens',

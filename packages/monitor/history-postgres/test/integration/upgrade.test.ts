@@ -9,10 +9,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 
 import { openPostgresHistory } from '../../src/index.js';
 
-const DUMP = readFileSync(new URL('../version-9.sql', import.meta.url), 'utf8');
-const TO_VERSION_6 = `UPDATE aep_version SET version = 6; ALTER TABLE state RENAME holder TO worker;
-  ALTER TABLE sessions DROP reviewed_edit, DROP reviewed_at;
-  UPDATE activities SET json = '{}'; UPDATE facts SET data = '{}'`;
+const DUMP = readFileSync(new URL('../version-8.sql', import.meta.url), 'utf8');
+const TO_VERSION_9 = 'UPDATE aep_version SET version = 9; ALTER TABLE sessions DROP calls_pending';
 
 let server: PostgresServer;
 
@@ -34,8 +32,8 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
   afterAll(() => server.remove(), 60_000);
 
   it.each([
-    ['version 9', []],
-    ['version 6', [TO_VERSION_6]],
+    ['commit 13f0ce7d', []],
+    ['version 9', [TO_VERSION_9]],
     ['a schema that is already named aepkit', ['ALTER SCHEMA public RENAME TO aepkit']],
   ])('an upgrade from %s keeps everything, and shuts out old collectors', async (_, changes) => {
     const db = await createDatabase(DUMP, ...changes);
@@ -85,10 +83,13 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
   });
 
   it("a database is left alone if it's too old, or if a relay opens it before a collector", async () => {
-    const db = await createDatabase(DUMP, 'UPDATE aep_version SET version = 5');
-    await expect(openPostgresHistory(db)).rejects.toThrow('too old');
+    const db = await createDatabase(DUMP, 'UPDATE aep_version SET version = 7');
+    await expect(openPostgresHistory(db)).rejects.toMatchObject({
+      code: 'older-schema',
+      message: expect.stringContaining(`--store "${db.url}"`) as string,
+    });
     await expect(openPostgresLog(db)).rejects.toThrow('Start a current collector');
-    expect(await db.read("SELECT to_regnamespace('aepkit')")).toBe('');
+    expect(await db.read("SELECT to_regnamespace('aepkit'), version FROM aep_version")).toBe('|7');
   });
 
   it("a history takes over a relay's log, whose retention then stops", async () => {
