@@ -1,6 +1,6 @@
-// The format of a file. Each batch ends with a marker, so that a torn one is ignored as a
-// whole. A marker is an Event too, which keeps the files readable for any tool. Nobody can forge
-// one, because it has no session, and senders' Events without a session aren't stored.
+// The file format. Each batch ends with a marker, so a torn batch is ignored as a whole. The marker
+// is itself an Event, which keeps the files readable by any AEP tool. It can't be forged: it has no
+// session, and Events without a session are never stored for a sender.
 import { createReadStream } from 'node:fs';
 
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
@@ -39,7 +39,7 @@ export function toLines({ events, sender, after, missed }: StoredBatch): WireEve
   return [...events, { event, json: JSON.stringify(event) }];
 }
 
-/** Yields the complete batches of a file. `isDamaged`: one of its lines couldn't be read. */
+/** Yields a file's complete batches. `isDamaged` is set if a batch had an unreadable line. */
 export async function* readBatches(
   path: string,
 ): AsyncGenerator<StoredBatch & { readonly isDamaged: boolean }> {

@@ -1,9 +1,11 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
+ * An error from a file log. Its `code` is one of:
+ *
  * - `locked`: another process has the folder open.
- * - `damaged`: a file has an unreadable line that isn't its last. The line is skipped.
- * - `closed`: the log was closed.
+ * - `damaged`: a line other than a file's last one is unreadable, and was skipped.
+ * - `closed`: the log has been closed.
  */
 export class FileLogError extends CodedError<'locked' | 'damaged' | 'closed'> {
   override readonly name = 'FileLogError';

@@ -9,16 +9,16 @@ import { own } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 const FILE_NAME = /^(\d{10})-([\da-f]{8})\.jsonl$/;
-/** Space is freed a file at a time, so this many share the limit. */
+/** Space is freed one file at a time, so the size limit is split across this many. */
 const FILES = 8;
-/** What a file counts for at least, so that many restarts can't pile up tiny ones. */
+/** Every file counts as at least this size, so frequent restarts can't pile up tiny files. */
 const MIN_FILE_BYTES = 4096;
 
-/** One file. Each run starts a new one, so nothing is ever written behind a torn line. */
+/** One log file. Each run starts a new one, so nothing is ever appended after a torn line. */
 export interface Segment {
   readonly path: string;
   readonly number: number;
-  /** Random, so that a cursor can't match a file that has replaced its own after a restore. */
+  /** Random, so that after a restore, an old cursor can't match a new file with the same number. */
   readonly tag: string;
   bytes: number;
   /** The offset after its last Event. */
@@ -32,7 +32,7 @@ export interface SegmentOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** The files of a log. Make one call at a time. */
+/** A log's files. Calls must not overlap. */
 export class Segments {
   /** Oldest first. */
   readonly all: Segment[] = [];
@@ -95,7 +95,7 @@ export class Segments {
     const number = (this.all.at(-1)?.number ?? 0) + 1;
     const tag = randomUUID().slice(0, 8);
     const path = join(this.#options.path, `${String(number).padStart(10, '0')}-${tag}.jsonl`);
-    // The hub has already limited the size of Events, and how many wait.
+    // The hub already limits both Event size and queue length.
     const writer = new JsonlWriter({
       path,
       fsync,

@@ -2,10 +2,10 @@ import { type EventEmitter, once } from 'node:events';
 
 import { delay, ignoreErrors, systemTimers, withDeadline } from '@aepkit/utils';
 
-/** Poll interval, in case a notice was lost, and the pause before a retry. */
+/** Poll interval in case a notification is lost. Also the retry delay. */
 export const POLL_MS = 1000;
 
-/** Runs `step` again and again until the signal aborts. Reports the first of a series of errors. */
+/** Runs `step` in a loop until the signal aborts. Consecutive failures are reported only once. */
 export async function repeat(
   step: () => Promise<unknown>,
   signal: AbortSignal,

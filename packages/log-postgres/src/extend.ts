@@ -1,4 +1,4 @@
-// Entry `@aepkit/log-postgres/extend`: for a package that keeps its own tables on top of the log.
+// For a package that keeps its own tables on top of the log.
 export { POLL_MS, waitFor } from './background.js';
 export { connect, type Database, type Query } from './database.js';
 export { NEEDS_ADMINISTRATOR } from './errors.js';

@@ -1,5 +1,5 @@
-// A row of `aepkit.followers` has the offset that a name has reached, and a lease that says which
-// process continues from there. Only the clock of the database counts.
+// Each row of `aepkit.followers` holds a follower's offset, and a lease for the process that
+// currently runs it. Leases rely only on the database's clock.
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 
@@ -23,13 +23,16 @@ const HOLD = `
   ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE followers.holder = $2 OR followers.lease < now() RETURNING name`;
 const RELEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
 
-/** Returns the next Events up to the offset $2, or one row without any. No row without a lease. */
+/**
+ * Selects the next Events up to offset $2. Returns one empty row if there are none, and no rows if
+ * the lease was lost.
+ */
 const NEXT = `
   SELECT f.pos AS saved, (SELECT expired FROM aepkit.retention), batch.* FROM (SELECT pos FROM aepkit.followers WHERE holder = $1 AND lease > now() LIMIT 1) AS f
   LEFT JOIN LATERAL (${limitBytes(`SELECT pos, sender, json FROM aepkit.events WHERE pos > f.pos AND pos <= $2
     AND (SELECT true FROM aepkit.deleted WHERE session = events.session) IS NULL ORDER BY pos LIMIT ${BATCH_EVENTS}`)}) AS batch ON true ORDER BY batch.pos`;
 
-/** If a failover has lost the commit $3, the offset now belongs to Events that nobody has seen. */
+/** Saves nothing if a failover lost commit $3, since the offset now refers to unseen Events. */
 const SAVE = `UPDATE aepkit.followers SET pos = greatest(pos, $2) WHERE holder = $1 AND EXISTS (SELECT FROM aepkit.commits WHERE tag = $3) RETURNING pos`;
 
 interface NextRow {
@@ -40,7 +43,7 @@ interface NextRow {
   readonly json: string;
 }
 
-/** Work that one of the processes does at a time. */
+/** Runs named tasks on one process at a time. */
 export class Followers {
   readonly #query: Query;
   readonly #log: SharedLog;
@@ -58,7 +61,6 @@ export class Followers {
     });
   }
 
-  /** See `EventLog.follow` in `@aepkit/hub`. */
   follow(name: string, handler: FollowHandler): Follower {
     return this.lead(name, async (signal, holder) => {
       const { offset } = this.#log;
@@ -68,8 +70,8 @@ export class Followers {
   }
 
   /**
-   * Repeats `step` while this process has the lease of a name. A process that was frozen or cut off
-   * can be in a step after its lease has ended, so a step has to guard its own writes.
+   * Repeats `step` while this process holds the named lease. A frozen or partitioned process can
+   * still be mid-step after its lease expires, so each step must guard its own writes.
    */
   lead(name: string, step: (signal: AbortSignal, holder: string) => Promise<void>): Follower {
     if (this.#isClosed) throw new LogError('closed', 'the log is closed. Open it again');

@@ -21,26 +21,35 @@ const RETENTION_MS = 7 * 86_400_000;
 const UPKEEP_MS = 60_000;
 const DURABILITY_MS = 600_000;
 
-/** Options of {@link openPostgresLog}. */
 export interface PostgresLogOptions {
-  /** Without the password: `postgres://aepkit@db.example/aepkit?sslmode=verify-full`. */
+  /** The URL, without a password: `postgres://aepkit@db.example/aepkit?sslmode=verify-full`. */
   readonly url: string;
-  /** Default: the variable `PGPASSWORD`. */
+  /** @defaultValue the `PGPASSWORD` environment variable */
   readonly password?: string | undefined;
-  /** Events per session that a replay by position returns. Default: 10,000. */
+  /**
+   * Maximum number of Events per session in a replay by position.
+   *
+   * @defaultValue 10_000
+   */
   readonly buffer?: number | undefined;
-  /** Number of recent sessions in a replay of everything. Default: 1,000. */
+  /**
+   * Number of recent sessions in a full replay.
+   *
+   * @defaultValue 1000
+   */
   readonly sessions?: number | undefined;
   /**
-   * How long Events are kept after their commit, in milliseconds, or `Infinity`. If processes
-   * disagree, the shortest time wins. Default: 7 days.
+   * How long to keep Events after they're committed, in milliseconds, or `Infinity`. If processes
+   * disagree, the shortest time wins.
+   *
+   * @defaultValue 604_800_000 (7 days)
    */
   readonly retentionMs?: number | undefined;
   /** Called when a background task or a follower starts failing. It's retried until it works. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /**
-   * Called with advice if the server could lose acknowledged Events. That's checked at the start
-   * and every ten minutes.
+   * Called with advice if the server's configuration could lose acknowledged Events. This is
+   * checked at startup and every ten minutes.
    */
   readonly onWarning?: ((message: string) => void) | undefined;
 }
@@ -50,8 +59,10 @@ export interface PostgresLog extends Required<Omit<EventLog, 'findSender'>> {
   /** Identity of the log, the same in all processes. */
   readonly id: string;
   /**
-   * Returns `commands` for the hub of this process, which reach the emitters of all processes.
-   * `createServer` calls it for you. A second call throws TypeError.
+   * Creates the hub's `commands`, which can reach emitters connected to any process. `createServer`
+   * calls this for you.
+   *
+   * @throws TypeError if it's called twice.
    */
   readonly createRouter: (options?: Omit<RouterOptions, 'onChange' | 'findSender'>) => Commands;
   /** Finishes pending appends, hands over its followers, and disconnects. */
@@ -70,12 +81,12 @@ export interface LogParts {
 }
 
 /**
- * Opens a log in PostgreSQL 15 or later, and creates or upgrades its tables in the schema `aepkit`.
- * Any number of processes can open the same one.
+ * Opens a log in PostgreSQL 15 or later, creating or upgrading its tables in the `aepkit` schema.
+ * Any number of processes can share it.
  *
- * Rejects with LogError `unavailable` or `newer-schema`, and with TypeError or RangeError for
- * invalid options.
- *
+ * @throws {@link LogError} `unavailable` if the database fails, or `newer-schema` if a newer
+ * version has upgraded it.
+ * @throws TypeError or RangeError if an option is invalid.
  * @example
  * const events = await openPostgresLog({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
  * const aep = createServer({ token, events });
@@ -91,7 +102,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   }
 }
 
-/** Opens the log in a database that has its tables. Closing the log closes the database. */
+/** Opens the log in an already migrated database. Closing the log closes the database. */
 export async function logOn(db: Database, options: PostgresLogOptions): Promise<LogParts> {
   const { buffer, sessions } = resolveLimits(options, REPLAY_LIMITS);
   const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(sessions) };

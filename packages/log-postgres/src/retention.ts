@@ -2,7 +2,7 @@ import { findClaimed } from './claims.js';
 import type { Query } from './database.js';
 import { digestName, sqlInteger } from './sql.js';
 
-/** Removes some sessions that have no Events left, except for those in $1. No row: none found. */
+/** Removes a batch of empty sessions, except those in $1. Returns no row if there were none. */
 const FORGET = `SELECT aepkit.forget(array_agg(session)) FROM (
     SELECT session FROM aepkit.sessions AS s WHERE (SELECT is_enabled FROM aepkit.retention) AND events = 0 AND name_key <> ALL ($1)
       AND (SELECT true FROM aepkit.events WHERE session = s.session LIMIT 1) IS NULL LIMIT 1000

@@ -2,7 +2,6 @@
 import type { Query } from './database.js';
 import { digestName, unescaped } from './sql.js';
 
-/** Returns the sender to which a session belongs. */
 export async function findSender(query: Query, session: string): Promise<string | undefined> {
   const sql =
     'SELECT sender FROM aepkit.sessions WHERE name_key = $1 AND source IS NOT NULL LIMIT 1';
@@ -10,7 +9,7 @@ export async function findSender(query: Query, session: string): Promise<string 
   return row?.sender;
 }
 
-/** Returns the names of the sessions of some senders. */
+/** Returns the names of the sessions that these senders own. */
 export async function findSessions(query: Query, wanted: readonly string[]): Promise<string[]> {
   const sql = 'SELECT name FROM aepkit.sessions WHERE sender = ANY ($1) AND source IS NOT NULL';
   const rows = await query<{ name: string }>(sql, wanted);

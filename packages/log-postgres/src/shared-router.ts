@@ -1,5 +1,5 @@
-// A replica is one of the processes that share the database. A claim says which connection receives
-// the commands for a session. That connection is the target.
+// A replica is one of the processes that share the database. A command's target is the connection
+// that has claimed its session.
 import { randomUUID } from 'node:crypto';
 
 import { senderOf } from '@aepkit/access/principal';
@@ -15,9 +15,9 @@ import { findSender } from './senders.js';
 import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
-/** Longest wait for the process that got a forwarded command. */
+/** How long to wait for a replica to respond to a forwarded command. */
 const RESPONSE_MS = 5000;
-/** A message is deleted when it is read, so no command is passed on twice. */
+/** Reading a message deletes it, so no command is delivered twice. */
 const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, sealed FROM taken WHERE at > ${RECENT}`;
 const MOVED: Refused = {
   type: 'refused',
@@ -27,8 +27,7 @@ const MOVED: Refused = {
 
 type RouteResult = Routed | Refused;
 /**
- * A message to another process, through the table `messages`. `probe` asks it to check that a
- * connection is alive.
+ * Sent through the `messages` table. `probe` asks a replica to check that a connection is alive.
  */
 type ReplicaMessage =
   | {
@@ -46,22 +45,19 @@ interface SealedMessage {
 }
 
 /**
- * Routes commands between the processes that share a database. The process that has the target
- * decides, stores the command, and only then passes it on. So no command is executed without being
- * in the history, whenever a process is killed.
+ * Routes commands between replicas. The replica that holds the target decides, and stores the
+ * command before delivering it. That way no command runs without being logged, no matter when a
+ * process is killed.
  */
 export class SharedRouter implements Commands {
   readonly #query: Query;
   readonly #log: SharedLog;
   readonly #options: RouterOptions;
-  /**
-   * Knows the claims of all processes. It only chooses the target: `send` of its connections writes
-   * nothing. `#decide` sends the command.
-   */
+  /** Picks the target from all replicas' claims. Its `send` is a stub; `#decide` delivers. */
   readonly #router: Router;
   readonly #claims: SharedClaims;
   readonly #waiting = new Map<string, (result: RouteResult) => void>();
-  /** Connections of other processes that have to be checked. */
+  /** Remote connections waiting to be probed. */
   readonly #probes = new Set<string>();
   readonly #inOrder = serial();
   readonly #heartbeat = setInterval(() => this.#wake(), HEARTBEAT_MS);
@@ -124,14 +120,14 @@ export class SharedRouter implements Commands {
   }
 
   /**
-   * Exchanges claims and messages soon. The next heartbeat tries again after an error, and the log
-   * reports a database that fails.
+   * Schedules an exchange of claims and messages. Errors are ignored, since the next heartbeat
+   * retries and the log already reports database failures.
    */
   #wake(): void {
     if (!this.#isClosed) this.#sync().catch(() => undefined);
   }
 
-  /** Ends the claims of this process. If that fails, they expire. */
+  /** Releases this replica's claims. If that fails, they expire on their own. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#heartbeat);
@@ -157,7 +153,7 @@ export class SharedRouter implements Commands {
   }
 
   /**
-   * Neither an error nor silence is a rejection: the command may be executed, so its sender waits
+   * An error or timeout isn't a rejection: the command may still run, so its sender keeps waiting
    * for the ack.
    */
   async #forward(replica: string, command: WireEvent, from: PeerConnection): Promise<RouteResult> {
@@ -183,8 +179,7 @@ export class SharedRouter implements Commands {
     // Read the messages first, so that the claims are newer than each command in them.
     const messages = await this.#query<SealedMessage>(TAKE_MESSAGES, this.#key.replica);
     await this.#claims.sync();
-    // After an error no response is sent. `#forward` handles that, and lost messages, with its
-    // timeout.
+    // A failure sends no response. The timeout in `#forward` covers that, as well as lost messages.
     for (const message of messages) {
       this.#receive(message).catch(() => undefined);
     }
@@ -202,9 +197,9 @@ export class SharedRouter implements Commands {
         break;
       }
       case 'command': {
-        // The first process has checked the size.
+        // The forwarding replica has already checked the size.
         const command = parseEvent(message.command, { maxBytes: Infinity });
-        // A command is forwarded only once, so that it cannot go round in a loop.
+        // Forward a command at most once, to prevent routing loops.
         const result = await this.#decide(command, decodePeer(message.from), () => MOVED);
         this.#post(sender, { type: 'response', id: message.id, result });
         break;

@@ -1,6 +1,6 @@
-// Values of parameters that clients offer as choices. This file loads no schema.
+// Parameter values that clients offer as choices, kept apart so that clients don't load schemas.
 
-/** What the filter `outcome` takes: the six outcomes, and the two states of an open turn. */
+/** Values for the `outcome` filter: the two states of an open turn, and the six outcomes. */
 export const LIST_STATES = [
   'needs-you',
   'working',
@@ -12,10 +12,10 @@ export const LIST_STATES = [
   'interrupted',
 ] as const;
 
-/** The value of the filter `project` that finds sessions without one. */
+/** The `project` filter value that matches sessions without a project. */
 export const NO_PROJECT = '(none)';
 
-/** The orders of the list. `latest` and `oldest` go by the last activity. */
+/** Sort orders for the session list. `latest` and `oldest` use the last activity. */
 export const SESSION_SORTS = [
   'latest',
   'oldest',
@@ -25,10 +25,9 @@ export const SESSION_SORTS = [
   'turns',
   'title',
 ] as const;
-/** One of {@link SESSION_SORTS}. */
 export type SessionSort = (typeof SESSION_SORTS)[number];
 
-/** Where words can be in an Event. `path` is the input of a tool that works on one file. */
+/** The searchable parts of an Event. `path` is the input of a single-file tool. */
 export const EVENT_PLACES = [
   'prompt',
   'answer',
@@ -39,8 +38,7 @@ export const EVENT_PLACES = [
   'request',
   'thinking',
 ] as const;
-/** Where a search can find words. */
 export const PLACES = ['title', ...EVENT_PLACES] as const;
 
-/** The form of a `finding`, the id of a row of the insights. */
+/** Matches a `finding`, the id of a row in the insights. */
 export const FINDING_PATTERN = '^[a-z][0-9a-f]{7}$';

@@ -3,7 +3,6 @@ import type { TProperties, TSchema } from 'typebox';
 
 import type { Data } from './schema.js';
 
-/** Methods that a route can have. */
 export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 
 /** Method and path, such as `GET /api/sessions/{sessionId}`. */
@@ -16,29 +15,33 @@ export interface RouteSpec<
   Result extends TSchema = TSchema,
   ContentType extends string = string,
 > {
-  /** One phrase for people. */
+  /** A short, human-readable description. */
   readonly summary: string;
-  /** Scope that the caller needs. `open`: none. */
+  /** The scope that the caller needs, or `open` for none. */
   readonly scope: Scope | 'open';
-  /** Parameters of path and query, by name. Those of the query are optional. */
+  /** Path and query parameters, by name. Query parameters are optional. */
   readonly parameters?: Parameters;
-  /** JSON object in the body of the request. */
+  /** The request body, which must be a JSON object. */
   readonly body?: Body;
-  /** Default: 65,536. */
+  /** @defaultValue 65_536 */
   readonly maxBodyBytes?: number;
-  /** Error code for a JSON object that does not fit `body`. Default: `invalid-body`. */
+  /**
+   * The error code for a JSON object that doesn't match `body`.
+   *
+   * @defaultValue `invalid-body`
+   */
   readonly invalidBodyCode?: string;
-  /** Body of the response. For `text/event-stream`: the data of one message. */
+  /** The response body or, for `text/event-stream`, the data of one message. */
   readonly response: Result;
-  /** Default: 200. */
+  /** @defaultValue 200 */
   readonly status?: number;
-  /** Further headers of the response. */
+  /** Extra response headers. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Default: `application/json`. */
+  /** @defaultValue `application/json` */
   readonly contentType?: ContentType;
 }
 
-/** A route, as server, client and OpenAPI document know it. */
+/** A route definition, shared by the server, the client and the OpenAPI document. */
 export interface Contract<
   Name extends RouteName = RouteName,
   Parameters extends TProperties = TProperties,
@@ -53,7 +56,6 @@ export interface Contract<
   readonly contentType: ContentType;
 }
 
-/** Contracts by their names. */
 export type RouteTable = Readonly<Record<string, Contract>>;
 
 /**
@@ -85,7 +87,7 @@ export function defineRoute<
   return { ...spec, name, method, path, contentType };
 }
 
-/** Returns contracts by their names. The type of such a table is all that a client needs. */
+/** Indexes contracts by name. A client only needs the resulting type. */
 export function routeTable<Contracts extends readonly Contract[]>(
   ...contracts: Contracts
 ): { readonly [Each in Contracts[number] as Each['name']]: Each } {
@@ -113,16 +115,16 @@ type BodyInput<C extends Contract> = [NonNullable<C['body']>] extends [never]
   ? unknown
   : { readonly body: Data<NonNullable<C['body']>> };
 
-/** The parameters and the `body` that a client gives. */
+/** The parameters and `body` that a client passes. */
 export type RequestInput<C extends Contract> = Values<ParametersOf<C>, PathNames<C['name']>> &
   BodyInput<C>;
 
-/** The parameters and the `body` that a handler gets. Defaults are filled in. */
+/** The parameters and `body` that a handler receives, with defaults applied. */
 export type HandlerInput<C extends Contract> = Values<
   ParametersOf<C>,
   PathNames<C['name']> | NamesWithDefault<ParametersOf<C>>
 > &
   BodyInput<C>;
 
-/** The data in the response of a route. */
+/** A route's response body. */
 export type ResponseData<C extends Contract> = Data<C['response']>;

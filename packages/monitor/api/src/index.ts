@@ -1,4 +1,4 @@
-// The contracts of the collector's API, and its data. Times are in milliseconds since 1970.
+// The collector API's contracts and data types. Timestamps are in Unix milliseconds.
 export type { SessionSort } from './choices.js';
 export { type AuditEntry } from './routes/audit.js';
 export { type BrowserKeyInfo } from './routes/browser-keys.js';

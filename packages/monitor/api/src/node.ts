@@ -1,4 +1,4 @@
-// A `fetch` for short-lived programs. That of Node takes longer to load than Node itself.
+// A minimal `fetch` for short-lived programs. Loading Node's own takes longer than starting Node.
 import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
@@ -7,28 +7,30 @@ import { parseBoundedJson } from '@aepkit/utils';
 
 import type { FetchInit, FetchResponse } from './client/client.js';
 
-/** A response with diffs can have a value for each of millions of short lines. */
+/** A response with diffs can contain millions of short lines. */
 const LIMITS = { maxValues: 4_000_000 };
 
-/** 80 MiB. The largest response is a page of an export, whose last Event can have 64 MiB. */
+/** 80 MiB. The largest response is an export page, whose last Event can be 64 MiB. */
 const MAX_RESPONSE_BYTES = 83_886_080;
 const TIMEOUT_MS = 30_000;
 
-/** A response that was read completely. */
 export interface BufferedResponse extends FetchResponse {
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
 }
 
-/** Options for {@link nodeFetch}. */
 export interface NodeFetchInit extends FetchInit {
-  /** Time for the whole response in milliseconds. Default: 30 s. */
+  /**
+   * Timeout for the whole response, in milliseconds.
+   *
+   * @defaultValue 30_000
+   */
   readonly timeoutMs?: number | undefined;
 }
 
 /**
- * Sends a request with `node:http` or `node:https`, and reads its response of up to 80 MiB. It
- * follows no redirect, and uses no proxy for this machine.
+ * Sends a request with `node:http` or `node:https`, and buffers up to 80 MiB of response. It
+ * doesn't follow redirects, and bypasses proxies for loopback addresses.
  */
 export async function nodeFetch(address: string, init: NodeFetchInit): Promise<BufferedResponse> {
   const { method, headers, signal, timeoutMs = TIMEOUT_MS } = init;
@@ -42,7 +44,7 @@ export async function nodeFetch(address: string, init: NodeFetchInit): Promise<B
     request.destroy(new Error(`no response within ${timeoutMs / 1000}s`));
   }, timeoutMs);
   request.on('close', () => clearTimeout(timer));
-  // After the headers, `readBody` gets the errors.
+  // Once the headers have arrived, errors surface in `readBody`.
   request.on('error', () => undefined);
 
   request.end(init.body);

@@ -1,7 +1,7 @@
 // Limits that the routes enforce and the client pages by. They live apart from the routes, so that
 // the client doesn't load the schemas.
 
-/** The largest value of the parameter `chars`, at which no text is cut. */
+/** The maximum for the `chars` parameter, which leaves all text untruncated. */
 export const WHOLE_TEXT_CHARS = 16_777_216;
 
 /** Maximum number of sessions or rows that one request returns. */

@@ -1,11 +1,11 @@
 // The keywords that we add to JSON Schema, and the schemas that many routes share.
 import * as Type from 'typebox';
 
-/** Says why a caller without the right to content may see a value. */
+/** Marks a value as visible to callers without content access, and says why. */
 export const VISIBILITY = 'x-visibility';
-/** Completes the error message "… must be", if the schema itself would give a poor one. */
+/** Completes the error message "… must be" when the generated wording would be poor. */
 export const EXPECTED = 'x-expected';
-/** Allows commas between the items of a list in a query. */
+/** Allows a list parameter to be comma-separated. */
 export const COMMAS = 'x-commas';
 
 /** The keywords of a schema that this package reads. */
@@ -29,7 +29,7 @@ export interface JsonSchema {
   readonly propertyNames?: JsonSchema;
 }
 
-/** The values that a schema describes. Lists are read-only, and optional means also undefined. */
+/** The type that a schema describes, with read-only arrays. Optional properties allow undefined. */
 export type Data<Schema extends Type.TSchema> = Relaxed<Type.Static<Schema>>;
 
 type Relaxed<T> = T extends readonly unknown[]
@@ -39,25 +39,23 @@ type Relaxed<T> = T extends readonly unknown[]
     : T;
 
 /**
- * A string that every caller may see, such as an id or the name of a tool. Any other string of a
- * response is content: it becomes null for a caller without the right to content.
+ * A string that every caller may see, such as an id or tool name. All other strings in a response
+ * are content, and become null for callers without content access.
  */
 export const METADATA = Type.String({ [VISIBILITY]: 'metadata' });
 
-/** A schema that {@link prefiltered} has marked. */
 export interface Prefiltered {
   readonly [VISIBILITY]: 'prefiltered';
 }
 
 /**
- * Marks a value that the handler has already reduced to what the caller may see, such as an Event
- * at the capture level of the caller. The server passes all of it on.
+ * Marks a value that the handler has already filtered for the caller, such as an Event gated to
+ * their capture level. The server passes it through unchanged.
  */
 export function prefiltered<Schema extends Type.TSchema>(schema: Schema): Schema & Prefiltered {
   return { ...schema, [VISIBILITY]: 'prefiltered' };
 }
 
-/** Returns a schema for the same values, or null. */
 export function nullable<Schema extends Type.TSchema>(
   schema: Schema,
   options?: Type.TSchemaOptions,
@@ -66,14 +64,14 @@ export function nullable<Schema extends Type.TSchema>(
 }
 
 /**
- * Returns a schema for objects with any property names. Names are strings too: unless `names` is
- * {@link METADATA}, a caller without the right to content gets an empty object.
+ * Describes an object with arbitrary keys. Keys can be content too, so unless `names` is
+ * {@link METADATA}, callers without content access get an empty object.
  */
 export function record<Value extends Type.TSchema>(names: Type.TString, values: Value) {
   return Type.Record(Type.String(), values, { propertyNames: names });
 }
 
-/** Gives a parameter the value that the handler gets if a request lacks it. */
+/** Sets the value that the handler receives when a request omits the parameter. */
 export function withDefault<Schema extends Type.TSchema>(
   schema: Schema,
   value: Data<Schema>,
@@ -81,15 +79,11 @@ export function withDefault<Schema extends Type.TSchema>(
   return { ...schema, default: value };
 }
 
-/** Any number. */
 export const NUMBER = Type.Number();
-/** A number, or null. */
 export const NUMBER_OR_NULL = nullable(NUMBER);
 /** Text that people or agents wrote. Null if it was not stored, or if the caller may not see it. */
 export const CONTENT = nullable(Type.String());
-/** An object with any properties. */
 export const ANY_OBJECT = Type.Unsafe<Readonly<Record<string, unknown>>>({ type: 'object' });
-/** An object without properties. */
 export const EMPTY = Type.Object({});
 
 /** The body of an error response. Some errors have further properties. */

@@ -1,5 +1,5 @@
-// Derives the search and the activities from the log. An activity is the state of one session after
-// its Events, read in the order of epoch and seq.
+// Derives the search index and activities from the log. An activity is a session's state after
+// applying its Events in epoch and seq order.
 import {
   addEvent,
   type Call,
@@ -41,11 +41,11 @@ const STEP_EVENTS = 500;
 /** Sessions that one step of a rebuild works on. */
 const STEP_SESSIONS = 10;
 
-/** A command is stored with any source that shares the name of its session. */
+/** A command can be stored under any source that has the same session name. */
 const ANSWER_EVENTS = `SELECT json, sender FROM aepkit.events WHERE id_key IN ($1, $2)
   AND session + 0 IN (SELECT session FROM aepkit.sessions WHERE name_key = $3 AND source IS NOT NULL) ORDER BY pos + 0`;
 
-/** A row of the table `facts`: one of `@aepkit/activity`, such as a turn or a call. */
+/** A row from `@aepkit/activity`, such as a turn or call, as stored in the `facts` table. */
 interface Fact {
   readonly session: number;
   readonly kind: string;
@@ -70,17 +70,18 @@ interface ActivityRow {
 
 interface StoredActivity {
   readonly activity: SessionActivity;
-  /** An Event came too late, so the session is read again from its start. */
+  /** Set while the session is being rebuilt, after an upgrade or an out-of-order Event. */
   behind: boolean;
 }
 
 /**
- * Stores a step. It writes nothing if the revision has changed since the step began, or if a
- * failover has lost the Events that it has read. `won` has no row then, and all other parts depend
- * on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the
- * revision at the start, $2 is `Head.tag`, and $3 the offset reached. `Step.changes` returns $4 to
- * $7. `next_revision` returns a higher revision that follows the clock, so that no revision is used
- * twice after a failover.
+ * Saves a step with optimistic locking. If the revision has changed, or a failover lost the Events
+ * that the step read, `won` is empty and nothing is written. Each activity gets its own revision,
+ * so `changes` can resume after any of them. `next_revision` follows the clock, so a failover never
+ * reuses a revision.
+ *
+ * $1 is the starting revision, $2 is `Head.tag`, $3 is the offset reached, and $4 to $7 come from
+ * `Step.changes`.
  */
 const SAVE = `
   WITH won AS (
@@ -100,8 +101,8 @@ const SAVE = `
   INSERT INTO aepkit.search SELECT given.* FROM won, jsonb_populate_recordset(NULL::aepkit.search, $7) AS given`;
 
 /**
- * Reads some Events into activities and the search. If a process continues after its lease has
- * ended, {@link SAVE} ignores its outdated step.
+ * Applies the next batch of Events to the activities and search index. If this process has lost its
+ * lease in the meantime, {@link SAVE} discards the stale step.
  */
 export async function derive(query: Query, head: Head, counter: ChangeCounter): Promise<void> {
   const [state] = await query<{ derived: number; revision: number }>(
@@ -110,8 +111,7 @@ export async function derive(query: Query, head: Head, counter: ChangeCounter): 
   if (state === undefined) return;
   const step = new Step(query);
   await step.readAgain(state.derived);
-  // Limit the step by a range of offsets. With a LIMIT in the query, PostgreSQL may sort all later
-  // Events.
+  // Bound the step by offset, since a LIMIT could make PostgreSQL sort all later Events.
   const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
   const derived = await step.read(state.derived, Math.max(state.derived, upTo));
   await step.countChanges(counter);
@@ -161,7 +161,7 @@ class Step {
     return rows.at(-1)?.pos ?? upTo;
   }
 
-  /** Adds an Event to its activity. If it is out of order, its session starts again. */
+  /** Applies an Event to its activity, or starts a rebuild if the Event is out of order. */
   async #readEvent(session: number, arrived: ArrivedEvent): Promise<void> {
     const { event } = arrived;
     const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
@@ -175,16 +175,13 @@ class Step {
     if (!stored.behind) await this.#add(session, stored.activity, arrived);
   }
 
-  /**
-   * Picks the newest sessions that are `behind`, and reads their next Events again, in the order of
-   * their positions.
-   */
+  /** Advances the rebuild of the newest sessions that are `behind`, in position order. */
   async readAgain(upTo: number): Promise<void> {
     await this.#load(`behind ORDER BY last_time DESC LIMIT ${STEP_SESSIONS}`);
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
-      // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them,
-      // the activity lacks the later ones.
+      // WITH TIES keeps Events that share a position on one page. If the byte limit still splits
+      // them, the activity misses the later ones.
       const sql = `SELECT epoch, seq, json, arrived_at AS "arrivedAt" FROM aepkit.events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
         ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
       const rows = await this.#query<{
@@ -197,12 +194,12 @@ class Step {
         ...position,
         event: JSON.parse(json) as AepEvent,
       }));
-      // Two Events at one position break the rules. Their ids order them.
+      // Duplicate positions violate the protocol, but can happen. Break ties by id.
       events.sort(
         (a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1),
       );
       for (const arrived of events) await this.#add(session, stored.activity, arrived);
-      // A short page may have been cut by its size. Only an empty one is the end.
+      // A short page may have hit the byte limit, so only an empty one marks the end.
       stored.behind = rows.length > 0;
     }
   }
@@ -282,10 +279,7 @@ class Step {
     }
   }
 
-  /**
-   * Returns the latest fact of a kind whose data has these values. The step saves any change that
-   * the caller makes to this fact.
-   */
+  /** Finds the latest fact of a kind with these values. Changes to it are saved with the step. */
   async #find(session: number, kind: string, values: object): Promise<Fact | undefined> {
     const hasValues = ({ data }: Fact): boolean =>
       Object.entries(values).every(([name, value]) => Reflect.get(data, name) === value);
@@ -300,7 +294,7 @@ class Step {
     return stored;
   }
 
-  /** Returns the stored rows of a kind that meet a condition, and all those of this step. */
+  /** Returns the stored rows of a kind that match `condition`, plus all of this step's rows. */
   async #list(session: number, kind: string, condition: string): Promise<object[]> {
     const sql = `SELECT * FROM aepkit.facts WHERE session = $1 AND kind = $2 AND ${condition}`;
     const facts = [...(await this.#query<Fact>(sql, session, kind)), ...this.#facts.values()];

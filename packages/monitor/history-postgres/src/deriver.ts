@@ -10,21 +10,18 @@ import { RULES } from './schema.js';
 
 /** Interval for finishing deletions whose process has died. */
 const ERASE_MS = 600_000;
-/**
- * If commits arrive during a round of `derive`, the pause after it is this many times as long as
- * the round, up to `POLL_MS`.
- */
+/** While commits keep arriving, pause this many times as long as a step took, up to `POLL_MS`. */
 const COMMIT_SHARE = 3;
 
 const STATE =
   'SELECT revision, CASE WHEN EXISTS (SELECT FROM aepkit.activities WHERE behind) THEN -1 ELSE derived END AS derived FROM aepkit.state LIMIT 1';
 
 /**
- * Keeps the derived tables up with the log, taking turns with the other processes. Emits `change`
- * for a new revision, whichever process has made it.
+ * Keeps the derived tables in sync with the log, on one process at a time. Emits `change` for every
+ * new revision, whichever process made it.
  */
 export class Deriver extends EventEmitter<{ change: [] }> {
-  /** Grows when the summary of a session changes, or a session is deleted. */
+  /** Increases whenever a session changes or is deleted. */
   revision = 0;
   /** Offset up to which activities and the search are complete. -1 during a rebuild. */
   #derived = 0;
@@ -47,7 +44,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     this.#parts = parts;
   }
 
-  /** Works until the log closes. */
+  /** Starts background work that runs until the log closes. */
   async start(): Promise<void> {
     const { shared, followers, every } = this.#parts;
     // The next poll reports the error.
@@ -58,8 +55,9 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     await refresh();
     every(POLL_MS, this.#refresh);
     every(ERASE_MS, () => erase(this.#db.read));
-    // Not `follow`: a step saves its offset with its rows, so that no Event is counted twice.
-    // An older collector can't save any more, so it must not hold this lease.
+    // Unlike `follow`, a step saves its offset together with its rows, so no Event is counted
+    // twice. The name includes `RULES`, since an older collector can't save and mustn't hold the
+    // lease.
     followers.lead(`aepkit.derive.${RULES}`, (signal) => this.#step(signal));
   }
 
@@ -68,7 +66,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     await Promise.all([this.#parts.shared.sync(), this.#refresh()]);
   }
 
-  /** Waits for a change, then tells the other processes, and the listeners of this one. */
+  /** Waits for an edit, then notifies the other processes and local listeners. */
   async announce<T>(edit: Promise<T>): Promise<T> {
     const result = await edit;
     this.#parts.shared.notify('change');
@@ -76,7 +74,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     return result;
   }
 
-  /** Resolves when all that is committed now was derived. */
+  /** Resolves once everything committed so far has been derived. */
   async caughtUp(): Promise<void> {
     const { shared, signal } = this.#parts;
     await this.sync();

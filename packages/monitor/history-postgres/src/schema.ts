@@ -94,8 +94,8 @@ const DELETE = `
 `;
 
 /**
- * Moves sessions to another sender. It locks `head`, so that no commit of the old sender runs
- * meanwhile. Each activity gets its own revision, so that `changes` can continue after any.
+ * Moves sessions to another sender, locking `head` so that the old sender can't commit meanwhile.
+ * Each activity gets its own revision, so `changes` can resume after any of them.
  */
 const MOVE = `
   CREATE FUNCTION aepkit.move_sessions(old_sender text, new_sender text, uplink text, name_keys uuid[], OUT total int) ${FUNCTION} AS $$
@@ -119,7 +119,7 @@ const MOVE = `
  */
 export const RULES = 5;
 
-/** Condition for the facts of calls that edit or remove files. */
+/** Matches calls that edit or remove files. */
 export const CHANGES_FILES =
   "kind = 'calls' AND coalesce(data ->> 'linesAdded', data ->> 'removed') IS NOT NULL";
 
@@ -152,8 +152,8 @@ const REBUILD = `
 `;
 
 /**
- * A history has its own retention, even if a relay shares the database. Finding the project of an
- * old session must not restart it.
+ * A history does its own pruning, even if a relay shares the database. Backfilling an old session's
+ * project must not reset its age.
  */
 const LOG_RULES = `
   UPDATE aepkit.retention SET is_enabled = false;
@@ -171,10 +171,10 @@ export const HISTORY_SCHEMA: Schema = {
 };
 
 /**
- * Moves a history of versions 6 to 9 from the search path into the schema `aepkit`, without copying
- * any rows. Old collectors that are still running lose their functions, and answer 503.
- * `aep_version` stays, so that they don't start again. A user named aepkit now looks for it in the
- * new schema.
+ * Moves a version 8 or 9 history from the search path into the `aepkit` schema, without copying
+ * rows. Old collectors that are still running lose their functions and respond with 503.
+ * `aep_version` stays behind to keep them from restarting, and is also copied to the new schema,
+ * where a user named aepkit looks first.
  */
 export const MOVE_OLD_TABLES = `
   DECLARE name text;

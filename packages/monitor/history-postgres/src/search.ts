@@ -1,6 +1,6 @@
-// Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset
-// (`pos`). So an imported Event sorts by its age, and one number marks the end of a page. LIKE
-// finds candidates with the index, and `matchEvent` decides.
+// Searches Events, newest first. `recency` orders them by hour and then by offset, so imported
+// Events sort by their real age and a single number serves as the cursor. An indexed LIKE finds
+// candidates, which `matchEvent` then verifies.
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 import {
   hasWantedOutcome,
@@ -15,22 +15,22 @@ import { limitBytes, type Query } from '@aepkit/log-postgres/extend';
 import { OF_SENDERS } from './senders.js';
 import { conditions, jsonb } from './sql.js';
 
-/** Maximum number of steps for one page. A step is one query for candidates. */
+/** Maximum number of candidate queries per page. */
 const PAGE_STEPS = 10;
-/** Maximum number of rows of the table `search` that one page covers. */
+/** Maximum number of `search` rows that one page covers. */
 const PAGE_ENTRIES = 200_000;
 /** Maximum number of candidates that one step reads. */
 const STEP_EVENTS = 500;
 
-/** The key of an id is `digestName`: the beginning of a digest of its JSON text. */
+/** Recomputes `digestName` in SQL, to match edits to their Events. */
 const EDITING = `(id_key, session) IN (
   SELECT left(encode(sha256(convert_to((data -> 'event')::text, 'UTF8')), 'hex'), 32)::uuid, session FROM aepkit.facts, unnest(?::text[]) AS part
   WHERE kind = 'edits' AND strpos('/' || replace(data ->> 'path', chr(92), '/') || '/', part) > 0)`;
 
 /**
- * Finds the call and the turn of each hit, and adds `sessionId` to both. Calls are indexed by the
- * `md5` of ids, which can be long. `+ 0` keeps PostgreSQL from using the wrong index: by session
- * for calls, by time for turns. If the Event or a turn has no `run`, the time alone decides.
+ * Finds each hit's call and turn, and adds `sessionId` to both. Calls are indexed by `md5`, since
+ * ids can be long. `+ 0` steers PostgreSQL away from the wrong index (by session for calls, by time
+ * for turns). If the Event or turn has no `run`, they're matched by time alone.
  */
 const CONTEXT = `SELECT
   (SELECT data FROM aepkit.facts WHERE kind = 'calls' AND session + 0 = hit.session
@@ -50,13 +50,11 @@ interface Candidate {
   readonly sender: string;
 }
 
-/** A query, and its words. */
 interface Sought {
   readonly wanted: SearchQuery;
   readonly words: SearchPlan['words'];
 }
 
-/** See `History.search` in `@aepkit/history`. */
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
   const { words, limit, floor, top } = planSearch(wanted);
   const endSql = `SELECT recency FROM aepkit.search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
@@ -80,7 +78,7 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
   return { hits, next: before };
 }
 
-/** Returns the newest candidates with a recency from below `before` down to `end`. */
+/** Returns the newest candidates with `end <= recency < before`. */
 function readCandidates(
   query: Query,
   { wanted, words }: Sought,
@@ -126,7 +124,6 @@ async function findHits(
   const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(lookups));
 
   const all = matching.map(({ stored, session, found, recency }, index) => {
-    // SQL returns NULL where a hit has undefined.
     const call = contexts[index]?.call ?? undefined;
     const turn = contexts[index]?.turn ?? undefined;
     return { hit: { event: stored, sessionId: session ?? undefined, call, turn, found }, recency };

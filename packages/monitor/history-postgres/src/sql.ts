@@ -1,24 +1,19 @@
 import { sqlInteger } from '@aepkit/log-postgres/extend';
 import { checkLimit } from '@aepkit/utils';
 
-/**
- * Returns JSON text that `jsonb` accepts. It replaces the characters that PostgreSQL cannot store.
- */
+/** Serializes a value for `jsonb`, replacing the characters that PostgreSQL can't store. */
 export function jsonb(value: unknown): string {
   return JSON.stringify(value, (_name, member: unknown) =>
     typeof member === 'string' ? member.replace(/[\0\p{Surrogate}]/gu, '\ufffd') : member,
   );
 }
 
-/** Returns the value for `LIMIT`. Throws RangeError. */
+/** Validates a `LIMIT`, throwing a RangeError if it's invalid. */
 export function sqlLimit(limit: number, least = 0): number {
   return sqlInteger(checkLimit('limit', limit, least));
 }
 
-/**
- * Joins the conditions that have a value with `AND`. Each `?` stands for the value of its
- * condition.
- */
+/** Joins conditions with `AND`, skipping those without a value. `?` binds a condition's value. */
 export function conditions(parts: Readonly<Record<string, unknown>>): {
   sql: string;
   values: unknown[];

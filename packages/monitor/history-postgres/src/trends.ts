@@ -1,5 +1,4 @@
-// The table `facts` has a row for each turn, call, request (kind `requests`) and token usage of a
-// session. Its details are JSON in `data`.
+// Reports over a period. `facts` has a row per turn, call, request and usage, with JSON `data`.
 import type { NotableCall, PeriodQuery, SessionOfPeriod, TurnUsage, Wait } from '@aepkit/history';
 import { QUARTER_MS, sizeClass, TOKENS } from '@aepkit/history/rules';
 import { type Query, sqlInteger, unescaped } from '@aepkit/log-postgres/extend';
@@ -14,11 +13,10 @@ const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 const number = (member: string): string => `(data ->> '${member}')::float8`;
 
 /**
- * Adds up only usages that can be priced together, as `@aepkit/history` does. A group spans 15
- * minutes, so it belongs to one day in any time zone. Groups also differ by input tokens per
- * request, since long requests cost more. Usages without a cost or a number of requests get their
- * own groups. Otherwise these two sums would cover only part of a group's tokens. The query after
- * `UNION ALL` adds turns without tokens.
+ * Groups usages that can be priced together, as `@aepkit/history` does. A group spans 15 minutes,
+ * so it falls on one day in every time zone, and one request size, since long requests cost more.
+ * Usages without a cost or request count are grouped separately, or those sums would cover only
+ * part of the tokens. The `UNION ALL` adds turns without tokens.
  */
 const USAGE = `
   SELECT used.*, coalesce((SELECT ${number('calls')} FROM aepkit.facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
@@ -41,25 +39,18 @@ const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${number('turn')} 
   FROM aepkit.facts WHERE kind = 'calls' AND ${IN_STEP}
     AND (data ->> 'command' IS NOT NULL OR data ->> 'outcome' = 'failed' OR data ->> 'text' IS NULL) ORDER BY session, number`;
 
-/** Returns the tokens of a period, by session and turn. */
 export function usage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsage> {
   return bySession(query, USAGE, period);
 }
 
-/** Returns the requests of a period. */
 export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
   return bySession(query, WAITS, period);
 }
 
-/** Returns the commands and failures of a period. */
 export function notableCalls(query: Query, period: PeriodQuery): AsyncIterable<NotableCall> {
   return bySession(query, NOTABLE_CALLS, period);
 }
 
-/**
- * Returns the SQL conditions for the sessions of a period. `conditions` leaves out those without a
- * value.
- */
 function selectSessions({
   since,
   until,
@@ -76,9 +67,7 @@ function selectSessions({
   };
 }
 
-/**
- * Runs a statement for the sessions of a period, some at a time, and adds its session to each row.
- */
+/** Runs a query over a period's sessions in batches, adding the session's details to each row. */
 async function* bySession<Row extends SessionOfPeriod>(
   query: Query,
   sql: string,

@@ -1,5 +1,5 @@
-// The one change of stored Events: a copy of a higher capture level takes their place. Source, id
-// and position stay, as they do when an Event is lowered (AEP-0001 §8.2).
+// The only way a stored Event ever changes: it's replaced by a copy at a higher capture level. Its
+// source, id and position stay the same, just as when an Event is gated (AEP-0001 §8.2).
 import { captureOf } from '@aepkit/envelope';
 import { captureRank, parseStored } from '@aepkit/envelope/internal';
 import { SEQUENCED } from '@aepkit/hub/durable';
@@ -18,7 +18,7 @@ interface Found {
   readonly json: string;
 }
 
-/** See `History.addContent`. Call it in a transaction. */
+/** Implements `History.addContent`. Must run in a transaction. */
 export function addContent(db: Database, copies: readonly string[]): number {
   const changed: Found[] = [];
   for (const json of copies) {

@@ -1,25 +1,23 @@
-// Finds who gave an answer. `@aepkit/history-postgres` follows the same rule.
+// Determines who answered a request. Shared with `@aepkit/history-postgres`.
 import type { Request } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
-/** A stored Event and its sender, as a query returns them. */
 export interface SentJson {
   readonly json: string;
   readonly sender: string;
 }
 
-/** Returns whether an Event reports the answer to a request. */
 export function reportsAnswer({ type }: AepEvent): boolean {
   return type === 'attention.answered' || type === 'control.accepted';
 }
 
 /**
- * Returns the sender of the command that gave an answer. Any name inside an Event can be forged. So
- * if this history has no such command, the approver is the sender that reports the answer.
+ * Returns the sender of the command that answered a request. Names inside an Event can be forged,
+ * so if this history has no such command, it falls back to the sender of the report.
  *
  * @param report the Event that reports the answer
- * @param stored the Events of the session with the `id` or `cause` of `report`, the oldest first
+ * @param stored the session's Events whose id is the report's `id` or `cause`, oldest first
  */
 export function findApprover(
   request: Readonly<Request>,
@@ -35,7 +33,7 @@ export function findApprover(
   return (command ?? reported)?.sender ?? null;
 }
 
-/** Returns whether an Event is a command that gives the answer which a request has got. */
+/** Returns whether an Event is a command that carries the request's recorded answer. */
 function gives({ type, subject, data }: AepEvent, request: Readonly<Request>): boolean {
   if (type !== 'control.attention.respond' || subject !== request.event) return false;
   const option = own(data?.answer, 'option');

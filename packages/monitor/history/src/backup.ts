@@ -1,4 +1,3 @@
-// Copies a history, and restores a copy.
 import { chmodSync, copyFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { backup } from 'node:sqlite';
 
@@ -17,19 +16,15 @@ import {
 } from './prepare-file.js';
 import { openStored } from './read-history.js';
 
-/**
- * Makes SQLite copy all pages in one step. With several steps, each commit of another process would
- * restart the backup.
- */
+/** Copy all pages in one step, or every commit by another process would restart the backup. */
 const ALL_PAGES = 2_000_000_000;
 
 /**
- * Copies a history to a new file, also while it is in use. The copy is checked, readable by its
- * owner only, and a single file.
+ * Copies a history to a new file, even while it's in use. The copy is a single, verified file with
+ * owner-only permissions.
  *
- * Rejects with HistoryError `unavailable`, also if the copy exists already, and with `corrupt` if
- * the history is damaged.
- *
+ * @throws {@link HistoryError} `unavailable` if the copy already exists or can't be written, or
+ * `corrupt` if the history is damaged.
  * @example
  * await backupHistory('data/history.db', 'backup.db');
  * restoreHistory('data/history.db', 'backup.db');
@@ -57,12 +52,12 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
 }
 
 /**
- * Puts a backup in the place of a history, which must not be in use. Returns where the replaced
- * history is now, or undefined if there was none. {@link History.delete} removes that file, because
- * it may contain the deleted sessions.
+ * Replaces a history with a backup, and returns the old file's new path, if there was one.
+ * {@link History.delete} removes that file, since it may contain the deleted sessions. On failure,
+ * the history is unchanged.
  *
- * Throws HistoryError: `locked`, and as {@link openHistory} if the backup cannot be used. The
- * history is unchanged then.
+ * @throws {@link HistoryError} `locked` if the history is in use, or the same codes as
+ * {@link openHistory} if the backup is unusable.
  */
 export function restoreHistory(path: string, copy: string): string | undefined {
   if (!existsSync(copy) || !hasContent(copy)) {
@@ -73,12 +68,12 @@ export function restoreHistory(path: string, copy: string): string | undefined {
   );
   return replaceHistory(locateFile(path), (draft) => {
     copyFileSync(copy, draft);
-    // `copyFileSync` has given the draft the permissions of the backup.
+    // `copyFileSync` also copied the backup's permissions.
     chmodSync(draft, 0o600);
   });
 }
 
-/** Writes a new file and puts it in the place of a history. Returns where the old one is now. */
+/** Replaces a history with a newly written file, and returns the old file's new path. */
 export function replaceHistory(path: string, write: (draft: string) => void): string | undefined {
   const unlock = lockFile(path);
   const kept = fileSize(path) > 0 ? freeName(`${path}.replaced.bak`) : undefined;
@@ -86,7 +81,7 @@ export function replaceHistory(path: string, write: (draft: string) => void): st
     writeAtomically(path, (draft) => {
       write(draft);
       if (kept === undefined) return;
-      // The old file must stay if the disk cannot take the new one.
+      // Sync first, so the old file stays in place if the new one doesn't fit on the disk.
       syncFile(draft);
       // Move the old write-ahead log first. If it stayed, SQLite would apply it to the new file.
       if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${kept}-wal`);

@@ -1,4 +1,4 @@
-// A cursor has a digest of the last Event before it. After a restore, its offset has another one.
+// Includes a digest of the last Event, so a cursor is invalid if a restore reuses its offset.
 import { hash } from 'node:crypto';
 
 import type { LogOffset } from '@aepkit/hub';

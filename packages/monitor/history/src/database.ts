@@ -8,37 +8,27 @@ import { ADVICE, HistoryError } from './errors.js';
 import type { HistoryOptions } from './options.js';
 
 /**
- * Size of a page of the file. Large enough for few system calls per commit, and small enough that a
- * single Event writes little.
+ * Large enough to need few system calls per commit, yet small enough to write one Event cheaply.
  */
 export const PAGE_BYTES = 8192;
-/** Longest wait for another program that uses the file, in milliseconds. */
+/** How long to wait for another program's lock on the file. */
 export const BUSY_TIMEOUT_MS = 5000;
-/**
- * Size of the write-ahead log at which the writer moves its content into the database, between two
- * commits.
- */
+/** The WAL size at which the writer runs a checkpoint between commits. */
 export const CHECKPOINT_BYTES: number = 16 * 1024 ** 2;
 /**
- * Writing needs few pages, at the ends of the B-trees. A larger cache only takes fresh memory for
- * every page: with 64 MiB, inserts took three times as long.
+ * Writes only touch a few pages at the ends of the B-trees. A larger cache just allocates fresh
+ * memory for every page: at 64 MiB, inserts took three times as long.
  */
 const WRITER_CACHE_KIB = 16 * 1024;
 const READER_CACHE_KIB = 4 * 1024;
-/**
- * Mapped reads are several times faster. The price: a disk error while reading a mapped page kills
- * the process.
- */
+/** Memory-mapped reads are several times faster, though a disk error in one kills the process. */
 const MAPPED_BYTES = 1024 ** 3;
 
-/**
- * Values for each `?` of a statement, or one object with the values for names such as `:session`.
- */
+/** Positional values for `?`, or one object for named parameters such as `:session`. */
 type Values = readonly SQLInputValue[] | readonly [Readonly<Record<string, SQLInputValue>>];
 
 /**
- * A statement whose rows are arrays. Making objects of them here takes half the time that
- * `node:sqlite` needs.
+ * Returns rows as arrays. Building objects ourselves is twice as fast as `node:sqlite` doing it.
  */
 interface Prepared {
   readonly names: readonly string[];
@@ -51,15 +41,15 @@ interface Prepared {
 }
 
 /**
- * A connection that prepares each statement once. It keeps them all, so pass changing values as
- * arguments and not inside the SQL.
+ * A connection that caches prepared statements without limit, so always bind variable values
+ * instead of interpolating them.
  */
 export class Database extends DatabaseSync {
   readonly #statements = new Map<string, Prepared>();
 
   constructor(path: string | URL, options: DatabaseSyncOptions = {}) {
     super(path, options);
-    // Erasing relies on it for every write, since an update also frees a copy of its row.
+    // Needed on every connection, since even an update frees an old copy of its row.
     this.exec('PRAGMA secure_delete = ON');
   }
 
@@ -75,12 +65,11 @@ export class Database extends DatabaseSync {
     return row === undefined ? undefined : (toObject(names, row) as Row);
   }
 
-  /** Returns the first value of the first row. Undefined if there is no row, or for `NULL`. */
+  /** Returns the first column of the first row, or undefined for `NULL` or no rows. */
   value<T = number>(sql: string, ...values: Values): T | undefined {
     return (this.#prepared(sql).statement.get(...values)?.[0] ?? undefined) as T | undefined;
   }
 
-  /** Returns all rows. */
   all<Row>(sql: string, ...values: Values): Row[] {
     const { statement, names } = this.#prepared(sql);
     return statement.all(...values).map((row) => toObject(names, row) as Row);
@@ -92,7 +81,7 @@ export class Database extends DatabaseSync {
     return rows.map(([first]) => first as T);
   }
 
-  /** Returns rows one by one, as arrays. End the loop before the transaction ends. */
+  /** Iterates over rows as arrays. Finish iterating before the transaction ends. */
   arrays<Row extends readonly unknown[]>(sql: string, ...values: Values): Iterable<Row> {
     return this.#prepared(sql).statement.iterate(...values) as Iterable<Row>;
   }
@@ -132,15 +121,15 @@ function toObject(names: readonly string[], values: readonly unknown[]): object 
   return row;
 }
 
-/** A part of a statement, and the values for its `?`. */
+/** An SQL fragment with its bound values. */
 export interface Conditions {
   readonly sql: string;
   readonly values: readonly SQLInputValue[];
 }
 
 /**
- * Joins the conditions that have a value with `AND`. Each `?` stands for the value of its
- * condition, and a list is bound as JSON.
+ * Joins conditions with `AND`, skipping those whose value is undefined. Every `?` binds its
+ * condition's value, and lists are bound as JSON.
  */
 export function conditions(
   parts: Readonly<Record<string, string | number | readonly unknown[] | undefined>>,
@@ -157,23 +146,22 @@ export function conditions(
   return where;
 }
 
-/** End of a condition whose value is a list. */
+/** Tests membership in a list that's bound as JSON. */
 export const IN_LIST = 'IN (SELECT value FROM json_each(?))';
 
-/** Returns the value for `LIMIT`, where -1 means none. Throws RangeError. */
+/** Converts a limit for SQLite, where -1 means unlimited. Throws a RangeError if it's invalid. */
 export function sqlLimit(limit: number, least = 0): number {
   return checkLimit('limit', limit, least) === Infinity ? -1 : limit;
 }
 
-/** Opens a connection that writes. */
 export function openWriter({
   path,
   synchronous = 'NORMAL',
   maxBytes = Infinity,
 }: HistoryOptions): Database {
   const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });
-  // A negative cache size is in KiB. The automatic checkpoint delays a commit, so its limit is
-  // above that of `createWalCheckpoint`.
+  // A negative cache size is in KiB. Automatic checkpoints delay a commit, so their threshold is
+  // higher than the one in `createWalCheckpoint`.
   db.exec(`
     PRAGMA synchronous = ${synchronous};
     PRAGMA cache_size = ${-WRITER_CACHE_KIB};
@@ -191,7 +179,7 @@ export function openWriter({
   return db;
 }
 
-/** Opens a connection that reads. A URL may have parameters of SQLite. */
+/** Pass a URL to set SQLite's URI parameters. */
 export function openReader(path: string | URL): Database {
   const db = new Database(path, { readOnly: true, timeout: BUSY_TIMEOUT_MS });
   try {
@@ -206,7 +194,7 @@ export function openReader(path: string | URL): Database {
   }
 }
 
-/** Opens a database for one function. An open transaction ends with the connection. */
+/** Opens a database for the duration of `use`. Closing it rolls back any open transaction. */
 export function withDatabase<T>(
   path: string,
   use: (db: Database) => T,

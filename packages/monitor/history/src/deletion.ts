@@ -1,5 +1,5 @@
-// Deletes sessions: first from all lists, then their Events, some at a time, and last their text
-// from the file. After a crash, the next start continues.
+// Deletion has three phases: unlist the sessions, delete their Events in batches, and scrub their
+// text from the file. After a crash, it resumes on the next start.
 import { rmSync } from 'node:fs';
 
 import { ANCHORED, SEQUENCED } from '@aepkit/hub/durable';
@@ -12,83 +12,77 @@ import { chooseExpired, type Retention, sumBytes, type Unit } from './retention.
 import { LOOSE, NO_SOURCE, readState } from './schema.js';
 import type { Scrub } from './scrub.js';
 
-/** Events that one step deletes. */
+/** Events to delete per step. */
 const STEP_EVENTS = 200;
-/** Pages of the index of words that one step merges. */
+/** Search index pages to merge per step. */
 const MERGE_PAGES = 200;
 const MANY_SOURCE_BYTES = 256 * 1024;
-/** Offsets that one step searches for sources in use. */
+/** Offsets to scan per step when looking for unused sources. */
 const STEP_OFFSETS = 5000;
 
-/** Sessions that were deleted. */
 export interface Deleted {
   readonly sessions: number;
   readonly events: number;
 }
 
-/** Units that one step deletes. Commits wait for a step. */
+/** Units to delete per step. Each step blocks commits. */
 export const STEP_UNITS = 20;
 
-/** `sessions.bytes` leaves out the commands for a session, of which there can be any number. */
+/** `sessions.bytes` excludes a session's commands, whose number is unbounded. */
 const COMMAND_BYTES = `SELECT ifnull(sum(octet_length(json)), 0) FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND NOT ${LOOSE}`;
 const UNITS = `
   SELECT session AS sessionId, sender, bytes + (${COMMAND_BYTES}) AS bytes, arrived_at AS arrivedAt, last_time AS lastTime, last_offset AS lastOffset, pinned FROM sessions WHERE last_offset IS NOT NULL
   UNION ALL SELECT NULL, sender, sum(octet_length(json)), NULL, NULL, max(offset), 0 FROM events WHERE ${LOOSE} GROUP BY sender`;
 
-/** Returns what a retention does not keep. Empty: all stays. */
 export function findExpired(db: Database, retention: Retention, now: number): readonly Unit[] {
-  // Space of deleted Events is free for new ones.
+  // Free pages don't count, since new Events reuse them.
   const fileBytes =
     db.value(
       'SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size',
     ) ?? 0;
   const units = db.all<Unit>(UNITS);
-  // Rows and indexes grow with the JSON text, so the text has to shrink as much as the file.
+  // Rows and indexes scale with the JSON, so shrink the JSON by the same ratio as the file.
   const { maxBytes = Infinity } = retention;
   const maxText = fileBytes > maxBytes ? (sumBytes(units) * maxBytes) / fileBytes : Infinity;
   return chooseExpired(units, { ...retention, maxBytes: maxText }, now);
 }
 
-/**
- * Returns those of some sessions that have no pin, and no Event after an offset. Either can have
- * come since {@link findExpired} chose them.
- */
+/** Filters out sessions that were pinned or got new Events since {@link findExpired} chose them. */
 export function filterUnchanged(
   db: Database,
   sessionIds: readonly number[],
   keepAfter: number,
 ): readonly number[] {
-  // `last_offset` leaves out Events that other sources sent about the session (`ANCHORED`), such as
-  // commands, so they are checked separately. Each `+` keeps SQLite from searching by offset.
+  // `last_offset` excludes anchored Events such as commands, so check those separately. Each `+`
+  // keeps SQLite from using the offset index.
   const sql = `SELECT session FROM sessions WHERE session IN (SELECT value FROM json_each(:ids)) AND pinned = 0 AND +last_offset <= :keepAfter
     AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)`;
   return db.column(sql, { ids: JSON.stringify(sessionIds), keepAfter });
 }
 
-/** Deletes some loose Events of a sender up to an offset, and returns their number. */
+/** Deletes a batch of a sender's loose Events, and returns the count. */
 export function deleteLooseEvents(db: Database, { sender, lastOffset }: Unit): number {
   const some = `FROM events WHERE sender = ? AND offset <= ? AND ${LOOSE} ORDER BY offset LIMIT ${STEP_EVENTS}`;
   return db.transaction('write', () => {
-    // No later Event may get the offset of a deleted one.
+    // Offsets must never be reused.
     db.run('UPDATE state SET lastOffset = ?', readState(db).offset);
     return deleteSome(db, some, sender, lastOffset);
   });
 }
 
 /**
- * `request`: the text of the sessions must be nowhere in the file. `retention`: only their space is
- * needed.
+ * A deletion on `request` scrubs the text from the file, while `retention` only frees the space.
  */
 export type DeleteReason = 'request' | 'retention';
 
-/** Removes sessions from all lists. Call it in a transaction, and then {@link finishDeletion}. */
+/** Removes sessions from all lists. Run it in a transaction, and then {@link finishDeletion}. */
 export function startDeletion(
   db: Database,
   sessions: readonly number[],
   reason: DeleteReason,
 ): Deleted {
   const deleted = { sessions: 0, events: 0 };
-  // No later Event may get the offset of a deleted one.
+  // Offsets must never be reused.
   db.run(
     'UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)',
     readState(db).offset,
@@ -103,11 +97,9 @@ export function startDeletion(
   return deleted;
 }
 
-/**
- * Moves a session to `deleted`. Returns the number of its Events, or undefined if it is unknown.
- */
+/** Moves a session to `deleted`, and returns its Event count, or undefined if it doesn't exist. */
 function unlistSession(db: Database, sessionId: number, reason: DeleteReason): number | undefined {
-  // The name is read as bytes, because Node 22 ends a string at U+0000.
+  // Read the name as bytes, because Node 22 truncates strings at U+0000.
   const session = db.get<{ name: Uint8Array; events: number; lastTime: number }>(
     `SELECT CAST(name AS BLOB) AS name, events,
       (SELECT max(time) FROM events WHERE session = sessions.session AND kind = ${SEQUENCED}) AS lastTime FROM sessions WHERE session = ?`,
@@ -116,13 +108,13 @@ function unlistSession(db: Database, sessionId: number, reason: DeleteReason): n
   if (session === undefined) return undefined;
   const { name, events, lastTime } = session;
 
-  // Events of this session up to `time` are dropped from now on. So a request also drops the Events
-  // in flight, but a retention does not.
+  // From now on, the session's Events up to `time` are dropped. For an explicit deletion that
+  // includes Events in flight, but not when pruning.
   const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
   // If the session continues, its emitter has to start after this position.
   const { epoch, seq } = nthHighest(db, 1, { sessionId, kind: SEQUENCED }) ?? { epoch: 0, seq: 0 };
 
-  // Commands that came before the first Event of the session have a row without a source.
+  // Commands that arrived before the session's first Event have their own row, with no source.
   const rows = `sessions WHERE session = :sessionId OR (name = CAST(:name AS TEXT) AND source = ${NO_SOURCE})`;
   const lastOffset = 'SELECT ifnull(max(offset), 0) FROM events WHERE session = sessions.session';
   db.run(
@@ -145,29 +137,28 @@ export function* finishDeletion(
     db.run('UPDATE deleted SET erased = 1 WHERE session = ?', sessionId);
   }
 
-  // `erase` is set by a deletion on request, and stays set until the text has left the file.
+  // An explicit deletion sets `erase` until the text has been scrubbed from the file.
   if (readState(db).erase === 0) return;
-  // The index keeps the words of deleted Events until its parts are merged. A negative number of
-  // pages tells SQLite to start a merge of all parts.
+  // FTS5 keeps deleted words until its segments are merged. A negative page count merges them all.
   mergeIndex(db, -MERGE_PAGES);
   while (mergeIndex(db)) yield;
-  // The address of a source can contain the name of its session.
+  // A source URI can contain the session's name.
   yield* deleteUnusedSources(db);
-  // Copies that an upgrade or a restore has left can contain the text, too.
+  // Copies left by an upgrade or restore can contain the text too.
   for (const copy of listCopies(path)) rmSync(copy, { force: true });
   yield* scrub();
   db.run('UPDATE state SET erase = 0');
 }
 
 /**
- * Deletes the sources and names that only deleted Events had. A sender chooses their length, so
- * they could otherwise fill the space of the others.
+ * Deletes orphaned sources and session names. Senders control their length, so they could otherwise
+ * use them to crowd out everyone else.
  */
 export function* deleteUnusedNames(db: Database): Generator<void, void, void> {
   db.run(
     `DELETE FROM sessions WHERE source = ${NO_SOURCE} AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session)`,
   );
-  // This reads all Events, so it waits until it can free much.
+  // This scans every Event, so only do it when there's a lot to gain.
   if ((db.value('SELECT sum(octet_length(uri)) FROM sources') ?? 0) > MANY_SOURCE_BYTES) {
     yield* deleteUnusedSources(db);
   }
@@ -178,7 +169,7 @@ function* deleteUnusedSources(db: Database): Generator<void, void, void> {
     db.column('SELECT source FROM sources EXCEPT SELECT source FROM sessions'),
   );
   const sql = 'SELECT DISTINCT source FROM events WHERE offset > ? AND offset <= ?';
-  // No commit may come between the last search and the deletion.
+  // Don't yield between the last scan and the deletion, or a commit could reuse a source.
   for (let after = 0; unused.size > 0 && after < readState(db).offset; after += STEP_OFFSETS) {
     yield;
     for (const source of db.column(sql, after, after + STEP_OFFSETS)) unused.delete(source);
@@ -186,26 +177,22 @@ function* deleteUnusedSources(db: Database): Generator<void, void, void> {
   db.run(`DELETE FROM sources WHERE source ${IN_LIST}`, JSON.stringify([...unused]));
 }
 
-/** Deletes some Events of a session, and returns their number. */
+/** Deletes a batch of a session's Events, and returns the count. */
 function deleteEvents(db: Database, session: number): number {
   const some = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
   return deleteSome(db, some, session);
 }
 
-/** Deletes the Events that the end of a query selects, and returns their number. */
+/** Deletes the Events that a `FROM …` clause selects, and returns the count. */
 function deleteSome(db: Database, some: string, ...values: readonly (string | number)[]): number {
-  // `texts` is the index of words. Its row id is `events.recency`, which combines the hour and the
-  // offset of an Event.
+  // The search index uses `events.recency` as its rowid.
   db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${some})`, ...values);
   const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${some})`, ...values);
   db.run('UPDATE state SET deletedEvents = deletedEvents + ?', count);
   return count;
 }
 
-/**
- * Merges some parts of the index of words, which frees the space of deleted Events. Returns whether
- * there was something to merge.
- */
+/** Merges some search index segments to free space. Returns whether there was anything to merge. */
 export function mergeIndex(db: Database, pages: number = MERGE_PAGES): boolean {
   const changes = (): number => db.value('SELECT total_changes()') ?? 0;
   const before = changes();

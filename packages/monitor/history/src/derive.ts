@@ -1,10 +1,12 @@
-// Derives activities, their rows and the index of words from Events. A commit writes the activities
-// and rows of its own Events. The index of words and rebuilds take longer, so they follow in steps.
-// A step is one transaction that begins with what is stored. So any process can continue, also
-// after a crash. An Event that arrives out of order needs a rebuild of its session. After an
-// upgrade, sessions are rebuilt one at a time, newest first, so that live ones don't wait for the
-// rest. An activity is the state of one session after its Events, read in the order of their
-// positions (epoch and seq). Only `SEQUENCED` Events count.
+// Derives activities, their rows and the search index from Events. An activity is a session's state
+// after applying its `SEQUENCED` Events in epoch and seq order.
+//
+// Each commit updates the activities and rows for its own Events. Indexing and rebuilds are slower,
+// so they follow in steps. A step is one transaction that starts from stored state, so any process
+// can pick up the work, even after a crash.
+//
+// An out-of-order Event triggers a rebuild of its session. After an upgrade, sessions are rebuilt
+// one at a time, newest first, so that live ones don't wait for the rest.
 import {
   addEvent,
   type Change,
@@ -33,31 +35,27 @@ import { fold } from './fold.js';
 import { CHANGES_FILES, NO_SOURCE, readState, ROW_TABLES, type State } from './schema.js';
 
 /**
- * `rows`: activities with their rows. `search`: these, and the index of words. `recent`: like
- * `rows`, but after an upgrade only for the sessions of the last 24 hours.
+ * Which derived data to wait for:
+ *
+ * - `rows`: activities and their rows.
+ * - `search`: those, plus the search index.
+ * - `recent`: like `rows`, but after an upgrade, only for sessions from the last 24 hours.
  */
 export type Derived = 'recent' | 'rows' | 'search';
 
 /** How far back `recent` reaches, in milliseconds. */
 export const RECENT_MS: number = 24 * 3_600_000;
 
-/**
- * A step checks the clock after each page. A page has this many Events, or this many characters for
- * the index of words (about 3 ms).
- */
+/** A step checks its deadline after each page. Indexing `PAGE_CHARS` takes about 3 ms. */
 const PAGE_EVENTS = 100;
 const PAGE_CHARS = 32 * 1024;
 /**
- * The index stores groups of three characters (trigrams). A search for a shorter word looks for the
- * trigrams that begin with it. With two spaces appended, the last two characters of a string also
- * begin a trigram.
+ * Words shorter than a trigram are found by trigram prefix. The padding ensures that a text's last
+ * two characters also start a trigram.
  */
 const PADDING = '  ';
 
-/**
- * Values of `activities.behind`. If an Event arrives out of order, its session is read again from
- * the start.
- */
+/** Values of `activities.behind`. */
 const CURRENT = 0;
 const START_AGAIN = 1;
 const READING_AGAIN = 2;
@@ -71,7 +69,7 @@ function nextOutdated(db: Database, part: Derived): number | undefined {
   return db.value(sql, since);
 }
 
-/** A command is stored with any source that shares the name of its session. */
+/** A command can be stored under any source that has the same session name. */
 const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id IN (?, ?)
   AND +session IN (SELECT session FROM sessions WHERE name = ? AND source <> ${NO_SOURCE}) ORDER BY offset`;
 
@@ -101,14 +99,13 @@ function hasReadLog(db: Database, state: State, upTo: number): boolean {
   return state.activities >= upTo && db.value(NEXT_BEHIND) === undefined;
 }
 
-/** A stored Event with the id of its session. An older version stored no time of arrival. */
+/** `arrivedAt` is null for Events stored before arrival times were recorded. */
 export type SessionEvent = readonly [sessionId: number, json: string, arrivedAt: number | null];
 
 /**
- * Adds the Events of a commit to their activities and rows. Call it in the transaction of the
- * commit, with the offsets before and after it. If a rebuild is running, the Events of all sessions
- * are left to it. Otherwise a sender that is always out of order could keep the rebuild from
- * ending.
+ * Applies a commit's Events to their activities and rows. Call it inside the commit's transaction,
+ * with the offsets before and after it. During a rebuild, it leaves all Events to the background
+ * steps; otherwise a sender that's always out of order could keep the rebuild from finishing.
  */
 export function deriveCommit(
   db: Database,
@@ -124,8 +121,8 @@ export function deriveCommit(
 }
 
 /**
- * Derives Events up to an offset for about `ms` milliseconds. Rows come first, since people watch
- * them. Returns whether all is done.
+ * Works toward a goal for about `ms` milliseconds, and returns whether it was reached. Rows take
+ * priority, since users are watching them.
  */
 export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number): boolean {
   return db.transaction('write', () => {
@@ -155,14 +152,14 @@ interface StoredActivity {
 }
 
 /**
- * Work of one transaction. `readLog`, `readAgain` and `indexTexts` each do one page of Events, and
- * return false if there are none left.
+ * One transaction's work. `readLog`, `readAgain` and `indexTexts` each process one page of Events,
+ * and return false if there was nothing to do.
  */
 class Step {
   readonly #db: Database;
   readonly #state: State;
   readonly #sessions = new Map<number, StoredActivity>();
-  /** Rows to write, with their session. An Event often changes the row of the one before. */
+  /** Buffered writes, since consecutive Events often change the same row. */
   readonly #changes = new Map<Change['row'], readonly [session: number, change: Change]>();
 
   constructor(db: Database, state: State = readState(db)) {
@@ -180,7 +177,7 @@ class Step {
     return true;
   }
 
-  /** Adds the next Events of the log. Afterwards, the log counts as read up to the offset `end`. */
+  /** Applies the next Events, and marks the log as read up to `end`. */
   addEvents(events: Iterable<SessionEvent>, end: number): void {
     for (const [session, json, arrivedAt] of events) {
       const event = JSON.parse(json) as AepEvent;
@@ -211,10 +208,10 @@ class Step {
     return true;
   }
 
-  /** Reads a session again that had an Event out of order, in the order of its positions. */
+  /** Advances the rebuild of one session, reading its Events in position order. */
   readAgain(): boolean {
-    // The query has to see the sessions that `readLog` has just marked. Save only those: each save
-    // makes FTS5 write a new part of its index, which it has to merge later.
+    // The query must see the sessions that `readLog` just marked. Don't save otherwise, since each
+    // save makes FTS5 write a new segment that it has to merge later.
     if (this.#sessions.size > 0) this.save();
     const session = this.#db.value(NEXT_BEHIND);
     if (session === undefined) return false;
@@ -235,9 +232,8 @@ class Step {
     ];
     for (const [_session, json, arrivedAt] of rows) {
       const event = JSON.parse(json) as AepEvent;
-      // SQLite and JavaScript order some ids differently. So of two Events at one position,
-      // `isNext` may reject the second. Skip that Event, but move `last` to it, so that the next
-      // page begins after it.
+      // SQLite and JavaScript sort some ids differently, so `isNext` may reject the second of two
+      // Events at the same position. Skip it, but advance `last` so the next page starts after it.
       if (isNext(stored.activity, event)) this.#add(session, stored.activity, { event, arrivedAt });
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
@@ -248,10 +244,7 @@ class Step {
     return true;
   }
 
-  /**
-   * Adds new Events to the index of words. Its key is `recency`: the hour and the offset of an
-   * Event in one unique number.
-   */
+  /** Adds new Events to the search index, keyed by `recency`. */
   indexTexts(upTo: number): boolean {
     if (this.#state.texts >= upTo) return false;
     let end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);
@@ -277,7 +270,6 @@ class Step {
     return true;
   }
 
-  /** Writes what has changed. */
   save(): void {
     const state = this.#state;
     this.#writeRows();
@@ -366,9 +358,8 @@ function countChanges(db: Database, session: number, activity: SessionActivity):
 type IndexedText = readonly [recency: number, text: string];
 
 /**
- * FTS5 writes a part of the index to the disk whenever a rowid is lower than the one before. So the
- * rows are inserted in ascending order. The CAST is there because numbers of JavaScript are bound
- * as REAL.
+ * Inserts in ascending order, because FTS5 flushes a segment whenever the rowid decreases. The CAST
+ * is needed because JavaScript numbers are bound as REAL.
  */
 function insertTexts(db: Database, texts: readonly IndexedText[]): void {
   const sql = 'INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)';
@@ -385,7 +376,7 @@ interface ChangedEvent {
   readonly json: string;
 }
 
-/** Indexes Events again, and starts a rebuild of their sessions. Call it in a transaction. */
+/** Reindexes Events and schedules a rebuild of their sessions. Must run in a transaction. */
 export function deriveAgain(db: Database, events: readonly ChangedEvent[]): void {
   const indexedUpTo = readState(db).texts;
   const texts: IndexedText[] = [];
@@ -408,8 +399,8 @@ export function clearDerived(db: Database, session: number): void {
 }
 
 /**
- * Stores a row. Names of columns come from `@aepkit/activity`, never from an Event. A `correction`
- * changes some columns of an earlier call.
+ * Column names come from `@aepkit/activity`, never from an Event, so they're safe to interpolate. A
+ * `correction` updates some columns of an earlier call.
  */
 function writeChange(db: Database, session: number, { kind, row }: Change): void {
   if (kind === 'correction') {

@@ -19,15 +19,12 @@ export type HistoryErrorCode =
   | 'replay-evicted'
   | 'closed';
 
-/**
- * An error of this package. Programs match `code`; `message` tells people which file it is and what
- * helps.
- */
+/** Match on `code`. The `message` names the file and tells the user what to do. */
 export class HistoryError extends LogError<HistoryErrorCode> {
   override readonly name: string = 'HistoryError';
 }
 
-/** A problem of SQLite or of the file system, and for which we know a remedy. */
+/** An SQLite or file system failure that we have advice for. */
 export type Problem =
   | 'busy'
   | 'disk-full'
@@ -40,13 +37,12 @@ export type Problem =
   | 'replaced'
   | 'damaged';
 
-/** Description and remedy of each problem, for people. */
 export const ADVICE: Readonly<Record<Problem, string>> = {
   busy: 'another program uses the file. Close it and try again',
   'disk-full': 'the disk is full, or the file has reached its maximum size. Free some space',
   'disk-failed': 'the disk does not work. Use a folder on another disk',
   'not-writable': 'the file cannot be written. Check the permissions of the file and its folder',
-  // This occurs on network drives and on some mounts of containers.
+  // Happens on network drives and some container mounts.
   'no-shared-memory':
     'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named volume of a container',
   'no-locks': 'the file system cannot lock files. Use a folder on a local disk',
@@ -59,8 +55,8 @@ export const ADVICE: Readonly<Record<Problem, string>> = {
 };
 
 /**
- * Problems by the result codes of SQLite (sqlite.org/rescode.html), and by the codes of Node.js.
- * SQLite itself calls each IOERR only a "disk I/O error".
+ * Keyed by SQLite result code (sqlite.org/rescode.html) or Node.js error code. SQLite's own message
+ * for every IOERR is just "disk I/O error".
  */
 const PROBLEMS: Readonly<Record<number | string, Problem>> = {
   3: 'not-writable', // PERM
@@ -92,24 +88,20 @@ const PROBLEMS: Readonly<Record<number | string, Problem>> = {
   ENFILE: 'no-descriptors',
 };
 
-/** Returns whether `node:sqlite` threw the error. */
 export function isSqliteError(error: unknown): error is { readonly errcode: number } {
   return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number';
 }
 
-/**
- * Returns the problem that an error stands for. Undefined if we have no remedy for it.
- */
 export function findProblem(error: unknown): Problem | undefined {
-  // The lowest byte of an exact code is the general one.
+  // The low byte of an extended result code is the primary code.
   return isSqliteError(error)
     ? (PROBLEMS[error.errcode] ?? PROBLEMS[error.errcode & 0xff])
     : PROBLEMS[ownString(error, 'code') ?? ''];
 }
 
 /**
- * Turns an error of SQLite or of the file system into a {@link HistoryError}: `corrupt` for a
- * damaged file, else `unavailable`, since the cause may pass (full disk, permissions).
+ * Wraps an SQLite or file system error. The code is `corrupt` for a damaged file, and otherwise
+ * `unavailable`, since causes such as a full disk may be temporary.
  */
 export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
@@ -124,12 +116,10 @@ export function toHistoryError(error: unknown, path: string): HistoryError {
   });
 }
 
-/** Returns the error for a damaged file. */
 export function damagedError(path: string): HistoryError {
   return new HistoryError('corrupt', `${path}: ${ADVICE.damaged}`, { advice: ADVICE.damaged });
 }
 
-/** Returns the error for a file that was replaced or removed while it was open. */
 export function replacedError(path: string): HistoryError {
   return new HistoryError('replaced', `${path}: ${ADVICE.replaced}`, { advice: ADVICE.replaced });
 }
@@ -143,27 +133,24 @@ export function olderSchemaError(name: string, flag: string): HistoryError {
   );
 }
 
-/** Returns the error for a call after `close`. */
 export function closedError(path: string): HistoryError {
   return new HistoryError('closed', `${path} is closed. Open it again`);
 }
 
-/** A {@link HistoryError} in a form that can cross to another thread. */
+/** A {@link HistoryError} that can be sent between threads. */
 export type Failure = Pick<HistoryError, 'code' | 'message'> &
   Partial<Pick<HistoryError, 'advice'>>;
 
-/** As {@link toHistoryError}, but returns a {@link Failure}. */
 export function toFailure(error: unknown, path: string): Failure {
   const { code, message, advice } = toHistoryError(error, path);
   return { code, message, advice };
 }
 
-/** Returns the error that a {@link Failure} stands for. */
 export function fromFailure({ code, message, advice }: Failure): HistoryError {
   return new HistoryError(code, message, { advice });
 }
 
-/** Runs a function that works on a file. Throws HistoryError for any error of it. */
+/** Runs `work`, converting anything it throws to a {@link HistoryError}. */
 export function withFileErrors<T>(path: string, work: () => T): T {
   try {
     return work();

@@ -1,9 +1,9 @@
-// Search compares folded text. To change the folding, add migrations that fill the indexes again.
+// Search compares folded text, so changing the folding requires a migration that reindexes.
 
 const ASCII = /^[\0-\x7f]*$/;
 /**
- * Accents, the optional vowels of Hebrew and Arabic, and variation selectors. Other marks stay,
- * because they make another letter, as in Japanese, Hindi and Thai.
+ * Accents, optional Hebrew and Arabic vowels, and variation selectors. Other marks are kept,
+ * because they form a different letter, as in Japanese, Hindi and Thai.
  */
 const ACCENTS = /(?=\p{M})[\u0300-\u036f\u0591-\u05c7\u064b-\u065f\u1dc0-\u1dff\ufe00-\ufe0f]/gu;
 /** Letters that Unicode does not split into a base and an accent. */
@@ -15,28 +15,28 @@ const PLAIN_LETTERS: Readonly<Record<string, string>> = {
   Đ: 'D',
   Ħ: 'H',
 };
-/** A character with its marks. U+FF9E and U+FF9F are those of narrow Katakana. */
+/** A character with its combining marks. U+FF9E and U+FF9F are the halfwidth Katakana marks. */
 const CHARACTER = /.[\p{M}\uff9e\uff9f]*/gsu;
 
 /**
- * Returns text in capitals, without accents, and with characters of the usual width. `Straße` and
- * `ｓｔｒａｓｓｅ` both become `STRASSE`. No database does this, because each would do it differently.
+ * Uppercases text, strips accents and normalizes width, so `Straße` and `ｓｔｒａｓｓｅ` both become
+ * `STRASSE`. This isn't left to the databases, since each would do it differently.
  */
 export function fold(text: string): string {
   if (ASCII.test(text)) return text.toUpperCase();
-  // `ẞ` becomes `SS` only by way of its small letter.
+  // `ẞ` only becomes `SS` if it's lowercased first.
   const capitals = text.normalize('NFKD').replace(ACCENTS, '').toLowerCase().toUpperCase();
   return capitals.replace(/[ÆŒØŁĐĦ]/g, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize();
 }
 
-/** Start and end of a part of a string, in UTF-16 units. */
+/** A substring's bounds, in UTF-16 code units. */
 export type Range = readonly [start: number, end: number];
 
 /**
- * Returns where a pattern matches the folded text, as places in the original. They are in order,
- * cover whole characters, and do not overlap.
+ * Matches a pattern against the folded text, and maps the results back to the original. The ranges
+ * are sorted, cover whole characters and don't overlap.
  *
- * @param pattern global, and never matches an empty string
+ * @param pattern must be global, and must not match an empty string
  */
 export function findFolded(text: string, pattern: RegExp): Range[] {
   if (ASCII.test(text)) {

@@ -1,5 +1,5 @@
-// A batch is the Events of one `append`. A group is the batches of one commit. The writer stores
-// groups in SQLite, in another thread.
+// A batch holds the Events of one `append`, and a group holds the batches that the writer thread
+// stores in one commit.
 import { timeMs, type WireEvent } from '@aepkit/envelope';
 import { epochOf } from '@aepkit/envelope/internal';
 import {
@@ -17,28 +17,27 @@ import { fromFailure, type HistoryError } from './errors.js';
 import type { Batch, EventRow, Group, Origin, Outcome } from './writer.js';
 
 /**
- * With this many Events waiting, a second group is sent while the first one is committed, so that
- * the writer need not wait for this thread. With fewer Events, the extra commit costs more time
- * than it saves, because each commit writes a database page per session.
+ * Once this many Events are queued, a second group is pipelined behind the first to keep the writer
+ * busy. Below that, the extra commit costs more than it saves, because every commit writes a page
+ * per session.
  */
 const AHEAD_EVENTS = 750;
 const GROUPS_IN_FLIGHT = 2;
 
-/** Commits together what arrived during the last commit. Never delays a batch to fill a group. */
+/** Groups whatever arrives during a commit into the next one, without ever delaying a batch. */
 export class GroupCommit {
-  /** The latest error that found the file damaged. */
+  /** The latest corruption error, if any. */
   damage: HistoryError | undefined;
   /** Offset of the latest commit. */
   offset: LogOffset;
   readonly counts = { commits: 0, appended: 0 };
-  /** Functions that are called after each commit. */
   readonly listeners: Set<(batch: CommittedBatch) => void> = new Set<
     (batch: CommittedBatch) => void
   >();
   readonly #commit: (group: Group) => Promise<Outcome>;
   readonly #waiting = new BatchQueue();
   readonly #settled = new Wakeup();
-  /** Number of groups that the writer has not answered yet. */
+  /** Number of groups that the writer hasn't finished yet. */
   #inFlight = 0;
 
   /** @param commit stores groups in the order of the calls, or rejects with HistoryError */
@@ -53,7 +52,7 @@ export class GroupCommit {
     return admissions;
   }
 
-  /** Resolves when every append is answered. */
+  /** Resolves once every append has settled. */
   async drained(): Promise<void> {
     while (this.#inFlight > 0) await this.#settled.wait();
   }
@@ -77,10 +76,7 @@ export class GroupCommit {
     }
   }
 
-  /**
-   * In one tick of the event loop the offset moves, listeners fan out, and then the callers of
-   * `append` continue.
-   */
+  /** Within one tick, the offset advances, listeners run, and then callers of `append` resume. */
   #settle(group: readonly Waiting[], { batches, offset }: Outcome): void {
     this.#inFlight -= 1;
     // The writer gets its next group before this thread is busy with fan-out.
@@ -115,10 +111,7 @@ export class GroupCommit {
     this.#settled.wake();
   }
 
-  /**
-   * A listener that throws stops neither the others nor the answers. Its error becomes an uncaught
-   * one.
-   */
+  /** A listener's error is rethrown as uncaught, so it can't affect other listeners or appends. */
   #announce(batch: CommittedBatch): void {
     this.counts.commits += 1;
     this.counts.appended += batch.events.length;
@@ -134,7 +127,6 @@ export class GroupCommit {
   }
 }
 
-/** Returns a batch as the writer takes it. */
 export function toBatch(events: readonly WireEvent[], sender: Sender = DEFAULT_SENDER): Batch {
   const sessions = findWrittenSessions(events, sender);
   return [toEventRows(events), sender.name, sender.mayAdopt, sessions, Date.now()];
@@ -145,7 +137,7 @@ function toEventRows(events: readonly WireEvent[]): EventRow[] {
   let origin: Origin | undefined;
   return events.map(({ event, json }) => {
     const { session, seq } = event;
-    // `agent` is not compared: the writer stores only the agent of the first Event of a session.
+    // No need to compare `agent`, since the writer only stores it for a session's first Event.
     if (origin === undefined || !isOrigin(origin, event.source, session)) {
       origin = [event.source, session, event.agent];
     }

@@ -1,5 +1,5 @@
-// Entry `@aepkit/history/memory`: the schema, writer and queries of a history, without its file and
-// its thread. The demo runs this in a browser, on SQLite's WebAssembly build.
+// A history without a file or a writer thread. The demo runs it in the browser, on SQLite's
+// WebAssembly build.
 import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { addListener } from '@aepkit/utils';
 
@@ -21,8 +21,8 @@ export type MemoryHistory = HistoryReader &
   Pick<History, 'append' | 'onChange' | 'mark' | 'delete' | 'setCheckpoint'>;
 
 /**
- * Opens an empty history in memory. Each change blocks until rows and search have it too, so this
- * suits only a few thousand Events.
+ * Opens an empty in-memory history. Every change updates rows and the search index synchronously,
+ * so it's only suitable for a few thousand Events.
  */
 export function openMemoryHistory(): MemoryHistory {
   const db = new Database(PATH);

@@ -1,14 +1,13 @@
-// A file that is replaced or removed stays usable for the program that has it open. SQLite then
-// confirms commits that no later start can read.
+// A file that's replaced or removed stays usable for a process that has it open, so SQLite would
+// keep acknowledging commits that are lost on restart.
 import { statSync } from 'node:fs';
 
 import { ignoreErrors } from '@aepkit/utils';
 
 import { type HistoryError, replacedError } from './errors.js';
 
-/** The files of an open history: the database, its write-ahead log, and their shared memory. */
+/** Detects when the database, its WAL or its shared memory file is replaced or removed. */
 export class OpenFiles {
-  /** Set once a file was replaced or removed. */
   error: HistoryError | undefined;
   readonly #files: readonly { readonly path: string; readonly inode: bigint | undefined }[];
 
@@ -18,7 +17,7 @@ export class OpenFiles {
     this.#files = paths.map((path) => ({ path, inode: readInode(path) }));
   }
 
-  /** Throws HistoryError `replaced` if a path no longer leads to its file, and from then on. */
+  /** Throws a `replaced` HistoryError once any file has changed, and on every call after that. */
   check(): void {
     const changed = this.#files.find(({ path, inode }) => readInode(path) !== inode);
     if (changed !== undefined) this.error ??= replacedError(changed.path);
@@ -26,7 +25,7 @@ export class OpenFiles {
   }
 }
 
-/** It does not open the file, because closing it would release the locks of SQLite. */
+/** Avoids opening the file, because closing it would release SQLite's locks. */
 function readInode(path: string): bigint | undefined {
   return ignoreErrors(() => statSync(path, { bigint: true }).ino);
 }

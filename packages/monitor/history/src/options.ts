@@ -3,43 +3,44 @@ import { checkLimit, resolveLimits } from '@aepkit/utils';
 
 const LEAST_MAX_BYTES = 1024 ** 2;
 
-/** How {@link openHistory} opens a store. */
 export interface HistoryOptions {
-  /**
-   * The database file. If it or its folder does not exist, it is created, readable by its owner
-   * only.
-   */
+  /** The database file. If missing, it and its folder are created with owner-only permissions. */
   readonly path: string;
   /**
-   * Events that each session can replay. Default 10,000. At least 1. `Infinity`: all stored Events.
-   * Declare it as the capability `replay.buffer`.
+   * How many Events each session can replay, from 1 to `Infinity`. Advertise it as the
+   * `replay.buffer` capability.
+   *
+   * @defaultValue 10_000
    */
   readonly buffer?: number;
   /**
-   * Maximum number of sessions in a replay of everything. Those with the latest commits count.
-   * Default 1,000. At least 1. `Infinity`: all.
+   * How many of the most recently active sessions a full replay includes, from 1 to `Infinity`.
+   *
+   * @defaultValue 1000
    */
   readonly sessions?: number;
   /**
-   * `NORMAL` (default): an acknowledged Event survives the death of the process. `FULL`: it also
-   * survives a power cut, at the price of one sync of the disk per commit.
+   * With `NORMAL`, acknowledged Events survive a process crash. With `FULL`, they also survive a
+   * power failure, at the cost of an fsync per commit.
+   *
+   * @defaultValue `NORMAL`
    */
   readonly synchronous?: 'NORMAL' | 'FULL';
   /**
-   * Maximum size of the database file. Appends that would exceed it are `unavailable`. At least 1
-   * MiB. Default: no limit.
+   * Maximum file size, at least 1 MiB. Appends that would exceed it fail with `unavailable`.
+   *
+   * @defaultValue Infinity
    */
   readonly maxBytes?: number;
 }
 
-/** {@link HistoryOptions} with every default filled in. */
 export type ResolvedOptions = Required<HistoryOptions>;
 
-/** Checks the options and fills in defaults. Throws RangeError or TypeError. */
+/** Validates the options and applies defaults. */
 export function resolveOptions(options: HistoryOptions): ResolvedOptions {
   const { path, synchronous = 'NORMAL', maxBytes = Infinity } = options;
-  // For SQLite, an empty path and `:memory:` mean a temporary database. A `file:` URI or a path
-  // with a NUL would open another file than the one named.
+  // SQLite treats an empty path or `:memory:` as a temporary database, and a `file:` URI or an
+  // embedded NUL would open a different file.
   if (
     typeof path !== 'string' ||
     path === '' ||

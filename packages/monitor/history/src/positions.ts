@@ -5,21 +5,17 @@ import { NEWEST, START } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 
-/** Some Events of one session. */
 export interface EventRange {
   readonly sessionId: number;
   /** Value of `events.kind`, such as `SEQUENCED` for Events with a position of their own. */
   readonly kind: number;
-  /** Lowest position that counts. */
+  /** The lowest position to include. */
   readonly floor?: SeqPosition | undefined;
-  /** Highest offset that counts. */
+  /** The highest offset to include. */
   readonly upTo?: number;
 }
 
-/**
- * Returns the n-th Event of a range, counted down from the highest position. The highest is number
- * 1. The query takes longer the larger `n` is.
- */
+/** Returns the n-th highest position in a range, counting from 1. Takes O(n) time. */
 export function nthHighest(
   db: Database,
   n: number,
@@ -31,15 +27,12 @@ export function nthHighest(
   return db.get(sql, sessionId, kind, floor.epoch, floor.seq, upTo, n - 1);
 }
 
-/**
- * Returns the hash under which a deleted session is remembered, so that its name does not stay in
- * the file.
- */
+/** Tombstones store a hash, so a deleted session's name doesn't remain in the file. */
 export function hashName(name: string | Uint8Array): Uint8Array {
   return hash('sha256', name, 'buffer');
 }
 
-/** Returns the highest position that was deleted of a session. */
+/** Returns a session's highest deleted position. */
 export function deletedPosition(db: Database, name: string): SeqPosition | undefined {
   return db.get(
     'SELECT epoch, seq FROM deleted WHERE name = ? ORDER BY epoch DESC, seq DESC LIMIT 1',
@@ -47,7 +40,7 @@ export function deletedPosition(db: Database, name: string): SeqPosition | undef
   );
 }
 
-/** Returns the ids of the sessions with a name: one for each source. */
+/** A session name has one id per source. */
 export function findSessionIds(db: Database, name: string): number[] {
   return db.column('SELECT session FROM sessions WHERE name = ?', name);
 }

@@ -1,6 +1,6 @@
-// Creates, locks, checks and upgrades the file of a history. Only SQLite may open a file that could
-// be in use: if a process closes any descriptor of a file, POSIX releases all its locks on that
-// file. Another program could then delete the write-ahead log, and later commits would be lost.
+// Creates, locks, checks and upgrades the history file. Only SQLite may open a file that could be
+// in use: under POSIX, closing any descriptor releases all of the process's locks on that file.
+// Another program could then delete the WAL, and later commits would be lost.
 import {
   accessSync,
   closeSync,
@@ -43,8 +43,7 @@ import { APPLICATION_ID } from './schema.js';
 const MAGIC = 'SQLite format 3\0';
 
 /**
- * Creates the file and its folder if needed, readable by their owner only. Returns the path with
- * symbolic links resolved.
+ * Creates the file and its folder if needed, with owner-only permissions. Returns the real path.
  */
 export function locateFile(path: string): string {
   return withFileErrors(path, () => {
@@ -54,10 +53,7 @@ export function locateFile(path: string): string {
   });
 }
 
-/**
- * Creates a file if there is none. It does not open an existing one, because closing it would
- * release the locks of SQLite.
- */
+/** Never opens an existing file, because closing it would release SQLite's locks. */
 function ensureWritable(path: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) {
     accessSync(path, constants.W_OK);
@@ -65,9 +61,10 @@ function ensureWritable(path: string): void {
 }
 
 /**
- * Locks `path` for one caller in one process, with a lock on an empty file beside it. The operating
- * system releases that lock when the process dies, so it is never stale. Returns a function that
- * releases it. Throws `locked`.
+ * Takes an exclusive lock on an empty sibling file, and returns a function that releases it. The
+ * operating system releases the lock when the process dies, so it's never stale.
+ *
+ * @throws {@link HistoryError} `locked` if the lock is already held, even by this process.
  */
 export function lockFile(path: string): () => void {
   const file = `${path}.lock`;
@@ -97,12 +94,9 @@ export function lockFile(path: string): () => void {
 }
 
 /**
- * Brings a file to the latest schema: creates the tables in an empty one, and upgrades an older one
- * after copying it. Returns the path of the copy. Call it under the lock. Only tests pass
- * `migrations`, to try an upgrade to a future schema.
- *
- * Throws HistoryError `not-a-history`, `newer-schema`, `older-schema`, `migration-failed`,
- * `corrupt`, and errors of the disk. The file is unchanged then.
+ * Creates the tables in an empty file, or backs up and upgrades an older one, and returns the
+ * backup's path. The caller must hold the lock. Tests pass `migrations` to simulate a future
+ * schema. On any error, the file is unchanged.
  */
 export function prepareFile(
   path: string,
@@ -130,9 +124,11 @@ export function prepareFile(
 }
 
 /**
- * Returns whether a file has content. It opens the file without SQLite, so this process must not be
- * using it. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was
- * erased.
+ * Returns whether a file is non-empty. It bypasses SQLite, so this process must not have the file
+ * open.
+ *
+ * @throws {@link HistoryError} `not-a-history` if it isn't a database, or `corrupt` if its header
+ * is zeroed.
  */
 export function hasContent(path: string): boolean {
   const head = readHead(path);
@@ -141,10 +137,7 @@ export function hasContent(path: string): boolean {
   return head !== '';
 }
 
-/**
- * Returns the schema version of an open history. Throws `not-a-history`, `newer-schema` and
- * `older-schema`.
- */
+/** Returns the schema version, or throws `not-a-history`, `newer-schema` or `older-schema`. */
 export function readSchemaVersion(db: Database, path: string): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistory(path);
   const found = db.value('PRAGMA user_version') ?? 0;
@@ -188,9 +181,7 @@ function notAHistory(path: string): HistoryError {
   );
 }
 
-/**
- * Returns the copies that are left of earlier states: from upgrades, and from a restore or rescue.
- */
+/** Lists the copies left behind by upgrades, restores and repairs. */
 export function listCopies(path: string): readonly string[] {
   const folder = dirname(path);
   const start = `${basename(path)}.`;
@@ -201,9 +192,7 @@ export function listCopies(path: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-/**
- * Writes a file that only its owner can read. If the process dies meanwhile, the path is as it was.
- */
+/** Writes an owner-only file. If the process dies midway, `path` is unchanged. */
 export function writeAtomically(path: string, write: (draft: string) => void): void {
   const draft = createDraft(path);
   try {
@@ -215,14 +204,12 @@ export function writeAtomically(path: string, write: (draft: string) => void): v
   }
 }
 
-/** Returns the size of a file in bytes. 0 if there is none. */
+/** Returns 0 for a missing file. */
 export function fileSize(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/**
- * Creates an empty file beside a path, readable only by its owner. Rename it when it is complete.
- */
+/** Creates an empty, owner-only file next to `path`, to be renamed once it's complete. */
 export function createDraft(path: string): string {
   const draft = `${path}.new`;
   rmSync(draft, { force: true });
@@ -230,14 +217,14 @@ export function createDraft(path: string): string {
   return draft;
 }
 
-/** Waits until a file is on the disk. Neither `VACUUM INTO` nor `copyFileSync` guarantees that. */
+/** Flushes a file to disk, which neither `VACUUM INTO` nor `copyFileSync` guarantees. */
 export function syncFile(path: string): void {
   const file = openSync(path, 'r+');
   fsyncSync(file);
   closeSync(file);
 }
 
-/** Returns a path that does not exist, with a number if needed. */
+/** Appends a number if the path is taken. */
 export function freeName(wanted: string): string {
   let path = wanted;
   for (let count = 2; existsSync(path); count += 1) path = `${wanted}-${count}`;

@@ -1,5 +1,4 @@
-// Reads a history without locking it. To derive means to finish the search index, or a rebuild of
-// activities, from the stored Events.
+// Reads a history without taking its lock.
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
@@ -26,10 +25,7 @@ import { senders } from './senders.js';
 import { changes, rows, sessions } from './session-queries.js';
 import { notableCalls, usage, waits } from './trend-queries.js';
 
-/**
- * Length of a step that derives Events, and of the pause after it, in which a running collector can
- * commit.
- */
+/** Derive in short steps, with pauses that let a running collector commit. */
 const STEP_MS = 20;
 const PAUSE_MS = 10;
 
@@ -39,15 +35,14 @@ export interface ReadOnlyHistory extends HistoryReader {
 }
 
 /**
- * Opens an existing store for reading. One from an older version is upgraded first, as by
- * {@link openHistory}; after that, only `caughtUp` may write to it. Another process may write
- * meanwhile. The reader also sees Events that a process committed before it was killed. SQLite may
- * create `-wal` and `-shm` files beside the store.
+ * Opens an existing history for reading, even while another process writes to it. An older schema
+ * is upgraded first, as in {@link openHistory}; after that, only `caughtUp` may write. Commits by a
+ * process that was killed are visible too. SQLite may create `-wal` and `-shm` files next to the
+ * history.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `older-schema`, `corrupt` or `unavailable`,
- * which also means that there is no file. An upgrade can throw `migration-failed`, or `locked` if
- * the older version still has the store open.
- *
+ * @throws {@link HistoryError} if the file can't be read: `not-a-history`, `newer-schema`,
+ * `older-schema`, `corrupt`, or `unavailable` (which includes a missing file). An upgrade can also
+ * fail with `migration-failed`, or `locked` if the older version still has the file open.
  * @example
  * const stored = readHistory('data/history.db');
  * for await (const { json } of stored.events()) process.stdout.write(`${json}\n`);
@@ -67,7 +62,7 @@ export function readHistory(path: string): ReadOnlyHistory {
   };
 }
 
-/** Does the work that the writer has not done yet, for example because it was killed. */
+/** Finishes any indexing or rebuilds that the writer left undone, say because it was killed. */
 async function derive(path: string, goal: DeriveGoal, isWanted: () => boolean): Promise<void> {
   const db = withFileErrors(path, () => openWriter({ path }));
   try {
@@ -79,7 +74,6 @@ async function derive(path: string, goal: DeriveGoal, isWanted: () => boolean): 
   }
 }
 
-/** Returns all queries on a connection. */
 export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
   const { db } = reader;
   return {
@@ -132,17 +126,13 @@ export function openStored(path: string): Database {
   }
 }
 
-/**
- * SQLite needs files beside the store. If it cannot create them and there is no write-ahead log
- * with content, the store alone is complete.
- */
+/** If SQLite can't create its side files and the WAL is empty, reads the main file alone. */
 function openReadable(path: string): Database {
   try {
     return openReader(path);
   } catch (error) {
-    // If the file is damaged or not a database, `hasContent` throws a clearer error than SQLite.
-    // Call it only after SQLite has failed: it opens and closes the file, and closing a file
-    // releases all locks that this process has on it.
+    // For a damaged or foreign file, `hasContent` throws a clearer error than SQLite. It's only
+    // safe once SQLite has failed, since closing the file releases this process's locks on it.
     if (findProblem(error) !== 'busy') hasContent(path);
     if (findProblem(error) !== 'not-writable' || fileSize(`${path}-wal`) > 0) throw error;
     // `immutable` makes SQLite read without those files and without locks, as on a read-only disk.

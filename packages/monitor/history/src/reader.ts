@@ -3,27 +3,24 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 import type { Database } from './database.js';
 import { closedError, type HistoryError, isSqliteError, toHistoryError } from './errors.js';
 
-/**
- * A long read runs in steps. A step ends when it has found this many items, or this many
- * characters.
- */
+/** Long reads run in steps, each limited to this many items or characters. */
 export const STEP_ITEMS = 256;
 export const STEP_CHARS: number = 256 * 1024;
-/** A step that finds little ends after this time. */
+/** Time limit for a step that finds few items. */
 const STEP_MS = 2;
 
 /**
- * A long read. It yields its items, and `undefined` after work that found none. No statement may be
- * open when it yields.
+ * An incremental read that yields items, or `undefined` to allow a pause. It must not have a
+ * statement open when it yields.
  */
 export type Read<Item, Result = void> = Generator<Item | undefined, Result, void>;
 
 /**
- * Runs reads in steps: one per tick of the event loop, each in its own transaction. So during a
- * long read, other requests are served, and SQLite can complete checkpoints of its write-ahead log.
+ * Runs reads in steps, each in its own transaction and event loop iteration, so a long read blocks
+ * neither other requests nor WAL checkpoints.
  */
 export class Reader {
-  /** The latest error that found the file damaged. */
+  /** The latest corruption error, if any. */
   damage: HistoryError | undefined;
   readonly db: Database;
   readonly #path: string;
@@ -33,7 +30,7 @@ export class Reader {
     this.db = db;
   }
 
-  /** Runs one small read. Throws HistoryError. */
+  /** Runs a short read in a transaction, converting SQLite errors to HistoryErrors. */
   once<T>(read: () => T): T {
     if (!this.db.isOpen) throw closedError(this.#path);
     try {
@@ -46,15 +43,12 @@ export class Reader {
     }
   }
 
-  /** As {@link once}, but rejects instead of throwing. */
+  /** Like {@link readSync}, but rejects instead of throwing. */
   ask<T>(read: () => T): Promise<T> {
     return new Promise((resolve) => resolve(this.once(read)));
   }
 
-  /**
-   * Returns the items of a read in chunks, and then its result. `countChars` measures an item.
-   * Without it, `STEP_CHARS` does not apply.
-   */
+  /** Yields a read's items in chunks. `STEP_CHARS` only applies if `countChars` is given. */
   async *chunks<Item, Result>(
     read: Read<Item, Result>,
     countChars?: (item: Item) => number,
@@ -62,13 +56,12 @@ export class Reader {
     for (;;) {
       const { items, end } = this.once(() => step(read, countChars));
       if (items.length > 0) yield items;
-      // Also after the last step, so that many short reads in a row do not stop other work.
+      // Yield after the last step too, so a series of short reads can't starve other work.
       await nextTick();
       if (end !== undefined) return end.value;
     }
   }
 
-  /** Returns the items of a read one by one. */
   async *items<Item>(
     read: Read<Item>,
     countChars?: (item: Item) => number,
@@ -76,10 +69,7 @@ export class Reader {
     for await (const chunk of this.chunks(read, countChars)) yield* chunk;
   }
 
-  /**
-   * Returns the result of a read without items. It has no chunks, so the first `next` runs it to
-   * its end.
-   */
+  /** Runs a read that has no items. With no chunks to yield, the first `next` completes it. */
   async result<Result>(read: Read<never, Result>): Promise<Result> {
     return (await this.chunks(read).next()).value as Result;
   }

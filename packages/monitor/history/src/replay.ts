@@ -1,7 +1,6 @@
 // A sequenced Event has its own position. A foreign-emitter Event, such as a command, is anchored
-// at the highest position of the session at its arrival. An Event is late if its session already
-// had `buffer` higher ones when it arrived. A `Read` is a generator. It yields `undefined` after
-// work that found no item, so that its caller can pause.
+// at the session's highest position when it arrives. An Event is late if its session already had
+// `buffer` higher ones.
 import type { SeqPosition } from '@aepkit/envelope';
 import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
@@ -25,7 +24,7 @@ import type { Read } from './reader.js';
 import { NO_SOURCE } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
 
-/** One of the sources that share the name of a session. */
+/** One source's part of a session. */
 interface Owner {
   readonly session: number;
   readonly source: string;
@@ -37,17 +36,14 @@ const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
 
-/**
- * Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws
- * `replay-evicted` if some of them are deleted.
- */
+/** Implements `EventLog.replay` (AEP-0003 §5). Throws `replay-evicted` if Events were deleted. */
 export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   return from.type === 'offset' ? replayLog(db, from, bounds) : replaySessions(db, from, bounds);
 }
 
 /**
- * Returns the Events after an offset. The limit `buffer` does not apply. Leaves out late Events,
- * Events without a session, and foreign-emitter Events that found no anchor.
+ * Replays everything after an offset, regardless of `buffer`. Skips Events that are late, have no
+ * session or have no anchor.
  */
 function* replayLog(
   db: Database,
@@ -57,8 +53,8 @@ function* replayLog(
   const wantedIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
   const where = conditions({ [`session ${IN_LIST}`]: wantedIds });
-  // Unwanted Events come as rows without `json`, so that the caller can pause. If WHERE left them
-  // out, SQLite could read the whole log without a pause.
+  // Unwanted Events are returned without `json`, so the caller can pause. Filtering in WHERE could
+  // make SQLite scan the whole log in one go.
   const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
   const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
     // `deleted` has only hashes of names, so this also throws for a session that is not in
@@ -77,9 +73,7 @@ function* replayLog(
   }
 }
 
-/**
- * Returns the Events of one session after the other. Within a session, they are sorted by position.
- */
+/** Replays one session at a time, each in position order. */
 function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
   for (const session of positions?.keys() ?? (yield* namesToReplay(db, bounds))) {
@@ -115,7 +109,7 @@ function hasPrefix(type: string, prefixes: ReplayBounds['typePrefixes']): boolea
   return prefixes?.some((prefix) => type.startsWith(prefix)) ?? true;
 }
 
-/** A session to replay, and the position of the consumer in it. */
+/** A session to replay, and the consumer's position in it. */
 interface WantedSession {
   readonly session: string;
   readonly owners: readonly Owner[];
@@ -123,8 +117,8 @@ interface WantedSession {
 }
 
 /**
- * Returns the Events of all sources as a merge, and yields a gap marker if some are missing. There
- * can be any number of sources, so it pauses after each.
+ * Merges all of a session's sources, yielding a gap marker if Events are missing. The number of
+ * sources is unbounded, so it pauses after each.
  */
 function* openSession(
   db: Database,
@@ -157,8 +151,8 @@ function* openSession(
 }
 
 /**
- * Finds where the last `buffer` Events of a session begin. It searches only down to `after`, so a
- * consumer that missed little costs little.
+ * Finds where a session's last `buffer` Events begin. It only searches down to `after`, so resuming
+ * after a short break is cheap.
  */
 function findWindow(
   db: Database,
@@ -193,11 +187,11 @@ function readRun(
   });
 }
 
-/** Returns the sessions of a replay of everything, without those that lack the wanted types. */
+/** Lists the sessions for a full replay, skipping those without any of the wanted types. */
 function* namesToReplay(db: Database, bounds: ReplayBounds): Read<never, readonly string[]> {
   const { typePrefixes, wanted } = bounds;
   if (typePrefixes === undefined || wanted !== undefined) return recentNames(db, bounds);
-  // Jumps from session to session in the index, however many Events of a type each has.
+  // Skip-scans the index, visiting each type and session only once.
   const sql = `SELECT type, ifnull(session, 0) AS id, json_quote(name) AS name FROM events LEFT JOIN sessions USING (session)
     WHERE (type, session) >= (?, ?) ORDER BY type, session LIMIT 1`;
   const names = new Set<string | null>();
@@ -212,9 +206,9 @@ function* namesToReplay(db: Database, bounds: ReplayBounds): Read<never, readonl
   return names.size === 0 ? [] : recentNames(db, bounds).filter((name) => names.has(name));
 }
 
-/** Returns the names with the latest commits, the oldest of these first. */
+/** Returns the names of the most recently active sessions, oldest first. */
 function recentNames(db: Database, { sessions, upTo, wanted }: ReplayBounds): readonly string[] {
-  // As JSON: Node 22 ends a string at U+0000.
+  // Read names as JSON, because Node 22 truncates strings at U+0000.
   const sql =
     'SELECT json_quote(name) FROM sessions WHERE last_offset IS NOT NULL AND first_offset <= ? ORDER BY last_offset DESC';
   const names = new Set<string>();

@@ -1,4 +1,3 @@
-// Saves what is readable of a damaged history.
 import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
 import { ignoreErrors } from '@aepkit/utils';
@@ -10,37 +9,32 @@ import { migrate } from './migrations.js';
 import { hasContent, locateFile, readSchemaVersion } from './prepare-file.js';
 import { NO_SOURCE } from './schema.js';
 
-/** Result of {@link rescueHistory}. */
 export interface Rescued {
-  /** Events that were saved. */
+  /** Number of Events recovered. */
   readonly events: number;
-  /** Events that could not be read. */
+  /** Number of Events that were unreadable. */
   readonly lost: number;
   /**
-   * Where the damaged file is now. To keep it, move it to another folder. {@link History.delete}
-   * removes this file, and so does a start that finishes an interrupted deletion.
+   * The damaged file's new path. Move it to another folder if you want to keep it:
+   * {@link History.delete} removes it, as does resuming an interrupted deletion at startup.
    */
   readonly damaged: string | undefined;
 }
 
 /** Rows that a rescue tries to copy with one statement. */
 const STEP_ROWS = 1000;
-/**
- * Places outside `events` that store an offset of the log. No new Event may get an old offset, or a
- * reader would skip it.
- */
+/** Offsets stored outside `events`. New Events must not reuse them, or readers would skip those. */
 const LAST_OFFSETS = [
   'SELECT max(last_offset) FROM damaged.sessions',
   'SELECT max(last_offset) FROM damaged.deleted',
   'SELECT max(lastOffset, activities) FROM damaged.state',
-  // Such a checkpoint is the offset up to which Events were sent to another collector.
+  // How far Events have been forwarded to another collector.
   "SELECT max(value) FROM main.checkpoints WHERE name GLOB 'sent to *'",
 ];
 
 /**
- * Creates the lost rows of sources and sessions from their Events. `SEQUENCED` Events have their
- * own position. `UNANCHORED` ones, such as commands, have none and arrived before their session had
- * Events.
+ * Recreates lost `sources` and `sessions` rows from their Events. `UNANCHORED` Events, such as
+ * commands that arrived before their session, get a row without a source.
  */
 const RESTORE_SESSIONS = `
   INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
@@ -48,7 +42,6 @@ const RESTORE_SESSIONS = `
     SELECT session, json ->> '$.session', iif(kind = ${SEQUENCED}, source, ${NO_SOURCE}), json ->> '$.agent', min(offset), 0, sender
     FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session`;
 
-/** Computes the summaries of all sessions again. */
 const SUMMARISE_SESSIONS = `
   UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0, bytes = 0;
   UPDATE sessions SET events = total, first_time = earliest, last_time = min(latest, ifnull(arrived + ${MAX_CLOCK_SKEW_MS}, latest)), last_offset = newest,
@@ -61,12 +54,13 @@ const SUMMARISE_SESSIONS = `
   ) WHERE session = session_id`;
 
 /**
- * Saves what is readable of a damaged history, and continues with that. The history must not be in
- * use. Search and activities are built again when it is opened. Names and pins of sessions,
- * checkpoints and deletions stay. If Events are lost, checkpoints that begin with `received from `
- * are removed, so that senders start again.
+ * Replaces a damaged history with whatever can be recovered from it, including session names, pins,
+ * checkpoints and deletions. Search and activities are rebuilt the next time it's opened. If any
+ * Events are lost, the `received from ` checkpoints are removed so that senders start over. On
+ * failure, the file is unchanged.
  *
- * Throws HistoryError: `locked`, or `corrupt` if nothing can be read. The file is unchanged then.
+ * @throws {@link HistoryError} `locked` if the history is in use, or `corrupt` if nothing is
+ * readable.
  */
 export function rescueHistory(path: string): Rescued {
   const file = locateFile(path);
@@ -90,7 +84,7 @@ function copyReadable(
   db: Database,
   path: string,
 ): { readonly events: number; readonly lost: number } {
-  // A query that meets damage counts as 0.
+  // A query that hits a damaged page counts as 0.
   const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
   // If the end of a table is damaged, `+` makes SQLite read an index instead.
   const lastRowId = (table: string): number =>
@@ -109,29 +103,24 @@ function copyReadable(
     );
   }
 
-  // Each offset up to the last one was given to an Event.
+  // Offsets are assigned without gaps.
   const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
-  // `erase` is set while a deletion is unfinished. `revision` continues, because readers ask for
-  // the changes after one.
+  // Carry over any unfinished deletion (`erase`), and `revision`, which readers resume from.
   tryCopy(
     db,
     'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old',
   );
-  // Without these checkpoints, senders start again and bring the lost Events back.
+  // Without these checkpoints, senders start over and resend the lost Events.
   if (lost > 0) db.exec("DELETE FROM main.checkpoints WHERE name GLOB 'received from *'");
 
   db.exec(RESTORE_SESSIONS);
   db.exec(SUMMARISE_SESSIONS);
-  // Lost Events count as deleted from now on, since `stats` subtracts that number from the last
-  // offset.
+  // Count lost Events as deleted, since `stats` subtracts that number from the last offset.
   db.run('UPDATE state SET lastOffset = ?, deletedEvents = ?', last, last - events);
   return { events, lost };
 }
 
-/**
- * Copies the rows of a table up to a row id. Parts with an error are copied in smaller and smaller
- * steps, so that only damaged rows are missing.
- */
+/** Copies a table, bisecting any range that fails so that only the damaged rows are lost. */
 function copyRows(db: Database, table: string, lastRowId: number): void {
   const columns = listColumns(db, table);
   const sql = `INSERT OR IGNORE INTO main.${table} (${columns}) SELECT ${columns} FROM damaged.${table} WHERE rowid > ? AND rowid <= ?`;
@@ -153,7 +142,7 @@ function listColumns(db: Database, table: string): string {
   return db.column<string>(sql, { table }).join();
 }
 
-/** Returns false if the statement meets damage. Throws other errors, such as a full disk. */
+/** Returns false on corruption, and rethrows other errors, such as a full disk. */
 function tryCopy(db: Database, sql: string, ...values: readonly number[]): boolean {
   try {
     db.run(sql, ...values);

@@ -1,15 +1,15 @@
-// Chooses what a retention deletes. `@aepkit/history-postgres` follows the same rules. Whether a
-// session is old never depends on the time of an Event, since its sender can write any time there.
+// Chooses what to prune. Shared with `@aepkit/history-postgres`. Expiry goes by arrival time, never
+// by an Event's own timestamp, which the sender controls.
 import { findDeliverer, OWNER, UNKNOWN } from '@aepkit/access/principal';
 
-/** Sessions to keep, for {@link History.prune}. Pinned sessions stay in any case. */
+/** The policy for {@link History.prune}. Pinned sessions are always kept. */
 export interface Retention {
-  /** Delete sessions whose last Event arrived before this time, in milliseconds since 1970. */
+  /** Delete sessions whose last Event arrived before this time, in Unix milliseconds. */
   readonly before?: number | undefined;
   /**
-   * Delete sessions until the history needs at most this much space: the oldest ones of the largest
-   * sender. A session stays for an hour after its last Event, unless its sender is not the owner
-   * and has more than half of this space.
+   * Delete the largest sender's oldest sessions until the history fits in this size. A session is
+   * protected for an hour after its last Event, unless its sender isn't the owner and uses more
+   * than half of the space.
    */
   readonly maxBytes?: number | undefined;
   /**
@@ -18,28 +18,28 @@ export interface Retention {
   readonly keepAfter?: number | undefined;
 }
 
-/** Events that a retention deletes together: a session, or the `LOOSE` Events of a sender. */
+/** Events that are pruned together: a session, or one sender's `LOOSE` Events. */
 export interface Unit {
   /** Null for loose Events. */
   readonly sessionId: number | null;
   readonly sender: string;
-  /** Size of the JSON text of its Events, and of the commands for it. */
+  /** The size of its Events' JSON, including commands. */
   readonly bytes: number;
-  /** Arrival of its last Event. Null for loose Events, which only go if their sender floods. */
+  /** When its last Event arrived. Null for loose Events, which are only pruned in a flood. */
   readonly arrivedAt: number | null;
-  /** Time of its latest Event. It only orders the sessions of the owner. */
+  /** Its latest Event's timestamp, which is only used to order the owner's sessions. */
   readonly lastTime?: number | null;
   readonly lastOffset: number;
   readonly pinned: boolean | number;
 }
 
-/** Time after its last Event in which a session counts as running, in milliseconds. */
+/** A session counts as running for this long after its last Event. */
 const QUIET_MS = 3_600_000;
 
 /** The units of one sender. */
 interface Share {
   readonly sender: string;
-  /** Pinned units count too. Otherwise the others would pay for a flood that its sender pins. */
+  /** Includes pinned units, or a sender could pin a flood at everyone else's expense. */
   bytes: number;
   /** Units that may be deleted, the oldest last. */
   readonly units: Unit[];
@@ -64,14 +64,11 @@ export function chooseExpired(units: readonly Unit[], retention: Retention, now:
   return expired;
 }
 
-/** Returns the size of some units. */
 export function sumBytes(units: readonly Unit[]): number {
   return units.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/**
- * An import stores the newest sessions first. By their arrival alone, they would be deleted first.
- */
+/** Imports store the newest sessions first, so arrival order alone would prune those first. */
 function findLastUse({ sender, arrivedAt, lastTime }: Unit): number {
   if (arrivedAt === null) return Number.MAX_SAFE_INTEGER;
   return sender === OWNER ? Math.min(arrivedAt, lastTime ?? arrivedAt) : arrivedAt;
@@ -83,7 +80,7 @@ function toShares(units: readonly Unit[], keepAfter: number): Share[] {
   );
   const shares = new Map<string, Share>();
   for (const unit of newestFirst) {
-    // As two senders, the owner would lose new sessions while those from before an upgrade stay.
+    // Unknown senders count as the owner, who could otherwise lose new sessions before old ones.
     const sender = unit.sender === UNKNOWN ? OWNER : unit.sender;
     const share = shares.get(sender) ?? { sender, bytes: 0, units: [] };
     shares.set(sender, share);
@@ -104,7 +101,7 @@ function takeNext(shares: Share[], maxBytes: number, now: number): Unit | undefi
       share.bytes -= oldest.bytes;
       return share.units.pop();
     }
-    // The others must not pay for a sender whose Events have to stay for now.
+    // Don't make other senders pay for one whose Events can't be pruned yet.
     if (hasMost) return undefined;
   }
   return undefined;

@@ -1,5 +1,5 @@
-// Entry `@aepkit/history/rules`: what every store of a history must do alike, such as what a search
-// finds. `@aepkit/history-postgres` is built on it.
+// Logic that both stores must agree on, such as search matching, exported for
+// `@aepkit/history-postgres`.
 export { findApprover, reportsAnswer, type SentJson } from './approver.js';
 export { olderSchemaError } from './errors.js';
 export { SentEvent } from './event-queries.js';

@@ -1,40 +1,34 @@
 import { findFolded, fold } from './fold.js';
 
-/** Part of a string around the words that were found. */
+/** The text around a match. */
 export interface Excerpt {
   readonly text: string;
-  /** Where the words are: start and end in UTF-16 units, in order. */
+  /** The sorted ranges of the matching words, in UTF-16 code units. */
   readonly matches: readonly (readonly [start: number, end: number])[];
 }
 
 const MAX_CHARS = 1000;
-/**
- * Limits of a query for the index, which has trigrams: groups of three characters. More conditions
- * would hardly exclude another Event.
- */
+/** Limits for an index query. More terms would hardly narrow the results. */
 const MAX_TRIGRAMS = 40;
 const MAX_SHORT_WORDS = 3;
-/**
- * If more trigrams than this begin with a short word (one or two characters), the word is common.
- * The search soon finds it without the index.
- */
+/** A short word that starts more trigrams than this is common enough to find without the index. */
 const MAX_TRIGRAMS_PER_SHORT_WORD = 100;
-/** A phrase without a closing quote lasts to the end. */
+/** An unterminated phrase runs to the end of the text. */
 const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
-/** Length of an excerpt, and of its part before the first word. */
+/** An excerpt's total length, and how much of it precedes the first match. */
 const EXCERPT_CHARS = 200;
 const CHARS_BEFORE = 60;
 
 /**
- * Words that a string must have, in any order, also as parts of other words. Case, accents and
- * width do not count. Words in quotes must follow each other.
+ * A parsed search query. Its words match in any order and inside other words, ignoring case,
+ * accents and width. Quoted words match as a phrase.
  */
 export class SearchWords {
   /** The words, normalized so that case, accents and width are ignored. */
   readonly words: readonly string[];
   readonly #any: RegExp;
 
-  /** Throws RangeError. */
+  /** @throws RangeError if the text has no words or is too long. */
   constructor(text: string) {
     if (text.length > MAX_CHARS) {
       throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
@@ -46,15 +40,14 @@ export class SearchWords {
     if (words.length === 0) throw new RangeError('there is no word to search for');
     this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
-    // The longest word comes first, so that a word that begins with another one is marked whole.
+    // Longest first, so a word is highlighted in full even if another word is its prefix.
     this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'gu');
   }
 
   /**
-   * Returns the query for the index. Undefined: the index cannot help, so read all Events.
+   * Builds the FTS5 query, or returns undefined if the index can't help.
    *
-   * @param firstFrom returns the first trigram of the index that is equal to `from` or sorts after
-   *   it
+   * @param firstFrom returns the first indexed trigram at or after `from`
    */
   match(firstFrom: (from: string) => string | undefined): string | undefined {
     const trigrams = new Set(this.words.flatMap(toTrigrams));
@@ -79,7 +72,7 @@ export class SearchWords {
     return findFolded(text, this.#any);
   }
 
-  /** Returns the surroundings of the first word if the text has all of them. */
+  /** Returns an excerpt around the first match, if the text contains all the words. */
   find(text: string): Excerpt | undefined {
     if (!this.areIn(text)) return undefined;
     const from = Math.max(0, (this.locate(text)[0]?.[0] ?? 0) - CHARS_BEFORE);
@@ -102,20 +95,15 @@ function toTrigrams(word: string): string[] {
     .map((last, index) => characters.slice(index, index + 2).join('') + last);
 }
 
-/**
- * Returns the condition for any trigram that begins with a word of one or two characters. Undefined
- * if the index cannot help.
- */
+/** Matches any trigram that starts with a short word. Returns undefined if the index can't help. */
 function startsWith(
   word: string,
   firstFrom: (from: string) => string | undefined,
 ): string | undefined {
-  // The index has small letters. Outside of ASCII, SQLite and JavaScript do not always agree on
-  // them.
+  // The index is lowercase, and SQLite and JavaScript don't always agree on case outside ASCII.
   if (/(?!\p{ASCII})\p{Cased}/u.test(word)) return undefined;
   const start = word.toLowerCase();
-  // The list starts with the word padded with spaces, so that the condition is not empty if no text
-  // has the word.
+  // Start with the padded word, so the condition isn't empty when nothing matches.
   const trigrams = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
   let trigram = firstFrom(start);
   while (trigram?.startsWith(start) === true) {

@@ -1,4 +1,4 @@
-// The first sender of a session owns it: see `Writer`. This file reads and changes who that is.
+// Reads and changes session ownership. `Writer` assigns each session to its first sender.
 import { findDeliverer } from '@aepkit/access/principal';
 
 import { conditions, type Database, IN_LIST } from './database.js';
@@ -10,54 +10,50 @@ export interface SenderSummary {
   readonly sender: string;
   /** Counted per `(source, session)`. */
   readonly sessions: number;
-  /** Approximate size of the JSON text of their Events. */
+  /** The approximate size of their Events' JSON. */
   readonly bytes: number;
-  /** When the last of these Events arrived, in milliseconds since 1970. */
+  /** When the last of these Events arrived, in Unix milliseconds. */
   readonly arrivedAt: number;
 }
 
-/** Sessions that get another sender, for {@link History.move}. */
+/** A transfer of sessions from one sender to another. */
 export interface Move {
   readonly from: string;
   readonly to: string;
-  /** Names of the only sessions to move. Default: all of `from`. */
+  /** Limits the move to the sessions with these names. */
   readonly sessions?: readonly string[] | undefined;
 }
 
 /**
- * Returns the condition that a column has the id of a session of some senders. `?` is their list.
- * The column needs the name of its table.
+ * Matches rows whose session id, in a table-qualified column, belongs to a sender listed in `?`.
  */
 export function ofSenders(column: `${string}.${string}`): string {
   return `EXISTS (SELECT 1 FROM sessions AS own WHERE own.session = ${column} AND own.source <> ${NO_SOURCE} AND own.sender ${IN_LIST})`;
 }
 
-/** See {@link History.senders}. */
 export function senders(db: Database): readonly SenderSummary[] {
   return db.all(`SELECT sender, count(*) AS sessions, sum(bytes) AS bytes, max(arrived_at) AS arrivedAt
     FROM sessions WHERE last_offset IS NOT NULL GROUP BY sender ORDER BY sender`);
 }
 
-/** See `findSender` of `EventLog` in `@aepkit/hub`. */
 export function findSender(db: Database, session: string): string | undefined {
   const sql = `SELECT sender FROM sessions WHERE name = ? AND source <> ${NO_SOURCE}`;
   return db.value<string>(sql, session);
 }
 
-/** See `findSessions` of `EventLog` in `@aepkit/hub`. */
 export function findSessions(db: Database, wanted: readonly string[]): readonly string[] {
-  // As JSON: Node 22 ends a string at U+0000.
+  // Read names as JSON, because Node 22 truncates strings at U+0000.
   const sql = `SELECT json_quote(name) FROM sessions WHERE sender ${IN_LIST} AND source <> ${NO_SOURCE}`;
   return db.column<string>(sql, JSON.stringify(wanted)).map((name) => JSON.parse(name) as string);
 }
 
-/** See {@link History.move}. Call it in a transaction. */
+/** Must run in a transaction. */
 export function moveSessions(db: Database, { from, to, sessions }: Move): number {
   const where = conditions({ 'sender = ?': from, [`name ${IN_LIST}`]: sessions });
   const sql = `UPDATE sessions SET sender = ? WHERE source <> ${NO_SOURCE} AND ${where.sql} RETURNING session`;
   const moved = db.column(sql, to, ...where.values);
   for (const sessionId of moved) reportChange(db, sessionId);
-  // The uplink of that sender has left out the sessions that were not its own. It starts again.
+  // The new sender's uplink skipped these sessions while it didn't own them, so make it start over.
   if (moved.length > 0) {
     db.run("DELETE FROM checkpoints WHERE name GLOB 'received from * ' || ?", findDeliverer(to));
   }

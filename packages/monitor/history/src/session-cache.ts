@@ -1,5 +1,5 @@
 // A sequenced Event has a position (epoch and seq). A foreign-emitter Event, such as a command, has
-// none and is sorted after one: its anchor.
+// none, and is sorted after a sequenced Event, its anchor.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { SEQUENCED, START } from '@aepkit/hub/durable';
@@ -8,9 +8,8 @@ import type { Database } from './database.js';
 import { hashName, nthHighest } from './positions.js';
 import { NO_SOURCE } from './schema.js';
 
-/** Size at which the cache is full, in characters. */
 const CACHE_CHARS = 32 * 1024 ** 2;
-/** Size that is counted for each entry besides its name, in characters. */
+/** The estimated overhead per entry, on top of its name. */
 const ENTRY_CHARS = 400;
 
 /** One `(source, session)`. */
@@ -19,19 +18,16 @@ export interface Session {
   /** Number of its sequenced Events, and their highest position. */
   events: number;
   highest: SeqPosition | undefined;
-  /**
-   * A replay has only the highest `buffer` Events of a session. Those below this position are known
-   * to be outside it, which saves the writer a query.
-   */
+  /** Positions below this are known to be outside the replay window, which saves a query. */
   lateBelow: SeqPosition | undefined;
 }
 
-/** Sessions of one name, which is the attribute `session` of their Events. */
+/** The sessions that share a name (their Events' `session` attribute). */
 interface Named {
   readonly bySource: Map<number, Session>;
-  /** Sender to which they belong. Undefined before the first sequenced Event. */
+  /** Their owner, which is undefined until the first sequenced Event. */
   sender: string | undefined;
-  /** Events up to this time belong to a deleted session, in milliseconds since 1970. */
+  /** Events up to this time belong to a deleted session, in Unix milliseconds. */
   readonly deletedAt: number | undefined;
 }
 
@@ -44,16 +40,13 @@ interface FirstEvent {
   readonly isStart: boolean;
 }
 
-/**
- * Adds a session with a new id. The id of a deleted session is not used again, because Events with
- * that id may still wait to be erased.
- */
+/** Never reuses a deleted session's id, since its Events may still be waiting to be erased. */
 const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?, ?) RETURNING session`;
 
 /**
- * The writer's cache of sources and sessions. Replace it between transactions: if it is full, after
- * a rollback, and after a deletion.
+ * The writer's cache of sources and sessions. Replace it between transactions when it's full, and
+ * after a rollback or deletion.
  */
 export class SessionCache {
   readonly #db: Database;
@@ -81,10 +74,6 @@ export class SessionCache {
     return source;
   }
 
-  /**
-   * Returns the sessions of all sources with this name, and when sessions of this name were last
-   * deleted.
-   */
   named(name: string): Named {
     return this.#names.get(name) ?? this.#load(name);
   }
@@ -111,7 +100,7 @@ export class SessionCache {
     return named;
   }
 
-  /** Assigns a session to a sender, if an older version has stored it without one. */
+  /** Assigns an owner to a session that was stored before senders were recorded. */
   adopt(name: string, sender: string): void {
     const named = this.named(name);
     if (named.sender !== UNKNOWN) return;
@@ -133,10 +122,7 @@ export class SessionCache {
     return session;
   }
 
-  /**
-   * Returns the session of a name with the highest position: foreign-emitter Events are anchored
-   * there.
-   */
+  /** Returns the session with the highest position, where foreign-emitter Events are anchored. */
   highest(name: string): Session | undefined {
     let best: Session | undefined;
     for (const session of this.named(name).bySource.values()) {

@@ -1,5 +1,5 @@
-// A run is a list of Events that one index returns in order. Reading a session merges its runs.
-// A session has one run for each source and each `kind` of position (`KINDS` in event-queries.ts).
+// A run is a list of Events that an index returns in order. A session has one run per source and
+// `kind`, and reading the session merges them.
 import type { StoredPosition } from '@aepkit/envelope';
 import { compareStored } from '@aepkit/envelope/internal';
 import { START } from '@aepkit/hub/durable';
@@ -8,16 +8,12 @@ import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */
 export interface SortedRow extends StoredPosition {
-  /**
-   * `null` if the Event does not match the query. The row still comes, so that a long read can
-   * pause.
-   */
+  /** Null if the Event doesn't match the query. The row is still returned, so a read can pause. */
   readonly json: string | null;
   readonly sender: string;
   readonly type: string;
 }
 
-/** Columns of a {@link SortedRow}. */
 type Columns = readonly [
   offset: number,
   json: string | null,
@@ -28,11 +24,10 @@ type Columns = readonly [
 ];
 
 /**
- * Returns the rows that follow `after`. It reads a bounded number of them ahead, and leaves no
- * statement open.
+ * Yields the rows after `after`, with bounded read-ahead and without leaving a statement open.
  *
- * @param runs number of runs that are merged. Together they read ahead as much as one step returns
- * @param read returns the rows that follow a given row, in order
+ * @param runs how many runs are being merged, which share one step's read-ahead budget
+ * @param read returns the rows after a given one, in order
  */
 export function* sortedRun(
   after: StoredPosition,
@@ -60,10 +55,7 @@ export function* sortedRun(
 interface Head {
   readonly row: SortedRow;
   readonly rest: Iterator<SortedRow>;
-  /**
-   * Source of the Events, if they have positions of their own. Others, such as commands, use the
-   * highest position of the session at their arrival.
-   */
+  /** Set only if the run's Events have their own positions, rather than an anchor's. */
   readonly source: string | undefined;
 }
 

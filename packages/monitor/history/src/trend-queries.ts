@@ -1,17 +1,14 @@
-// Reports over a period. A `yield` without a value lets the `Reader` pause a long query, so that
-// other requests are served.
+// Reports over a period. A bare `yield` lets the `Reader` pause to serve other requests.
 import type { Call, Request, Usage } from '@aepkit/activity';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import type { Read } from './reader.js';
 
-/**
- * Period and sessions for {@link History.usage}, {@link History.waits} and {@link History.tools}.
- */
+/** The period and sessions that a report covers. */
 export interface PeriodQuery {
-  /** Start of the period, in milliseconds since 1970. */
+  /** Start of the period, in Unix milliseconds. */
   readonly since: number;
-  /** End of the period, in milliseconds since 1970. The period does not include it. */
+  /** End of the period (exclusive), in Unix milliseconds. */
   readonly until: number;
   /** Only these sessions, by their {@link SessionSummary.sessionId}. */
   readonly sessionIds?: readonly number[] | undefined;
@@ -23,27 +20,23 @@ export interface PeriodQuery {
 
 /** The session that a row of a report belongs to. */
 export interface SessionOfPeriod {
-  /** {@link SessionSummary.sessionId} */
   readonly sessionId: number;
   readonly agent: string;
   readonly folder: string | null;
   readonly project: string | null;
-  /** For tokens, the branch at their time. Otherwise the first branch of the session. */
+  /** For usage, the branch at that time. Otherwise, the session's first branch. */
   readonly branch: string | null;
 }
 
-/**
- * Tokens that a turn used with one model, within 15 minutes. Turns without tokens are there as
- * well.
- */
+/** A turn's tokens for one model in a 15-minute window. Turns without tokens are included too. */
 export interface TurnUsage extends SessionOfPeriod, Omit<Usage, 'number' | 'run'> {
   /** Calls in the whole turn. */
   readonly calls: number;
-  /** Time of the first use, in milliseconds since 1970. */
+  /** Time of the first use, in Unix milliseconds. */
   readonly time: number;
 }
 
-/** A request of an agent, and how long it waited. Times are in milliseconds since 1970. */
+/** A request and how long it waited. Times are in Unix milliseconds. */
 export type Wait = SessionOfPeriod &
   Readonly<Pick<Request, 'askedAt' | 'settledAt' | 'expiresAt' | 'outcome'>>;
 
@@ -71,15 +64,12 @@ type NotableColumn =
 const STEP_ROWS = 10_000;
 /** Sessions that one query reads. */
 const STEP_SESSIONS = 100;
-/**
- * A quarter of an hour. All time zones differ by a multiple of this, so a quarter of an hour never
- * spans two days.
- */
+/** Every time zone offset is a multiple of 15 minutes, so such a window never spans two days. */
 export const QUARTER_MS = 900_000;
-/** Sizes of a request, in tokens, above which some model costs more. The largest comes first. */
+/** Request sizes, in tokens, above which some model charges more. Sorted largest first. */
 const LONG_REQUESTS = [512_000, 272_000, 256_000, 200_000, 128_000, 100_000];
 
-/** The columns of a usage that add up, and are 0 for a turn without tokens. */
+/** The usage columns that are summed. They're 0 for a turn without tokens. */
 export const TOKENS: readonly string[] = [
   'inputTokens',
   'outputTokens',
@@ -97,8 +87,8 @@ export function sizeClass(requestTokens: string): string {
 }
 
 /**
- * Adds up only usages that can be priced together. Those with a reported cost stay apart from those
- * that need an estimate. So do those with an unknown number of requests.
+ * Groups usages that can be priced together, keeping reported costs apart from estimated ones, and
+ * known request counts apart from unknown ones.
  */
 const USAGE = `SELECT turn, min(time) AS time, model, tier, currency, branch, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
     ifnull((SELECT calls FROM turns WHERE sessionId = :sessionId AND number = turn), 0) AS calls
@@ -113,7 +103,6 @@ const NOTABLE_CALLS = `SELECT number, turn, tool, command, iif(outcome = 'failed
   FROM calls WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND +startedAt >= :since AND +startedAt < :until
     AND (command IS NOT NULL OR outcome = 'failed' OR text IS NULL)`;
 
-/** See {@link History.usage}. */
 export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
   for (const owner of readSessions(db, query)) {
     const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
@@ -124,7 +113,6 @@ export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
   }
 }
 
-/** See {@link History.notableCalls}. */
 export function* notableCalls(db: Database, query: PeriodQuery): Read<NotableCall> {
   for (const owner of readSessions(db, query)) {
     const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
@@ -134,13 +122,12 @@ export function* notableCalls(db: Database, query: PeriodQuery): Read<NotableCal
   }
 }
 
-/** Returns the numbers after which the steps through a session's rows begin. */
+/** Splits a session's rows into steps, and returns the row number that each one starts after. */
 function listSteps(db: Database, table: 'usages' | 'calls', sessionId: number): number[] {
   const last = db.value(`SELECT max(number) FROM ${table} WHERE sessionId = ?`, sessionId) ?? 0;
   return Array.from({ length: Math.ceil(last / STEP_ROWS) }, (_, step) => step * STEP_ROWS);
 }
 
-/** See {@link History.waits}. */
 export function* waits(db: Database, query: PeriodQuery): Read<Wait> {
   const sql =
     'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE sessionId = ? AND askedAt >= ? AND askedAt < ?';

@@ -4,20 +4,17 @@ import { type Failure, fromFailure, HistoryError } from './errors.js';
 import type { ResolvedOptions } from './options.js';
 import type { WriterNotice, WriterTasks } from './writer-thread.js';
 
-/**
- * The thread keeps little between commits. Without a limit, its garbage grows to dozens of
- * megabytes.
- */
+/** The thread retains little between commits, but would otherwise pile up tens of MB of garbage. */
 const THREAD_MEMORY = { maxYoungGenerationSizeMb: 12 };
 
 /**
- * Runs {@link WriterTasks} in a separate thread, which begins them in the order of the calls. If
- * the thread dies, its calls reject with `unavailable`, and the next call starts another one.
+ * Runs {@link WriterTasks} in a worker thread, starting them in call order. If the thread dies,
+ * pending calls reject with `unavailable`, and the next call starts a new one.
  */
 export class WriterClient {
-  /** The latest error that found the file damaged. */
+  /** The latest corruption error, if any. */
   damage: HistoryError | undefined;
-  /** Functions that are called after activities have changed. */
+  /** Called after activities change. */
   readonly listeners: Set<() => void> = new Set<() => void>();
   readonly #path: string;
   readonly #thread: Thread<WriterTasks, WriterNotice>;

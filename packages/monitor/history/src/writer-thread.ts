@@ -1,6 +1,5 @@
-// Entry of the thread that writes. `WriterClient` starts it. Other files may
-// import only its types. Between commits, it fills the search index. If activities (the state of
-// each session) need a rebuild, it does that first: see `derive.ts`.
+// The writer thread's entry point, started by `WriterClient`. Other files may only import its
+// types. Between commits, it rebuilds activities and fills the search index (see `derive.ts`).
 import { setImmediate as nextTick, setTimeout as sleep } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 
@@ -32,23 +31,20 @@ import { type Move, moveSessions } from './senders.js';
 import { createWalCheckpoint } from './wal-checkpoint.js';
 import { type Group, type Outcome, Writer } from './writer.js';
 
-/** Length of a step in the background. Commits wait for it. */
+/** Duration of a background step, which blocks commits. */
 const STEP_MS = 5;
-/** Length of a step while a reader waits for it. */
+/** Duration of a step when a reader is waiting for the result. */
 const URGENT_STEP_MS = 10;
-/** Length of the pause before each step in the background. */
+/** The pause before each background step. */
 const PAUSE_MS = 10;
-/**
- * If this many Events arrive in one pause, that is a flood. The pause then gets longer, so that
- * commits have nine tenths of the time.
- */
+/** If this many Events arrive during a pause, back off so that commits get 90% of the time. */
 const FLOOD_EVENTS = 20;
 const FLOOD_PAUSE_MS = 9 * STEP_MS;
 
-/** A notice of the thread: that activities have changed, or an error in the background. */
+/** Reports changed activities or a background error. */
 export type WriterNotice = 'changed' | Failure;
 
-/** Everything that changes a history. `History` describes the methods. */
+/** All writes to a history. Most are documented on `History`. */
 export interface WriterTasks {
   offset(): number;
   commit(group: Group): Outcome;
@@ -56,9 +52,9 @@ export interface WriterTasks {
   caughtUp(goal: DeriveGoal): Promise<void>;
   delete(sessions: readonly number[]): Promise<Deleted>;
   findExpired(retention: Retention, now: number): Promise<readonly Unit[]>;
-  /** Deletes some of them, unless they have got a pin, or an Event after `keepAfter`. */
+  /** Deletes units, unless they've since been pinned or have an Event after `keepAfter`. */
   pruneSome(units: readonly Unit[], keepAfter: number): Promise<Deleted>;
-  /** Frees the space that deleted Events had in other tables. */
+  /** Frees the space that deleted Events still take up in other tables. */
   shrink(): Promise<void>;
   move(move: Move): number;
   mark(session: number, marks: Partial<SessionMarks>): void;
@@ -75,26 +71,22 @@ function sendFailure(error: unknown): void {
 }
 
 /**
- * Resolves after the calls that have arrived so far have begun. That takes two ticks: one receives
- * a call, and `serveTasks` begins it at the end of that. With one, a commit would wait for the rest
- * of a step, and for all of the next one.
+ * Resolves once pending calls have started. That takes two event loop iterations, because
+ * `serveTasks` starts a call at the end of the one that receives it. With only one, a commit would
+ * wait for the rest of the current step plus all of the next.
  */
 async function yieldToCalls(): Promise<void> {
   await nextTick();
   await nextTick();
 }
 
-/**
- * Opens the history for writing. It continues the derivation and deletions that a crash has
- * interrupted.
- */
+/** Opens the history for writing, and resumes any interrupted derivation or deletion. */
 function openTasks(): WriterTasks {
   const db = openWriter(options);
   const writer = new Writer(db, options);
   const walCheckpoint = createWalCheckpoint(db, options.path);
   const scrub = createScrub(db, options.path);
   const committed = new Wakeup();
-  // Each runs its tasks one after the other.
   const deriving = serial();
   const deleting = serial();
   let { revision } = readState(db);
@@ -105,8 +97,8 @@ function openTasks(): WriterTasks {
   }
 
   /**
-   * Runs work that may change activities, and reports if the revision has grown. A reader in
-   * another process can also raise it, by deriving.
+   * Runs `work`, and sends a notice if the revision increased. A reader in another process can also
+   * increase it by deriving.
    */
   function change<T>(work: () => T): T {
     const result = work();
@@ -129,7 +121,7 @@ function openTasks(): WriterTasks {
       await sleep(PAUSE_MS);
       if (writer.offset - before >= FLOOD_EVENTS) await sleep(FLOOD_PAUSE_MS);
       const step = deriving(() => deriveStep({ part: 'search', upTo: writer.offset }, STEP_MS));
-      // After an error, `hasMore` is undefined. The next commit then starts another try.
+      // After an error, `hasMore` is undefined, and the next commit triggers a retry.
       const hasMore = await step.then((isDone) => !isDone, sendFailure);
       if (hasMore !== true) await committed.wait();
     }
@@ -214,8 +206,8 @@ function openTasks(): WriterTasks {
       return change(() => db.transaction('write', () => addContent(db, copies)));
     },
     async caughtUp({ part, upTo }) {
-      // `deriving` makes `deriveInBackground` wait. That loop would read Events after `upTo`, and
-      // each one that is out of order would restart the rebuild of its session.
+      // Hold off `deriveInBackground`, which would read Events after `upTo`. Any that are out of
+      // order would restart their session's rebuild.
       await deriving(() => deriveRecent(upTo));
       if (part !== 'recent') await deriveRest({ part, upTo });
     },

@@ -1,6 +1,6 @@
-// Each Event gets an `Admission`. `admitted`: stored for replays. `duplicate`: not stored. `late`
-// (too far back in its session) and `unbuffered` (without a place in a session) Events are stored,
-// but never replayed.
+// Each Event gets an `Admission`. `admitted` Events are stored and replayed, and a `duplicate`
+// isn't stored. `late` Events (too far back in their session) and `unbuffered` ones (with no place
+// in a session) are stored, but never replayed.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/activity';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
@@ -15,15 +15,10 @@ import { nthHighest } from './positions.js';
 import { NO_SOURCE, readState } from './schema.js';
 import { type Session, SessionCache } from './session-cache.js';
 
-/**
- * Origin of an Event. Consecutive Events with the same origin share one array, so that it is copied
- * to the writer thread only once.
- */
+/** Consecutive Events share one origin array, so it's only cloned to the writer thread once. */
 export type Origin = readonly [source: string, session: string | undefined, agent: string];
 
-/**
- * An Event for the writer. An array is copied to the writer thread in half the time of an object.
- */
+/** A tuple, because arrays clone to the writer thread twice as fast as objects. */
 export type EventRow = readonly [
   id: string,
   type: string,
@@ -41,7 +36,7 @@ export type Batch = readonly [
   mayAdopt: boolean,
   /** Names of the sessions that must not belong to another sender. */
   sessions: readonly string[],
-  /** Milliseconds since 1970. */
+  /** Unix milliseconds. */
   arrivedAt: number,
 ];
 
@@ -53,14 +48,13 @@ interface Taken {
   readonly taken: readonly string[];
 }
 
-/** Result of a {@link Group}. */
 export interface Outcome {
   readonly batches: readonly (readonly Admission[] | Failure | Taken)[];
   /** The offset after the group. */
   readonly offset: LogOffset;
 }
 
-/** Additions of a transaction to the summary of a session. */
+/** What the current transaction adds to a session's summary. */
 interface Added {
   readonly firstTime: number;
   readonly lastTime: number;
@@ -86,23 +80,23 @@ interface Placement {
 const INSERT = `INSERT INTO events (offset, source, id, session, kind, late, epoch, seq, type, time, json, sender, arrived_at)
   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id, source) DO NOTHING`;
 /**
- * A new session has no times yet. 9e99 stands for infinity. A `last_time` in the future would keep
- * the session at the top of all lists, so it has a limit.
+ * 9e99 stands in for infinity while a new session has no times. `last_time` is capped, since a
+ * future timestamp would keep the session at the top of every list.
  */
 const SUMMARISE = `UPDATE sessions SET events = ?, first_time = min(ifnull(first_time, 9e99), ?), last_time = min(max(ifnull(last_time, -9e99), ?), ?),
   last_offset = ?, last_type = ?, ended = max(ended, ?), bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
 
 /**
- * Stores Events. The same commit writes the summaries of their sessions. Unless a rebuild is
- * running, it also writes their activities and rows.
+ * Stores Events and updates their sessions' summaries in one transaction, along with activities and
+ * rows unless a rebuild is running.
  */
 export class Writer {
-  /** Highest offset that an Event has received. */
+  /** The highest offset assigned so far. */
   offset: LogOffset;
   readonly #db: Database;
   readonly #options: ResolvedOptions;
   readonly #added = new Map<Session, Added>();
-  /** Events of the transaction that have a position of their own. Only they change an activity. */
+  /** This transaction's sequenced Events, the only kind that changes an activity. */
   #sequenced: SessionEvent[] = [];
   #sessions: SessionCache;
   /** The batch that is being stored. */
@@ -139,7 +133,7 @@ export class Writer {
     }
   }
 
-  /** Call it when sessions or sources were deleted or moved. */
+  /** Clears the cache. Call it after deleting or moving sessions or sources. */
   forgetSessions(): void {
     this.#sessions = new SessionCache(this.#db);
   }
@@ -172,8 +166,8 @@ export class Writer {
   }
 
   /**
-   * Checks the sessions before any Event is stored. So a duplicate is rejected too: it would reach
-   * live consumers with whatever content its sender gave it.
+   * Checks ownership before storing anything. This rejects duplicates too, which would otherwise
+   * reach live consumers with whatever content their sender chose.
    */
   #addBatch([rows, sender, mayAdopt, sessions, arrivedAt]: Batch): Admission[] | Taken {
     const taken = sessions.filter((name) => {
@@ -195,8 +189,8 @@ export class Writer {
     }
 
     const named = this.#sessions.named(name);
-    // An Event from before the deletion of its session is dropped. `duplicate` counts as a success,
-    // so the sender does not try again.
+    // Drop Events that predate their session's deletion. `duplicate` counts as success, so the
+    // sender won't retry.
     if (named.deletedAt !== undefined && time <= named.deletedAt) return 'duplicate';
 
     const source = this.#sessions.source(uri);
@@ -217,9 +211,9 @@ export class Writer {
   ): Admission {
     const [id, type, _time, json, [_uri, _name, agent]] = row;
     const isHighest = comparePositions(position, known?.highest ?? START) > 0;
-    // Usually the session is known and the position is its highest. Then the insert finds a
-    // duplicate. In other cases, check first: a duplicate must not open a session (AEP-0003 §5),
-    // and the check for being late is slow.
+    // On the fast path (a known session and a new highest position), the insert detects duplicates.
+    // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5), and `#isLate`
+    // is slow.
     const isUsual = known !== undefined && isHighest;
     if (!isUsual && this.#isStored(id, source)) return 'duplicate';
 
@@ -239,10 +233,9 @@ export class Writer {
   }
 
   /**
-   * Stores a foreign-emitter Event: an Event about the session of another source, such as a
-   * command. It has no position, so it is sorted after an anchor. The anchor is the highest
-   * position of the session at its arrival (AEP-0003 §5). Without an anchor, the Event is stored
-   * but never replayed.
+   * Stores an Event about another source's session, such as a command. It has no position, so it's
+   * anchored at the session's current highest one (AEP-0003 §5). Without an anchor, it's stored but
+   * never replayed.
    */
   #addForeign(row: EventRow, source: number, name: string): Admission {
     const [id] = row;

@@ -4,15 +4,14 @@ import { pluginStateFolder } from '@aepkit/plugin/state-files';
 
 export { ownerTokenFile } from '@aepkit/access/owner-token';
 
-/** Name of the state that says which transcripts the history has. */
+/** The plugin state that tracks which transcripts have been imported. */
 export const IMPORTS_STATE = 'transcripts';
 
-/** Returns the file of the history in a data folder. */
 export function historyFile(folder: string): string {
   return join(folder, 'history.sqlite');
 }
 
-/** Returns the file with the access tokens, if the setting `token-file` names no other. */
+/** The default for the `token-file` setting. */
 export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
 }

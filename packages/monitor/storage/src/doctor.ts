@@ -24,7 +24,7 @@ export async function* checkStorage(
 const MB = 1_000_000;
 /** The check warns if the free space is less than `min-free-mb` plus this many MB. */
 const SPARE_MB = 1000;
-/** File systems on which SQLite is not safe, by their number on Linux. */
+/** File systems that are unsafe for SQLite, keyed by their Linux magic number. */
 const REMOTE_FILE_SYSTEMS = new Map([
   [0x6969, 'NFS'],
   [0xff534d42, 'SMB'],
@@ -77,7 +77,7 @@ async function* checkDisk(
   if (await isReadableByOthers(historyFile(data))) {
     yield problem('other users can read the history', `Run: chmod 700 ${data}`);
   }
-  // aepkit neither sets nor reads the access lists of Windows.
+  // aepkit neither sets nor reads Windows ACLs.
   if (process.platform === 'win32' && !isInFolder(resolve(data), homedir())) {
     yield warning(
       `${data} is outside of your user folder, so other users may be able to read and change it`,

@@ -1,7 +1,7 @@
 import { LogError } from '@aepkit/hub/durable';
 import { RouteError } from '@aepkit/plugin';
 
-/** Returns the error response for an error of the history. Undefined for other errors. */
+/** Maps a history error to a response, or returns undefined for any other error. */
 export function mapHistoryError(error: unknown): RouteError | undefined {
   if (!(error instanceof LogError)) return undefined;
   if (error.code !== 'corrupt') {

@@ -1,4 +1,4 @@
-// Entry `@aepkit/storage/forwarder`: sends a history to another program.
+// Sends a history to another program.
 import type { WireEvent } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
@@ -6,25 +6,20 @@ import { delay, own, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
 
-/** Time in which new Events join the same batch, in milliseconds. */
+/** How long to wait for more Events before sending a batch. */
 const GATHER_MS = 100;
 const DRAIN_POLL_MS = 20;
 const BACKOFF = { minMs: 500, maxMs: 60_000 };
-/**
- * Longest wait in milliseconds, whatever the receiver asks for. An idle forwarder calls `agree`
- * this often.
- */
+/** Caps `Retry-After`. An idle forwarder also calls `agree` at this interval. */
 const MAX_WAIT_MS = 3_600_000;
 
-/** An Event of a batch. */
 export interface Outgoing extends Pick<StoredEvent, 'offset' | 'sender'> {
   /** The result of {@link Destination.select}. */
   readonly wire: WireEvent;
 }
 
-/** The place where a {@link Forwarder} sends. */
 export interface Destination {
-  /** Its name in the log, such as `the uplink`. */
+  /** How log messages refer to it, such as `the uplink`. */
   readonly name: string;
   readonly url: string;
   /** A batch ends at this number of Events, or once its Events have this many characters. */
@@ -32,27 +27,26 @@ export interface Destination {
   /** Returns the stored offset after which to continue. See {@link SentOffset}. */
   readOffset(): Promise<number>;
   /**
-   * Compares offsets with a receiver that has its own, and returns the one that counts. It is
-   * called at the start, after each failure, and once an hour while nothing happens.
+   * Reconciles our offset with the receiver's, and returns the one to resume from. Called at
+   * startup, after each failure, and hourly while idle.
    */
   agree?(offset: number): Promise<number>;
   /** Returns an Event as the receiver may see it, or undefined to leave it out. */
   select(stored: StoredEvent): WireEvent | undefined;
   /**
-   * Sends a batch, which can be empty, and then stores its progress with {@link SentOffset}. If it
-   * rejects, the forwarder waits longer each time, and also for `retryAfterMs` of the error.
+   * Sends a batch, which may be empty, and then saves its progress with {@link SentOffset}. If it
+   * rejects, the forwarder retries with backoff, plus the error's `retryAfterMs`.
    *
-   * @param through offset of the last Event that is in the batch or was left out
+   * @param through the last offset that the batch covers, including skipped Events
    */
   send(batch: readonly Outgoing[], through: number): Promise<void>;
 }
 
-/** Dependencies of a {@link Forwarder}. */
 export interface ForwarderDeps {
   readonly history: Pick<History, 'events' | 'offset' | 'onCommit'>;
   readonly log: Log;
   readonly destination: Destination;
-  /** Aborts when the forwarder has to end. Pass it to the requests of the destination, too. */
+  /** Stops the forwarder. Pass it to the destination's requests too. */
   readonly signal: AbortSignal;
 }
 
@@ -63,8 +57,7 @@ export class SentOffset {
 
   constructor(history: Pick<History, 'checkpoint' | 'setCheckpoint'>, url: string) {
     this.#history = history;
-    // A rescue gives new Events offsets above the checkpoints with this prefix. Otherwise a
-    // forwarder would skip them.
+    // This prefix tells a repair to give new Events higher offsets, so they aren't skipped.
     this.#name = `sent to ${url}`;
   }
 
@@ -79,11 +72,11 @@ export class SentOffset {
 }
 
 /**
- * Sends a history in batches, in the order of the log, and then follows it. The offset is stored
- * after a batch, so a crash loses nothing, and repeats at most that batch.
+ * Sends a history in batches, in log order, and then tails it. The offset is saved after each
+ * batch, so a crash loses nothing and repeats at most one batch.
  */
 export class Forwarder {
-  /** Resolves after the signal has aborted, when the forwarder has ended. Never rejects. */
+  /** Resolves once the forwarder has stopped. Never rejects. */
   readonly ended: Promise<void>;
   readonly #deps: ForwarderDeps;
   /** Offset of the last Event that was sent or left out. */
@@ -91,7 +84,7 @@ export class Forwarder {
   #error: string | null = null;
   #failures = 0;
 
-  /** Starts at once. */
+  /** Starts sending immediately. */
   constructor(deps: ForwarderDeps) {
     this.#deps = deps;
     this.ended = this.#run();
@@ -102,7 +95,7 @@ export class Forwarder {
     return this.#deps.history.offset() - this.#read;
   }
 
-  /** Why the last attempt has failed. Null if it has not. */
+  /** Why the last attempt failed, or null if it succeeded. */
   get error(): string | null {
     return this.#error;
   }
@@ -174,8 +167,7 @@ export class Forwarder {
   }
 
   /**
-   * Returns the delay before the next attempt, in milliseconds. It is random, so that senders that
-   * failed together do not return together.
+   * Returns the retry delay in milliseconds, with jitter so that senders don't retry in lockstep.
    */
   #recordFailure(error: unknown): number {
     const { log, destination, signal } = this.#deps;
@@ -193,7 +185,7 @@ export class Forwarder {
   }
 }
 
-/** Returns why a request has failed. `fetch` puts the reason into the cause of its error. */
+/** Describes a failed request. `fetch` hides the real reason in its error's `cause`. */
 export function describeSendError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'AbortError') return 'it did not answer in time';

@@ -4,7 +4,7 @@ import { readState, stateFile, writeState } from '@aepkit/plugin/state-files';
 
 import { historyFile } from './data-folder.js';
 
-/** The ULID by which other endpoints recognise this one. It is saved once a history exists. */
+/** The ULID that identifies this endpoint to others. It's saved once a history exists. */
 export const ENDPOINT_ID = {
   name: 'endpoint-id',
   schema: (value: unknown): value is string =>
@@ -12,7 +12,7 @@ export const ENDPOINT_ID = {
 };
 
 /**
- * Returns the id of the collector with this data folder, and what it has lost since its last run.
+ * Loads or creates the collector's id, with notices about anything lost since its last run.
  *
  * @param hadHistory whether the history had content before it was opened
  */

@@ -1,5 +1,5 @@
-// Works on a data folder without a collector, for commands such as `aep status`, `aep history
-// export` and `aep history backup`.
+// Offline access to a data folder, for commands such as `aep status` and `aep history backup`.
+// Every function reports failures as a `data-unusable` EndpointError.
 import { existsSync, rmSync } from 'node:fs';
 
 import { wrapErrors } from '@aepkit/endpoint';
@@ -18,19 +18,12 @@ import { historyFile, IMPORTS_STATE } from './data-folder.js';
 
 export type { Rescued, ReadOnlyHistory } from '@aepkit/history';
 
-/**
- * Opens the Events in a data folder for reading. A collector can use it at the same time.
- *
- * @throws EndpointError `data-unusable`
- */
+/** Opens the history for reading, even while a collector is using it. */
 export function openData(folder: string): ReadOnlyHistory {
   return withData(`cannot read the data folder ${folder}`, () => readHistory(historyFile(folder)));
 }
 
-/**
- * Copies the history of a data folder to a new file, whether or not a collector uses it. Rejects
- * with EndpointError `data-unusable`.
- */
+/** Copies the history to a new file, even while a collector is using it. */
 export async function backupData(folder: string, file: string): Promise<void> {
   await withData('cannot make a backup', async () => {
     if (!existsSync(historyFile(folder))) {
@@ -42,10 +35,7 @@ export async function backupData(folder: string, file: string): Promise<void> {
   });
 }
 
-/**
- * Puts a backup in the place of the history, and returns where the old one is now. Throws
- * EndpointError `data-unusable`.
- */
+/** Replaces the history with a backup, and returns the old file's new path. */
 export function restoreData(folder: string, file: string): string | undefined {
   return withData('cannot restore', () => {
     forgetImports(folder);
@@ -53,7 +43,7 @@ export function restoreData(folder: string, file: string): string | undefined {
   });
 }
 
-/** Saves what is readable of a damaged history. Throws EndpointError `data-unusable`. */
+/** Recovers whatever is readable from a damaged history. */
 export function rescueData(folder: string): Rescued {
   return withData('cannot rescue the history', () => {
     if (!existsSync(historyFile(folder))) {
@@ -65,15 +55,13 @@ export function rescueData(folder: string): Rescued {
 }
 
 /**
- * Makes the next import read all transcripts, because a restored or rescued history may lack
- * sessions that were imported. If the restore or rescue then fails, the needless reading only costs
- * time.
+ * Makes the next import reread all transcripts, since a restored or repaired history may be missing
+ * imported sessions. If the operation then fails, the extra reading only costs time.
  */
 function forgetImports(folder: string): void {
   rmSync(stateFile(folder, IMPORTS_STATE), { force: true });
 }
 
-/** Runs work on a data folder. Its errors become EndpointError `data-unusable`. */
 function withData<T>(problem: string, work: () => T): T {
   return wrapErrors('data-unusable', problem, work, (error) =>
     errorCode(error) === 'locked'

@@ -4,7 +4,7 @@ import type { StoredSession } from '@aepkit/plugin';
 
 const PAGE_SESSIONS = 1000;
 
-/** Returns the position of the last stored Event of each session. */
+/** Returns each session's last stored position. */
 export async function readPositions(history: HistoryReader): Promise<StoredSession[]> {
   const positions = [];
   let before: SessionSummary | undefined;
@@ -25,7 +25,7 @@ async function readLastPosition(
 ): Promise<StoredSession | undefined> {
   for await (const { event } of history.events({ source, session, order: 'descending' })) {
     const position = positionOf(event);
-    // Events without a position can follow the last one that has one.
+    // Skip trailing Events without a position, such as commands.
     if (position !== undefined) return { source, ...position };
   }
   return undefined;

@@ -1,5 +1,5 @@
-// Opening the history and deleting from it both write first. So a little space is set aside, for
-// when another program has filled the disk.
+// Even opening the history or deleting from it needs to write, so set a little space aside in case
+// another program fills the disk.
 import { randomBytes } from 'node:crypto';
 import { rm, stat, statfs } from 'node:fs/promises';
 

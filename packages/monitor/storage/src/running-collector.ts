@@ -13,9 +13,8 @@ import { readProcessStat } from '@aepkit/utils/proc';
 
 import { ownerTokenFile } from './data-folder.js';
 
-/** Longest wait for the response of a collector, in milliseconds. */
 const MAX_ANSWER_MS = 5000;
-/** Longest wait for the start or the end of a collector, in milliseconds. */
+/** How long to wait for a collector to start or stop. */
 const MAX_CHANGE_MS = 30_000;
 const CHECK_MS = 50;
 
@@ -29,15 +28,15 @@ const loadEndpoint = () => import('@aepkit/endpoint');
 export interface RunningCollector extends OwnerToken {
   /** Undefined if the collector does not report its version, for example because it hangs. */
   readonly version: string | undefined;
-  /** Whether aepkit was upgraded since its start. */
+  /** Whether aepkit has been upgraded since the collector started. */
   readonly isOutdated: boolean;
 }
 
 /**
- * Returns the collector that runs on a data folder, or undefined if there is none.
+ * Finds the collector that's running on a data folder, if any.
  *
- * @param builtFile file that each build of aepkit writes. It shows upgrades that keep the version,
- *   such as `git pull`
+ * @param builtFile a file that every build rewrites, to detect upgrades that keep the version
+ * number, such as a `git pull`
  */
 export async function findCollector(
   data: string,
@@ -45,42 +44,39 @@ export async function findCollector(
 ): Promise<RunningCollector | undefined> {
   const owner = await readOwnerToken(ownerTokenFile(data));
   if (owner === undefined) return undefined;
-  // After a crash or a restart of the machine, the process id in the token file may belong to
-  // another program.
+  // After a crash or reboot, the pid in the token file may belong to another program.
   const socket = await socketState(join(hookFolder(data), 'socket'));
   if (socket === 'abandoned') return undefined;
   const version = await fetchVersion(owner.url);
-  // Only this user can create the socket, so an open one proves that the collector runs, even if it
-  // hangs. A response on the port also needs the token as proof, because the port may belong to
-  // another collector by now.
+  // Only this user can create the socket, so an open one proves that the collector is running, even
+  // if it hangs. The port could belong to another collector by now, so it must accept our token.
   const isRunning = socket === 'open' || (version !== undefined && (await acceptsToken(owner)));
   if (!isRunning) return undefined;
   const { VERSION } = await loadEndpoint();
   const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
-  // The collector writes its token file when it starts, so the time of that file is the time of the
-  // start.
+  // The token file is written at startup, so its mtime is the collector's start time.
   const isRebuilt =
     builtFile !== undefined &&
     (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
   return { ...owner, version, isOutdated: order === 0 ? isRebuilt : order < 0 };
 }
 
-/** Waits up to 30 seconds for a collector that starts. Returns whether it runs. */
+/** Waits up to 30 seconds for a collector to start, and returns whether it did. */
 export async function waitForCollector(data: string): Promise<boolean> {
   return await until(async () => (await findCollector(data)) !== undefined);
 }
 
 /**
- * Stops the collector of a data folder. Returns whether there was one. Throws EndpointError
- * `data-unusable` if it does not end.
+ * Stops a data folder's collector, and returns whether one was running.
+ *
+ * @throws {@link EndpointError} `data-unusable` if it doesn't exit.
  */
 export async function stopCollector(data: string): Promise<boolean> {
   const { pid } = (await findCollector(data)) ?? {};
   if (pid === undefined) return false;
-  // For a collector that does not take the request. On Windows, every signal kills at once.
+  // A signal is only the fallback, since Windows has no graceful shutdown by signal.
   if (!(await requestStop(data))) signal(pid, 'SIGTERM');
-  // The collector removes its token file before it closes the history, so only the end of the
-  // process frees the folder.
+  // The token file is removed before the history closes, so wait for the process to exit.
   if (await until(() => !signal(pid, 0) || isZombie(pid))) return true;
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError(
@@ -89,7 +85,7 @@ export async function stopCollector(data: string): Promise<boolean> {
   );
 }
 
-/** Returns the command with which a person ends a process that hangs. */
+/** Returns the shell command that force-kills a process. */
 export function killCommand(pid: number): string {
   return process.platform === 'win32' ? `taskkill /F /PID ${pid}` : `kill -9 ${pid}`;
 }
@@ -101,7 +97,7 @@ export function describeStop(isInteractive: boolean): string {
   return `To stop it, run: ${command}`;
 }
 
-/** Asks the collector to stop. Returns whether it has agreed. */
+/** Asks the collector to stop, and returns whether it accepted. */
 async function requestStop(data: string): Promise<boolean> {
   const owner = await proveOwner(ownerTokenFile(data));
   if (owner === undefined) return false;
@@ -111,10 +107,7 @@ async function requestStop(data: string): Promise<boolean> {
   return response?.ok === true;
 }
 
-/**
- * Returns whether all threads of a process have ended, but Linux still lists it. In a container
- * without an init process, that lasts for ever.
- */
+/** In a container without an init process, an exited collector stays a zombie forever. */
 function isZombie(pid: number): boolean {
   const status = ignoreErrors(() => readProcessStat(pid));
   return status?.hasExited === true && status.threads === 1;
@@ -142,10 +135,7 @@ function changedAt(file: string): Promise<number> {
   );
 }
 
-/**
- * `abandoned`: the file is there, but no process listens. Collectors on Windows and of early
- * versions have no socket.
- */
+/** `abandoned` means that the file exists, but nothing is listening. Windows has no socket. */
 export function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
   const socket = connect(path);
   const stateAfter = (error: unknown) =>

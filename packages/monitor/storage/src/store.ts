@@ -15,17 +15,13 @@ import { loadIdentity } from './identity.js';
 import { readPositions } from './positions.js';
 import { balanceReserve, withReserve } from './reserve.js';
 
-/** The history of a collector. */
 export const HISTORY = defineService<History>('@aepkit/storage/history');
-/** The data folder of a collector. It exists. Keep state in `host.state`, not in files there. */
+/** The collector's data folder, which always exists. Use `host.state` rather than files in it. */
 export const DATA_FOLDER = defineService<string>('@aepkit/storage/data-folder');
 
-/**
- * Maximum number of sessions that a consumer gets if it asks for a replay of everything. The latest
- * sessions count.
- */
+/** A full replay includes this many of the most recent sessions. */
 const REPLAYED_SESSIONS = 100_000;
-/** The mode bits of a folder in which every user can create files of their own. */
+/** The sticky and world-writable bits, as on /tmp. */
 const STICKY_AND_OPEN = 0o1002;
 
 const settings = {
@@ -48,9 +44,7 @@ const settings = {
 
 type StoreValues = Values<typeof settings>;
 
-/**
- * Keeps Events in the data folder, or in the PostgreSQL database that the setting `store` names.
- */
+/** Stores Events in the data folder, or in PostgreSQL if the `store` setting is set. */
 export const historyStore = defineStore({
   settings,
   provides: [HISTORY, DATA_FOLDER],
@@ -127,7 +121,7 @@ async function rejectSquatted(folder: string): Promise<void> {
   }
 }
 
-/** Checks what needs no connection. */
+/** Validates the settings without connecting. */
 async function checkDatabase(values: StoreValues): Promise<void> {
   const { checkUrl } = await import('@aepkit/log-postgres');
   checkUrl(values.store ?? '');
@@ -159,7 +153,7 @@ async function openData(values: StoreValues, log: Log): Promise<OpenData> {
     synchronous,
   });
   try {
-    // The lock of the history keeps other collectors away from the state, too.
+    // The history's lock also keeps other collectors away from the id file.
     return { ...(await loadIdentity(data, hadHistory)), history: withReserve(history, data) };
   } catch (error) {
     await history.close();

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-/** Programs that sync folders, by the name of their folder or by a file that they keep in it. */
+/** Sync services, recognized by their folder's name or a marker file. */
 const SYNC_PROGRAMS: readonly { name: string; folder?: RegExp; marker?: string }[] = [
   { name: 'Dropbox', folder: /^Dropbox(?:$|[ -])/, marker: '.dropbox.cache' },
   { name: 'OneDrive', folder: /^OneDrive(?:$|[ -])/ },
@@ -10,14 +10,14 @@ const SYNC_PROGRAMS: readonly { name: string; folder?: RegExp; marker?: string }
   { name: 'Nextcloud', folder: /^Nextcloud$/, marker: '.nextcloudsync.log' },
   { name: 'ownCloud', folder: /^ownCloud$/, marker: '.owncloudsync.log' },
   { name: 'Syncthing', marker: '.stfolder' },
-  // macOS keeps the folders of all other providers here.
+  // macOS mounts all other providers here.
   { name: 'a cloud service', folder: /^CloudStorage$/ },
 ];
 
 /**
- * Returns the name of the program that syncs a folder, if its path shows one.
+ * Returns the name of the service that syncs a folder, if one is detected.
  *
- * @param path absolute, with symbolic links resolved
+ * @param path an absolute path, with symbolic links resolved
  */
 export function findSyncProgram(path: string): string | undefined {
   const program = SYNC_PROGRAMS.find(

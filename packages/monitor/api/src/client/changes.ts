@@ -5,7 +5,11 @@ const ROUTE = 'GET /api/sessions/{sessionId}/files';
 /** The largest value that the route accepts. */
 const MAX_LINES = 100_000;
 
-/** Returns the changes of a session with all their files and diffs. Rejects with ApiError. */
+/**
+ * Fetches all of a session's changed files, with their diffs.
+ *
+ * @throws {@link ApiError} if a request fails.
+ */
 export async function readChanges(
   client: Pick<Client, 'call'>,
   query: Omit<Input<typeof ROUTE>, 'from' | 'count' | 'lines'>,

@@ -14,7 +14,6 @@ export type Output<Name extends keyof Table, Table = Routes> = Table[Name] exten
   ? ResponseData<Table[Name]>
   : never;
 
-/** Options for one request. */
 export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
@@ -32,21 +31,23 @@ export interface FetchResponse {
   json(): Promise<unknown>;
 }
 
-/** Sends a request. The global `fetch` is such a function. */
+/** The subset of `fetch` that a client needs. */
 export type Fetch<R extends FetchResponse = FetchResponse> = (
   url: string,
   init: FetchInit,
 ) => Promise<R>;
 
-/** Options for {@link createClient}. */
 export interface ClientOptions<R extends FetchResponse = Response> {
-  /** Address of the collector. Default: the origin of the page. */
+  /**
+   * The collector's base URL.
+   *
+   * @defaultValue the page's origin
+   */
   readonly url?: string;
-  /** Default: none. */
   readonly token?: string | undefined;
-  /** Default: the global `fetch`. */
+  /** @defaultValue the global `fetch` */
   readonly fetch?: Fetch<R>;
-  /** Returns the error to reject with. Default: the ApiError itself. */
+  /** Converts an ApiError before it's thrown. */
   readonly mapError?: (error: ApiError) => Error;
 }
 
@@ -56,14 +57,14 @@ type Arguments<Given> =
     ? [input?: Given, options?: RequestOptions]
     : [input: Given, options?: RequestOptions];
 
-/** Sends requests to the routes of a table. Both functions reject with {@link ApiError}. */
+/** A typed client for a route table. Both methods reject with {@link ApiError}. */
 export interface Client<Table = Routes, R extends FetchResponse = FetchResponse> {
-  /** Returns the data of a route that responds with JSON. */
+  /** Calls a JSON route and returns the parsed body. */
   readonly call: <Name extends keyof Table & string>(
     name: Name,
     ...rest: Arguments<Input<Name, Table>>
   ) => Promise<Output<Name, Table>>;
-  /** Returns a successful response with its body unread, as for a stream or an export. */
+  /** Returns a successful response with its body unread, for streams and exports. */
   readonly send: <Name extends keyof Table & string>(
     name: Name,
     ...rest: Arguments<Input<Name, Table>>
@@ -71,15 +72,16 @@ export interface Client<Table = Routes, R extends FetchResponse = FetchResponse>
 }
 
 /**
- * A request has failed. `code` is that of the error response, or one of these:
- * - `unreachable`: no response came. `cause` says why.
- * - `invalid-response`: the response is not from this API, but for example from a proxy.
+ * A failed request. `code` comes from the error response, or is one of:
+ *
+ * - `unreachable`: there was no response. See `cause` for the reason.
+ * - `invalid-response`: something other than this API responded, such as a proxy.
  */
 export class ApiError extends CodedError<string> {
   override readonly name = 'ApiError';
-  /** HTTP status. Undefined if there is no error response. */
+  /** The HTTP status, if there was an error response. */
   readonly status: number | undefined;
-  /** Body of the error response. Some errors have more than a code and a message there. */
+  /** The error response's body, which may carry more than a code and a message. */
   readonly body: unknown;
 
   constructor(
@@ -99,7 +101,7 @@ export function ignoreNotFound(error: unknown): undefined {
   throw error;
 }
 
-/** Returns the error for a response that has this status and this parsed body. */
+/** Converts an error response's status and parsed body to an ApiError. */
 export function toApiError(status: number, body: unknown): ApiError {
   const code = ownString(body, 'error') ?? 'invalid-response';
   const message = ownString(body, 'detail') ?? `the server answered ${status}`;
@@ -149,7 +151,9 @@ function readJson(response: FetchResponse): Promise<unknown> {
   return response.json().catch(() => undefined);
 }
 
-/** Puts parameters into the path, and all others into the query. A list repeats its parameter. */
+/**
+ * Fills in the path parameters, and puts the rest in the query string, repeating keys for lists.
+ */
 function fillPath(template: string, parameters: Readonly<Record<string, unknown>>): string {
   let path = template;
   const query = new URLSearchParams();

@@ -1,12 +1,11 @@
-// Reads a whole conversation, window by window.
 import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '../page-size.js';
 import type { ConversationItem } from '../routes/conversation.js';
 import type { Client } from './client.js';
 
 /**
- * Yields the items of a conversation from its start, with their whole texts. Rejects with ApiError.
+ * Yields every item of a conversation, or of one `turn`, with its full text.
  *
- * @param query `turn` is the number of the only turn. Default: all turns
+ * @throws {@link ApiError} if a request fails.
  */
 export async function* readConversation(
   client: Pick<Client, 'call'>,

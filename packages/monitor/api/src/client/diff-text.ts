@@ -1,4 +1,4 @@
-// Changes as text, so that the terminal, documents, the page and agents get the same words.
+// Formats changes as text, so the terminal, exports, the page and agents share the same wording.
 import { formatHunks, type Hunk } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
@@ -15,30 +15,30 @@ const NOTES: Readonly<Record<NonNullable<Diff['noDiff'] | Diff['caveat']>, strin
   incomplete: 'Some lines are missing, because of a size limit or redaction.',
 };
 
-/** For the top of changes with `mayMissShellEdits`. */
+/** Shown above changes that have `mayMissShellEdits` set. */
 export const SHELL_EDITS_NOTE = 'Changes made by shell commands may be missing.';
 
-/** Returns a sentence on why a diff has no lines, or how it differs from what Git would show. */
+/** Explains why a diff has no lines, or how it differs from what Git would show. */
 export function describeDiff({ noDiff, caveat }: Diff): string | undefined {
   const reason = noDiff ?? caveat;
   return reason === null ? undefined : NOTES[reason];
 }
 
-/** Returns a sentence on why a file has several diffs. Undefined if it has its net diff. */
+/** Explains why a file has several diffs, or returns undefined if it has a single net diff. */
 export function describeSequence({ isNet, edits }: ChangedFile): string | undefined {
   return isNet || edits < 2
     ? undefined
     : `These ${edits} edits can't be combined exactly, so they're shown in order.`;
 }
 
-/** Returns the number of lines of a diff that its hunks don't have. */
+/** Counts the lines that were truncated from a diff. */
 export function countMissingLines({ hunks, lines }: Diff): number {
   return lines - hunks.reduce((sum, hunk) => sum + hunk.lines.length, 0);
 }
 
 /**
- * Returns the lines of a file's change in the format of `git diff`. Notes begin with `#`. A hunk
- * whose line numbers are unknown begins with a bare `@@`. The file mode is always 100644.
+ * Formats a changed file like `git diff`. Notes start with `#`, and a hunk with unknown line
+ * numbers starts with a bare `@@`. The file mode is always 100644.
  */
 export function formatChange(file: ChangedFile): string[] {
   const { change, name, oldName } = file;

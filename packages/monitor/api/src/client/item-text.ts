@@ -1,4 +1,4 @@
-// One line for an item of a conversation, so that the terminal and documents use the same words.
+// One-line summaries of conversation items, shared by the terminal and exports.
 import {
   describeTests,
   describeWork,
@@ -12,9 +12,9 @@ import { formatCount } from '@aepkit/utils';
 import type { ConversationItem } from '../routes/conversation.js';
 import type { Call, Request } from '../routes/rows.js';
 
-/** How to write the parts of a line that people or agents wrote. Both return one line. */
+/** Formats text written by people or agents. Both functions must return a single line. */
 export interface LineStyle {
-  /** Writes a command or a path. */
+  /** Formats a command or path. */
   readonly code: (text: string) => string;
   readonly plain: (text: string) => string;
 }
@@ -42,8 +42,8 @@ const PLAN_DECISIONS = new Map([
 ]);
 
 /**
- * Returns a line such as "Edited a.ts, b.ts (+3 −1)". For a plan and a subagent, it is the
- * heading of the item. For an item that is only a text, it is the beginning of that.
+ * Summarizes an item, such as "Edited a.ts, b.ts (+3 −1)". Plans and subagents yield their heading,
+ * and plain text is truncated.
  */
 export function describeItem(item: ConversationItem, style: LineStyle): string {
   const plain = (text: string | null): string => style.plain(shorten(text ?? ''));
@@ -160,7 +160,7 @@ function describeEnd(item: ItemOf<'end'>, { plain }: LineStyle): string {
 /** Returns a line such as "Done in 5m · 42 tests passed · 4 files +19 −4". */
 export function describeEnding(item: ItemOf<'end'>): string {
   const { outcome, ms } = item;
-  // Nobody knows when an interrupted turn has ended, and some transcripts have no times.
+  // An interrupted turn has no known end time, and some transcripts have no timestamps.
   const isTimed = outcome !== 'interrupted' && ms >= 1000;
   const length = isTimed ? ` ${outcome === 'done' ? 'in' : 'after'} ${formatDuration(ms)}` : '';
   return [OUTCOME_NAMES[outcome] + length, ...describeWork(item)].join(' · ');

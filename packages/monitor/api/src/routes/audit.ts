@@ -1,4 +1,3 @@
-// The log of changes to the collector.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -10,10 +9,9 @@ const AUDIT_ENTRY = Type.Object({
   by: Type.String(),
   text: Type.String(),
 });
-/** A change, or a rejected attempt at one. `by` and `text` are words for people. */
+/** A change to the collector, or a rejected attempt. `by` and `text` are human-readable. */
 export type AuditEntry = Data<typeof AUDIT_ENTRY>;
 
-/** Routes of the audit log. */
 export const AUDIT_ROUTES = routeTable(
   defineRoute('GET /api/audit', {
     summary:

@@ -1,4 +1,4 @@
-// A page trades the code in its address for a browser key, and signs in with that key.
+// The page registers a browser key with the one-time code in its URL, then signs in with that key.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -13,17 +13,13 @@ const BROWSER_KEY_INFO = Type.Object({
   createdAt: NUMBER,
   usedAt: NUMBER,
 });
-/**
- * A browser that was let in. It has the rights of the token with the id `token`. If that is null,
- * it has the rights of the owner.
- */
+/** A paired browser. It has the rights of the token with id `token`, or the owner's if null. */
 export type BrowserKeyInfo = Data<typeof BROWSER_KEY_INFO>;
 
 const ID = string('`id` of the browser key');
-/** A secret that the handler gives only to a caller who has proved its right to it. */
+/** A secret that the handler returns only to an authorized caller. */
 const SECRET = prefiltered(Type.String());
 
-/** Routes for browser keys. */
 export const BROWSER_KEY_ROUTES = routeTable(
   defineRoute('GET /api/browser-keys', {
     summary: 'browsers that were let in',
@@ -55,7 +51,7 @@ export const BROWSER_KEY_ROUTES = routeTable(
     body: Type.Object({ code: Type.String(), publicKey: Type.String(), name: Type.String() }),
     response: Type.Object({ id: METADATA }),
     status: 201,
-    // Another program on this port may have left its own files in the cache of the browser.
+    // Another program on this port may have left its own files in the browser's cache.
     headers: { 'clear-site-data': '"cache"' },
   }),
 

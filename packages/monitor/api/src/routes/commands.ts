@@ -5,18 +5,16 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, METADATA, nullable } from '../schema.js';
 import { SESSION_ID } from './parameters.js';
 
-/** Schema of {@link Abilities}. */
 export const ABILITIES = Type.Object({
   stop: nullable(Type.Enum(['now', 'after-call'])),
   pause: Type.Boolean(),
 });
 /**
- * The commands that a session takes now. With `after-call`, a call that runs cannot be ended.
- * `pause` includes resume.
+ * The commands that a session currently accepts. `after-call` means that a running call can't be
+ * interrupted. `pause` includes resume.
  */
 export type Abilities = Data<typeof ABILITIES>;
 
-/** Routes for the commands to a session. */
 export const COMMAND_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/commands', {
     summary: 'whether you can stop and pause the agent now',

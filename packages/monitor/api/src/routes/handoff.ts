@@ -5,7 +5,6 @@ import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT } from '../schema.js';
 import { SESSION_ID, string } from './parameters.js';
 
-/** Routes for handoffs. */
 export const HANDOFF_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/handoff', {
     summary:

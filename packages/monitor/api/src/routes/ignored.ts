@@ -14,7 +14,6 @@ const IGNORED_TOTAL = Type.Object({
   at: NUMBER,
 });
 
-/** Routes about input that was not stored. */
 export const IGNORED_ROUTES = routeTable(
   defineRoute('GET /api/ignored', {
     summary: 'what this collector has lately ignored or rejected, from whom, and why',

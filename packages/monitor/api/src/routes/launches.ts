@@ -22,7 +22,7 @@ const LAUNCH_OBSTACLE = Type.Object({
   ]),
   message: METADATA,
 });
-/** Why an agent can't be started. `message` is for people, and says what to do. */
+/** Why an agent can't be started. `message` tells the user what to do. */
 export type LaunchObstacle = Data<typeof LAUNCH_OBSTACLE>;
 
 const LAUNCH_OPTIONS = Type.Object({
@@ -43,7 +43,7 @@ const LAUNCH_OPTIONS = Type.Object({
 /**
  * What can be started, and where.
  * - `obstacle` applies to every start. With `not-owner` or `central`, the lists are empty.
- * - `worktrees` are the checkouts in which this machine's agents have worked, the latest first.
+ * - `worktrees` are the checkouts in which this machine's agents have worked, latest first.
  *   `project` is the `path` of a `Project`, and equals `path` for the main checkout.
  * - `interrupted` has the ids of the sessions that a reboot or a crash ended, until they are
  *   resumed or dismissed.
@@ -91,7 +91,6 @@ const ID = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
 /** Room for the longest prompt, even if every character is escaped. */
 const MAX_BODY_BYTES = 131_072;
 
-/** Routes that start and end agents. */
 export const LAUNCH_ROUTES = routeTable(
   defineRoute('GET /api/launch-options', {
     summary: 'the agents that can be started, the worktrees for them, and the sessions to reopen',

@@ -1,4 +1,4 @@
-// The limits of subscriptions, and the context and cache of sessions, as agents report them.
+// Subscription limits and per-session context and cache usage, as reported by agents.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -11,8 +11,7 @@ const AGENT_LIMITS = Type.Object({
   limits: Type.Array(Type.Object({ windowMs: NUMBER, usedPercent: NUMBER, resetsAt: NUMBER })),
 });
 /**
- * The limits of the subscription that an agent uses, the shortest period first. After `resetsAt`,
- * `usedPercent` is that of a period that has ended.
+ * An agent's subscription limits, shortest window first. `usedPercent` is stale after `resetsAt`.
  */
 export type AgentLimits = Data<typeof AGENT_LIMITS>;
 
@@ -25,22 +24,20 @@ const SESSION_GAUGES = Type.Object({
   ),
 });
 /**
- * How full the context of a session is, and when its prompt cache ends. After that, the next
- * request writes `tokens` to the cache again. At list prices, that costs `extraUsd` more.
- * `guessedUsd` repeats that amount if the model is new and priced like a relative.
+ * How full a session's context is, and when its prompt cache expires. After that, the next request
+ * rewrites `tokens` to the cache, which costs `extraUsd` more at list prices. `guessedUsd` repeats
+ * that amount if the model is unlisted and priced like a related one.
  */
 export type SessionGauges = Data<typeof SESSION_GAUGES>;
 
-/** Schema of {@link Limits}. */
 export const LIMITS = Type.Object({
   now: NUMBER,
   agents: Type.Array(AGENT_LIMITS),
   sessions: Type.Array(SESSION_GAUGES),
 });
-/** All figures that the agents on the machine of the collector have reported. */
+/** Everything reported by the agents on the collector's machine. */
 export type Limits = Data<typeof LIMITS>;
 
-/** Routes for limits. */
 export const LIMIT_ROUTES = routeTable(
   defineRoute('GET /api/limits', {
     summary: 'the usage limits of each agent, and the context and cache of recent sessions',

@@ -1,4 +1,4 @@
-// Marks are what people add to the history: names of sessions, pins, and when they last looked.
+// Marks are the user's additions to the history: session names, pins, and what they've seen.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -14,8 +14,8 @@ const SEEN = Type.Object({
   waitedMs: NUMBER,
 });
 /**
- * Turns that ended, and waits that began, since a person last looked at the page (`seenAt`).
- * `finished` includes the `failed` turns, but not those that were cancelled or have no end.
+ * Turns that ended and waits that began since the user last viewed the page (`seenAt`). `finished`
+ * includes `failed` turns, but not cancelled or unfinished ones.
  */
 export type Seen = Data<typeof SEEN>;
 
@@ -28,7 +28,6 @@ function time(minimum: number) {
   return Type.Number({ minimum, maximum, [EXPECTED]: 'a time in milliseconds since 1970' });
 }
 
-/** Routes for marks. */
 export const MARK_ROUTES = routeTable(
   defineRoute('GET /api/seen', {
     summary: 'turns and waits since a person looked',
@@ -53,7 +52,7 @@ export const MARK_ROUTES = routeTable(
     body: Type.Object({
       name: Type.Optional(NAME),
       pinned: Type.Optional(Type.Boolean()),
-      // The sender chooses the time of an Event, so a session can lie before 1970.
+      // Senders choose their own timestamps, so a session can predate 1970.
       seenAt: Type.Optional(time(Number.MIN_SAFE_INTEGER)),
       reviewed: Type.Optional(Type.String()),
     }),

@@ -12,7 +12,6 @@ const NOTICE = Type.Object({
   remedy: Type.String(),
 });
 
-/** Routes for notices. */
 export const NOTICE_ROUTES = routeTable(
   defineRoute('GET /api/notices', {
     summary:

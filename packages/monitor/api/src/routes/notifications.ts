@@ -4,7 +4,6 @@ import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, EMPTY, METADATA } from '../schema.js';
 import { string } from './parameters.js';
 
-/** Routes for notifications. */
 export const NOTIFICATION_ROUTES = routeTable(
   defineRoute('POST /api/notifications/test', {
     summary: 'sends a notification in each way that the settings turn on',

@@ -13,12 +13,11 @@ const OTLP_EXPORT_STATE = Type.Object({
   error: nullable(METADATA),
 });
 /**
- * State of the export of one signal. `waiting` Events are not exported yet. `sent` and `rejected`
- * count spans or log records since the start of the collector. `error` is from the last attempt.
+ * The export status of one signal. `waiting` counts Events not yet exported. `sent` and `rejected`
+ * count spans or log records since the collector started. `error` is from the last attempt.
  */
 export type OtlpExportState = Data<typeof OTLP_EXPORT_STATE>;
 
-/** Routes of the export to OpenTelemetry. */
 export const OTLP_ROUTES = routeTable(
   defineRoute('GET /api/otlp-export', {
     summary: 'where this collector exports traces and logs, how many Events wait, and why',

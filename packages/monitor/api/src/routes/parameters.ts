@@ -1,4 +1,4 @@
-// Parameters that several routes share. Times are in milliseconds since 1970.
+// Parameters that several routes share. Times are in Unix milliseconds.
 import * as Type from 'typebox';
 
 import { FINDING_PATTERN, LIST_STATES } from '../choices.js';
@@ -6,38 +6,32 @@ import { COMMAS, type Data, EXPECTED, withDefault } from '../schema.js';
 
 const MAX_FOLDERS = 40;
 
-/** Returns a parameter for an integer that is not negative. */
 export function integer(description: string, minimum = 0, maximum = Number.MAX_SAFE_INTEGER) {
   return Type.Integer({ description, minimum, maximum });
 }
 
-/** Returns a parameter for any string. */
 export function string(description: string) {
   return Type.String({ description });
 }
 
-/** Returns a parameter for a list. A query repeats the parameter, or has commas between items. */
+/** A list parameter, either repeated or comma-separated. */
 export function list<Item extends Type.TSchema>(description: string, item: Item) {
   return Type.Array(item, { description, [COMMAS]: true });
 }
 
-/** Returns a parameter for folders. A query must repeat it, because a path can contain commas. */
+/** A list of folders. The parameter must be repeated, because paths can contain commas. */
 export function folders(description: string) {
   return Type.Array(Type.String(), { description, maxItems: MAX_FOLDERS });
 }
 
-/** Returns the parameter for the number of rows in a response. */
 export function limit({ max, byDefault }: { readonly max: number; readonly byDefault: number }) {
   return withDefault(integer('maximum number of rows in the response', 1, max), byDefault);
 }
 
-/** A filter in attr-match. */
 export const FILTER = string('filter in attr-match, such as `{"type":"tool.*"}`');
 
-/** The session in a path. */
 export const SESSION_ID = integer('`sessionId` of the session');
 
-/** The person, or the sender, whose sessions a response is about. */
 export const PERSON = string('only sessions of this person or sender: see `/api/senders`');
 
 /** The values of a set of parameters, all optional. */
@@ -45,7 +39,7 @@ export type Given<Parameters extends Readonly<Record<string, Type.TSchema>>> = {
   readonly [Name in keyof Parameters]?: Data<Parameters[Name]> | undefined;
 };
 
-/** Parameters that select sessions. A session has to match each one, by any of its values. */
+/** A session must match every given parameter, and any one value within a list. */
 export const SESSION_FILTER = {
   project: folders(
     'path of a project, or its name, such as `web` or `acme/web`, or `(none)`; needs a token',
@@ -67,19 +61,16 @@ export const SESSION_FILTER = {
 /** The filter that the list of sessions, search, usage and insights share. */
 export type SessionFilter = Given<typeof SESSION_FILTER>;
 
-/** Where a list of sessions continues. */
 export const CURSOR = Type.String({
   description: '`next` of the previous response',
   pattern: '^[\\w-]{1,1000}$',
   [EXPECTED]: 'the value of next in an earlier response',
 });
 
-/** The time zone of a client. */
 export const ZONE = string(
   'time zone of the days, such as `Europe/Berlin`, by default that of the collector',
 );
 
-/** A row of the insights, whose sessions a list is about. */
 export const FINDING_ID = Type.String({
   description:
     'only the sessions that this `finding` of `/api/insights` counts, with the same filter',

@@ -7,7 +7,6 @@ import { CONTENT, EMPTY, METADATA } from '../schema.js';
 /** `url` is the address at which Tailscale serves this collector, or null. */
 const TAILSCALE = Type.Object({ installed: Type.Boolean(), url: CONTENT });
 
-/** Routes for Tailscale and Web Push. */
 export const PHONE_ROUTES = routeTable(
   defineRoute('GET /api/tailscale', {
     summary: 'whether Tailscale is installed, and the `url` at which it serves this collector',

@@ -1,4 +1,4 @@
-// The whole input of calls that wait for a decision.
+// The full input of calls that are waiting for a decision.
 import { BLOCK_TYPES, OBSTACLES } from '@aepkit/preview';
 import * as Type from 'typebox';
 
@@ -23,7 +23,6 @@ const PREVIEW = Type.Object({
   obstacle: Type.Optional(Type.Enum(OBSTACLES)),
 });
 
-/** Routes for previews. */
 export const PREVIEW_ROUTES = routeTable(
   defineRoute('GET /api/preview', {
     summary:

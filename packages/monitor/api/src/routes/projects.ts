@@ -5,7 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, NUMBER, prefiltered } from '../schema.js';
 import { PERSON } from './parameters.js';
 
-/** A caller without the right to content gets no projects at all. */
+/** Callers without content access get no projects at all. */
 const TEXT = prefiltered(Type.String());
 
 const PROJECT = Type.Object(
@@ -24,12 +24,11 @@ const PROJECT = Type.Object(
  * - `path` is the `project` of its sessions, and selects them as a filter.
  * - `name` is its folder, with as many parents as it takes to be unique, such as `acme/web`.
  * - `color` is a number from 0 to 7. It was the least used one when the project was first listed.
- * - `worktrees` are the other checkouts that its sessions have used, the latest first. Some may be
+ * - `worktrees` are the other checkouts that its sessions have used, latest first. Some may be
  *   deleted.
  */
 export type Project = Data<typeof PROJECT>;
 
-/** The route for projects. */
 export const PROJECT_ROUTES = routeTable(
   defineRoute('GET /api/projects', {
     summary: 'the projects of all sessions, the latest first. Empty without a token',

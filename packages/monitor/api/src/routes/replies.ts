@@ -1,4 +1,4 @@
-// The next prompt for an agent, from elsewhere than its terminal.
+// Sending an agent its next prompt from outside its terminal.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -29,8 +29,8 @@ const REPLY_OBSTACLE = Type.Object({
   isLasting: Type.Boolean(),
 });
 /**
- * Why a session does not take a reply now, or why a reply was not sent. `message` is for people.
- * With `isLasting`, waiting or answering won't remove it, so say so before anyone starts to write.
+ * Why a session can't accept a reply, or why one wasn't sent. `message` is human-readable. If
+ * `isLasting` is set, waiting or answering won't help, so show it before the user starts typing.
  */
 export type ReplyObstacle = Data<typeof REPLY_OBSTACLE>;
 
@@ -42,8 +42,8 @@ const REPLY = Type.Object({
   obstacle: nullable(REPLY_OBSTACLE),
 });
 /**
- * A reply. It is `sending` until the agent starts a turn with it, and then `arrived`. After 30
- * seconds without that, it is `unconfirmed`. `obstacle` says why it is `not-sent`.
+ * A reply is `sending` until the agent starts a turn with it, when it becomes `arrived`. If that
+ * takes over 30 seconds, it's `unconfirmed`. `obstacle` explains a `not-sent`.
  */
 export type Reply = Data<typeof REPLY>;
 
@@ -54,15 +54,14 @@ const REPLY_STATE = Type.Object({
   latest: nullable(REPLY),
 });
 /**
- * The `channel` through which a reply would arrive now, or else the `obstacle`. `turn` is the
- * number of the latest turn, and `latest` is the latest reply. A model does not take a `note` for
- * your approval.
+ * The `channel` that a reply would use right now, or the `obstacle` that prevents one. `turn` is
+ * the latest turn's number, and `latest` the latest reply. A model doesn't treat a `note` as your
+ * approval.
  */
 export type ReplyState = Data<typeof REPLY_STATE>;
 
 const ID = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
 
-/** Routes for replies. */
 export const REPLY_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/replies', {
     summary: 'how a reply would reach the agent now, and the latest reply',

@@ -1,4 +1,3 @@
-// Agents' requests, and their decisions.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -29,15 +28,15 @@ const SESSION_REQUEST = Type.Object({
   failedBefore: nullable(Type.Object({ tool: METADATA, text: CONTENT, times: NUMBER })),
 });
 /**
- * A request with the session that asks.
- * - `payload`: the payload of its Event. Null if it was not stored.
+ * A request, with details of its session.
+ *
+ * - `payload`: its Event's data, or null if that wasn't stored.
  * - `command`, `reason`: what a permission prompt wants to run, open or change, and why.
- * - `failedBefore`: the last call that failed shortly before an open request, and how often the
- *   same input failed.
+ * - `failedBefore`: the last call that failed shortly before an open request, and how many times
+ *   the same input failed.
  */
 export type SessionRequest = Data<typeof SESSION_REQUEST>;
 
-/** Schema of {@link FirstDecision}. */
 export const FIRST_DECISION = Type.Object({
   outcome: REQUEST.properties.outcome,
   decision: CONTENT,
@@ -46,10 +45,9 @@ export const FIRST_DECISION = Type.Object({
   via: nullable(METADATA),
   at: NUMBER_OR_NULL,
 });
-/** How a request was settled: the property `first` of the errors `settled` and `not-accepted`. */
+/** How a request was already settled. Sent as `first` in `settled` and `not-accepted` errors. */
 export type FirstDecision = Data<typeof FIRST_DECISION>;
 
-/** Routes for requests. */
 export const REQUEST_ROUTES = routeTable(
   defineRoute('GET /api/requests', {
     summary: "agents' requests, the latest first",

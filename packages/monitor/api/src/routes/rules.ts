@@ -1,4 +1,4 @@
-// The calls that a person keeps allowing, and the rules that would spare those requests.
+// Calls that the user keeps allowing, and the rules that would skip those prompts.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -21,7 +21,6 @@ export type OftenAllowed = Data<typeof OFTEN_ALLOWED>;
 
 const AGENT = string('name of an agent');
 
-/** Routes for rules. */
 export const RULE_ROUTES = routeTable(
   defineRoute('GET /api/allowed', {
     summary: 'the calls that the owner keeps allowing, the longest wait first',

@@ -15,13 +15,12 @@ const SENDER_INFO = Type.Object(
   { title: 'Sender' },
 );
 /**
- * A sender, with the number and size of its sessions, and the arrival of their last Event.
- * `sender` is `owner`, the name of a token, `anonymous` for callers without a key, or `unknown` for
- * sessions that an older version has stored.
+ * A sender, with the number and size of its sessions and when its last Event arrived. `sender` is
+ * `owner`, a token name, `anonymous` for unauthenticated callers, or `unknown` for sessions stored
+ * before senders were recorded.
  */
 export type SenderInfo = Data<typeof SENDER_INFO>;
 
-/** Routes for senders. */
 export const SENDER_ROUTES = routeTable(
   defineRoute('GET /api/senders', {
     summary: 'all tokens, and all other senders that have sessions',

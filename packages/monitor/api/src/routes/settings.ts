@@ -22,14 +22,13 @@ const SETTING_STATE = Type.Object({
   choices: Type.Optional(Type.Array(METADATA)),
 });
 /**
- * A setting. The origin `default` says that nobody has chosen yet. With `flag` or `environment`, it
- * cannot be changed. The `value` of a secret is always null.
+ * A setting's current state. Its `origin` is `default` until someone sets it, and it's read-only if
+ * that's `flag` or `environment`. A secret's `value` is always null.
  */
 export type SettingState = Data<typeof SETTING_STATE>;
 
 const SETTINGS = Type.Object({ settings: record(METADATA, SETTING_STATE) });
 
-/** Routes for settings. */
 export const SETTING_ROUTES = routeTable(
   defineRoute('GET /api/settings', {
     summary: 'the settings that `PUT` can change, by key',

@@ -1,4 +1,4 @@
-// The agents on this machine, their hooks, and the command `aep`.
+// The agents on this machine, their hooks, and the `aep` command.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -18,11 +18,14 @@ const HOOK_STATE = Type.Object({
   ),
 });
 /**
- * Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how
- * long a permission prompt waits for a decision. `categories` is the setting `capture-category`,
- * with entries such as `tool=redacted`. `lastProbe` names the latest test call of `aep doctor`.
- * `signals` are the sources besides hooks: `process`, `status` and `transcript`. `works` is about
- * the latest session with a turn, and null without one.
+ * The status of an agent's hooks.
+ *
+ * - `refused` counts rejected calls, and `waiting` counts calls spooled to disk.
+ * - `holdMs` is how long a permission prompt waits for a decision.
+ * - `categories` is the `capture-category` setting, with entries such as `tool=redacted`.
+ * - `lastProbe` identifies the latest test call from `aep doctor`.
+ * - `signals` are the sources besides hooks: `process`, `status` and `transcript`. `works` reflects
+ *   the latest session with a turn, and is null if there is none.
  */
 export type HookState = Data<typeof HOOK_STATE>;
 
@@ -36,10 +39,9 @@ const KNOWN_AGENT = Type.Object({
   hooks: Type.Optional(HOOK_STATE),
 });
 /**
- * An agent. `limits` say what aepkit cannot see of it. With `needsHold`, aepkit can answer its
- * permission prompts only if the hooks have `--hold`. With `canStop`, it has a way to be
- * stopped. An `untried` adapter follows the documents of
- * the agent, and has never run with it.
+ * A supported agent. `limits` lists what aepkit can't observe. If `needsHold` is set, aepkit can
+ * only answer permission prompts when the hooks use `--hold`. An `untried` adapter follows the
+ * agent's documentation, but has never been run against it.
  */
 export type KnownAgent = Data<typeof KNOWN_AGENT>;
 
@@ -72,15 +74,16 @@ const AGENT_SETUP = Type.Object({
   notes: Type.Array(Type.String()),
 });
 /**
- * An agent on this machine. It is `outdated` if connecting it again would change its hooks, for
- * example after an upgrade. `isHidden` says whether its rules keep it out of aepkit's files, if it
- * has such rules. `holdS` is how long its prompts wait in aepkit before its terminal shows them.
- * `addOns` are the entries that a person can choose besides the hooks.
+ * An agent on this machine.
+ *
+ * - `outdated`: reconnecting would change its hooks, for example after an upgrade.
+ * - `isHidden`: its permission rules, if it supports any, keep it out of aepkit's files.
+ * - `holdS`: how long its prompts wait in aepkit before its terminal shows them.
+ * - `addOns`: optional integrations besides the hooks.
  */
 export type AgentSetup = Data<typeof AGENT_SETUP>;
 
 const SETUP_STATE = Type.Object({ agents: Type.Array(AGENT_SETUP) });
-/** The agents that can be connected. */
 export type SetupState = Data<typeof SETUP_STATE>;
 
 const COMMAND_SETUP = Type.Object({
@@ -89,8 +92,8 @@ const COMMAND_SETUP = Type.Object({
   profile: Type.Optional(Type.Object({ file: Type.String(), line: Type.String() })),
 });
 /**
- * The command `aep`. It is `ready` on the PATH, `added` for new terminals, `missing`, or `taken` by
- * another program. `profile` is the line that adding it would write into the profile of the shell.
+ * The status of the `aep` command: `ready` on the PATH, `added` for new terminals, `missing`, or
+ * `taken` by another program. `profile` is the line that installing adds to the shell profile.
  */
 export type CommandSetup = Data<typeof COMMAND_SETUP>;
 
@@ -110,7 +113,6 @@ const PREVIEW = {
 } as const;
 const CHANGED_AGENT = Type.Object({ agent: AGENT_SETUP, backup: Type.Optional(Type.String()) });
 
-/** Routes for agents and set-up. */
 export const SETUP_ROUTES = routeTable(
   defineRoute('GET /api/agents', {
     summary:

@@ -9,7 +9,6 @@ const DELETED = Type.Object({ sessions: NUMBER, events: NUMBER });
 /** Numbers of deleted sessions and Events. */
 export type Deleted = Data<typeof DELETED>;
 
-/** Routes that export and delete. */
 export const STORAGE_ROUTES = routeTable(
   defineRoute('GET /api/storage', {
     summary: 'size of the history',

@@ -41,9 +41,7 @@ const DESCRIPTION_ROUTES = routeTable(
   }),
 );
 
-/**
- * The type of {@link ROUTES}. It names its parts, so that declarations do not repeat each schema.
- */
+/** Spelled out by part, so that the emitted declarations don't repeat every schema. */
 export type Routes = typeof SESSION_ROUTES &
   typeof ROW_ROUTES &
   typeof TIMELINE_ROUTES &
@@ -78,7 +76,7 @@ export type Routes = typeof SESSION_ROUTES &
   typeof NOTIFICATION_ROUTES &
   typeof DESCRIPTION_ROUTES;
 
-/** The contracts of all routes of a collector under `/api`, by method and path. */
+/** The contracts for all `/api` routes, keyed by method and path. */
 export const ROUTES: Routes = {
   ...SESSION_ROUTES,
   ...ROW_ROUTES,

@@ -12,12 +12,11 @@ const TERMINAL = Type.Object({
   pane: Type.String(),
 });
 /**
- * The pane in which an agent runs now. `name` is for people, such as `work:2.0`. `socket` is where
- * `program` listens, and `pane` is how it addresses the pane, such as `%3`.
+ * The pane that an agent is running in. `name` is human-readable, such as `work:2.0`. `socket` is
+ * where `program` listens, and `pane` is its id for the pane, such as `%3`.
  */
 export type Terminal = Data<typeof TERMINAL>;
 
-/** Routes for the terminal of a session. */
 export const TERMINAL_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/terminal', {
     summary: 'the terminal in which the agent runs, and the shell command that resumes the session',

@@ -1,4 +1,3 @@
-// Sums over a period: cost, waits for people, and tools.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -29,7 +28,7 @@ export type UsageSums = Data<typeof USAGE_SUMS>;
 
 const USAGE_ROW = Type.Object({
   ...USAGE_SUMS.properties,
-  // This can be a path or a branch, but only a caller with the right to content may group by them.
+  // Can be a path or branch, but only callers with content access may group by those.
   key: prefiltered(Type.Union([Type.String(), NUMBER, Type.Null()])),
   models: Type.Array(Type.Object({ ...USAGE_SUMS.properties, key: nullable(METADATA) })),
   since: Type.Optional(NUMBER),
@@ -68,9 +67,9 @@ const USAGE_REPORT = Type.Object({
   rows: Type.Array(USAGE_ROW),
 });
 /**
- * Usage of a period. `groups` is the number of all rows, including those beyond `limit`. `unpriced`
- * has the models without a price, the one with the most tokens first, at most 100. `guessed` has
- * up to 100 new models, each with the relative that it's priced `like`.
+ * Usage over a period. `groups` counts all rows, including those beyond `limit`. `unpriced` lists
+ * up to 100 models without a price, most tokens first. `guessed` lists up to 100 unlisted models,
+ * each with the related model that it's priced `like`.
  */
 export type UsageReport = Data<typeof USAGE_REPORT>;
 
@@ -87,7 +86,6 @@ export const PERIOD_PARAMETERS = {
 /** The parameters that choose a period and its sessions. */
 export type PeriodParameters = Given<typeof PERIOD_PARAMETERS>;
 
-/** Routes of the trends. */
 export const TREND_ROUTES = routeTable(
   defineRoute('GET /api/usage', {
     summary: 'tokens, turns, calls and cost of a period, the most expensive first',

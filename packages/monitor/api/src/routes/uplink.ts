@@ -5,7 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, METADATA, nullable, NUMBER } from '../schema.js';
 import { string } from './parameters.js';
 
-/** Schema of {@link UplinkState}. Its `error` is about the connection, never about an Event. */
+/** `error` counts as metadata because it describes the connection, never an Event. */
 const UPLINK_STATE = Type.Object({
   url: METADATA,
   capture: METADATA,
@@ -14,12 +14,11 @@ const UPLINK_STATE = Type.Object({
   error: nullable(METADATA),
 });
 /**
- * State of an uplink. `waiting` Events are not sent yet. `leftOut` Events are of sessions that
- * belong to another sender at the central collector. `error` is from the last attempt.
+ * An uplink's status. `waiting` counts unsent Events, and `leftOut` those whose sessions belong to
+ * another sender at the central collector. `error` is from the last attempt.
  */
 export type UplinkState = Data<typeof UPLINK_STATE>;
 
-/** Routes of both ends of an uplink. */
 export const UPLINK_ROUTES = routeTable(
   defineRoute('GET /api/uplink', {
     summary: 'where this collector sends its history, how many Events wait, and why',

@@ -1,25 +1,24 @@
-// Hides content by the schema of a response. Whatever the schema does not show to be harmless is
-// hidden, so a forgotten mark costs a null, and never a leak.
+// Hides content based on the response schema. Anything not marked as safe is hidden, so a forgotten
+// annotation produces a null rather than a leak.
 import type { Principal } from '@aepkit/access';
 import { isObject, own } from '@aepkit/utils';
 import type { TSchema } from 'typebox';
 
 import { type Data, type JsonSchema, VISIBILITY } from '../schema.js';
 
-/** The schema of a value that has none. */
 const UNDECLARED: JsonSchema = {};
 
 /**
- * Returns whether a caller may read content. A caller without a token may be another user of this
- * machine, so its `ceiling` limits the capture level.
+ * Returns whether a caller has content access. A caller without a token could be another user on
+ * this machine, so it gets a lower `ceiling`.
  */
 export function mayReadContent({ ceiling = 'full' }: Principal): boolean {
   return ceiling === 'full';
 }
 
 /**
- * Returns a value as a caller may see it. Without the right to content, strings become null unless
- * the schema lists them or marks them, and properties that the schema lacks are left out.
+ * Filters a value for a caller. Without content access, strings become null unless the schema
+ * enumerates or marks them, and undeclared properties are dropped.
  */
 export function visibleTo<Schema extends TSchema>(
   caller: Principal,
@@ -57,7 +56,7 @@ function hideInObject(schema: JsonSchema, value: object): object {
   return Object.fromEntries(visible);
 }
 
-/** Returns undefined if even the name of the property can be content. */
+/** Returns undefined if the property name itself could be content. */
 function findPropertySchema(schema: JsonSchema, name: string): JsonSchema | undefined {
   const declared = own(schema.properties, name) as JsonSchema | undefined;
   if (declared !== undefined) return declared;
@@ -65,7 +64,7 @@ function findPropertySchema(schema: JsonSchema, name: string): JsonSchema | unde
   return Object.values(schema.patternProperties ?? {})[0] ?? UNDECLARED;
 }
 
-/** If a value could belong to several branches, only what all of them show remains. */
+/** If several branches could match, keeps only what all of them allow. */
 function hideInUnion(branches: readonly JsonSchema[], value: unknown): unknown {
   const possible = branches.filter((branch) => couldDescribe(branch, value));
   if (possible.length === 0) return hideContent(UNDECLARED, value);

@@ -1,13 +1,13 @@
 import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
 
-/** A message of Server-Sent Events. A comment only shows that the stream is alive. */
+/** A Server-Sent Events message. Comments serve as heartbeats. */
 export type StreamMessage<T> =
   { readonly id: number; readonly data: T } | { readonly comment: string };
 
 /**
- * Returns the messages for one client. The signal aborts when the client leaves. If the messages
- * end or fail, the response ends, and an `EventSource` reconnects.
+ * Produces one client's messages until the signal aborts on disconnect. If the iterable ends or
+ * throws, the response ends and an `EventSource` reconnects.
  */
 export type EventStream<T> = (signal: AbortSignal) => AsyncIterable<StreamMessage<T>>;
 
@@ -17,7 +17,7 @@ const HEADERS = {
   'x-accel-buffering': 'no',
 };
 
-/** Returns a response with Server-Sent Events. `view` returns data as the client may see it. */
+/** Streams Server-Sent Events, using `view` to filter each message for the client. */
 export function eventStreamResponse<T>(
   c: Context,
   messages: EventStream<T>,
@@ -29,12 +29,12 @@ export function eventStreamResponse<T>(
     const left = new AbortController();
     output.onAbort(() => left.abort());
     try {
-      // If the client does not read, `write` waits, and no messages pile up.
+      // Awaiting `write` applies backpressure when the client is slow.
       for await (const message of messages(left.signal)) {
         await output.write(formatMessage(message, view));
       }
     } catch {
-      // The status is sent already, so only the end of the response can show the failure.
+      // The status has already been sent, so ending the response is the only way to signal failure.
     }
   });
 }

@@ -8,15 +8,14 @@ import { type EventStream, eventStreamResponse } from './event-stream.js';
 import { createBodyReader, createParameterReader } from './input.js';
 
 /**
- * Result of a handler: the data of the response, or the messages of a stream. The server cannot
- * hide content in a finished `Response`, so only a route whose response is `prefiltered` may return
- * one.
+ * A handler returns response data or a message stream. Only `prefiltered` routes may return a raw
+ * `Response`, because the server can't hide content in one.
  */
 export type HandlerResult<C extends Contract> = C['contentType'] extends 'text/event-stream'
   ? EventStream<ResponseData<C>>
   : ResponseData<C> | (C['response'] extends Prefiltered ? Response : never);
 
-/** Serves a request whose input is valid. It throws RouteError for an error response. */
+/** Handles a validated request. Throw a RouteError to send an error response. */
 export type Handler<C extends Contract> = (
   input: HandlerInput<C>,
   caller: Principal,
@@ -30,15 +29,15 @@ export type AddRoute = <C extends Contract>(
   options?: { readonly obeysSenders?: boolean },
 ) => void;
 
-/** Returns the path of a route as Hono takes it, such as `/api/sessions/:sessionId`. */
+/** Converts a route's path to Hono's syntax, such as `/api/sessions/:sessionId`. */
 export function routePattern({ path }: Contract): string {
   return path.replace(/\{(\w+)\}/g, ':$1');
 }
 
 /**
- * Creates a function that validates a request, calls the handler, and hides the content that the
- * caller may not see. It does not check the scope: call it only for a caller who has
- * `contract.scope`. It rejects with RouteError `invalid-parameter` or `invalid-body`.
+ * Wraps a handler with input validation and content hiding. The wrapper doesn't check
+ * `contract.scope`, so authorize the caller first. Invalid input makes it reject with a RouteError
+ * (`invalid-parameter` or `invalid-body`).
  */
 export function createRouteHandler<C extends Contract>(
   contract: C,

@@ -1,4 +1,3 @@
-// Reads the parameters and the body of a request.
 import { isObject, tryParseJson } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
@@ -9,15 +8,15 @@ import { createValidator } from './validation.js';
 
 const MAX_BODY_BYTES = 65_536;
 
-/** Returns a part of the input of a handler. Rejects with RouteError. */
+/** Reads part of a handler's input, and rejects with a RouteError if it's invalid. */
 type InputReader = (c: Context) => Promise<object>;
 
-/** Returns the error `invalid-parameter`, for a value that fits its schema but cannot be used. */
+/** Creates an `invalid-parameter` error, for a value that matches its schema but can't be used. */
 export function invalidParameter(detail: string): RouteError {
   return new RouteError(400, 'invalid-parameter', detail);
 }
 
-/** Creates a reader for the declared parameters of path and query. It ignores all others. */
+/** Reads the declared path and query parameters, and ignores any others. */
 export function createParameterReader(contract: Contract): InputReader {
   const properties: Readonly<Record<string, JsonSchema>> = contract.parameters ?? {};
   const validate = createValidator({ type: 'object', properties });
@@ -46,8 +45,8 @@ function parseParameter(schema: JsonSchema, strings: readonly string[]): unknown
 }
 
 /**
- * Returns the value that a string stands for. Any other string stays, and fails the validation.
- * ajv could convert it too, but takes `0x10` and a space for numbers.
+ * Coerces a string to the schema's type, or leaves it to fail validation. ajv's own coercion is too
+ * lenient: it accepts `0x10` and a space as numbers.
  */
 function parseScalar({ type }: JsonSchema, string: string): unknown {
   if (type === 'integer' && /^-?\d{1,16}$/.test(string)) return Number(string);
@@ -77,8 +76,8 @@ export function createBodyReader(contract: Contract): InputReader {
 }
 
 /**
- * Counts the bytes as they come, because a chunked body has no `content-length`. `hono/body-limit`
- * would copy the request, which fails unless `@hono/node-server` may replace the global `Request`.
+ * Counts bytes as they arrive, since a chunked body has no `content-length`. `hono/body-limit`
+ * would clone the request, which only works if `@hono/node-server` replaces the global `Request`.
  */
 async function readText(request: Request, maxBytes: number): Promise<string> {
   if (request.body === null) return '';
@@ -86,7 +85,7 @@ async function readText(request: Request, maxBytes: number): Promise<string> {
   const decoder = new TextDecoder();
   let text = '';
   let bytes = 0;
-  // To cancel the body would close the connection before the client has the error response.
+  // Cancelling the body would close the connection before the client gets the error response.
   const chunks = (request.body as ReadableStream<Uint8Array>).values({ preventCancel: true });
   for await (const chunk of chunks) {
     bytes += chunk.length;

@@ -3,7 +3,7 @@ import { isObject } from '@aepkit/utils';
 import type { Contract } from '../contract.js';
 import { ERROR, type JsonSchema } from '../schema.js';
 
-/** The part `info` of an OpenAPI document. */
+/** The `info` object of an OpenAPI document. */
 export interface ApiInfo {
   readonly title: string;
   readonly version: string;
@@ -21,7 +21,7 @@ const SECURITY_SCHEMES = {
   },
 };
 
-/** Returns the OpenAPI 3.1 document of routes. A schema with a `title` becomes a component. */
+/** Builds an OpenAPI 3.1 document. Schemas with a `title` become components. */
 export function describeApi(contracts: Iterable<Contract>, info: ApiInfo): Record<string, unknown> {
   const components = new Components();
   const paths: Record<string, Record<string, object>> = {};
@@ -84,7 +84,7 @@ class Components {
 
   #refer(title: string, schema: object): object {
     const known = this.schemas.get(title) ?? schema;
-    // Two plugins can use one title for different schemas. The second one stays where it is.
+    // Two plugins can use the same title for different schemas, so the second stays inline.
     if (JSON.stringify(known) !== JSON.stringify(schema)) return schema;
 
     this.schemas.set(title, schema);
@@ -92,7 +92,7 @@ class Components {
   }
 }
 
-/** typebox writes tuples as in draft 7 of JSON Schema, and OpenAPI 3.1 as in 2020-12. */
+/** TypeBox emits draft 7 tuples, but OpenAPI 3.1 uses JSON Schema 2020-12. */
 function withPrefixItems(schema: Readonly<Record<string, unknown>>): object {
   if (!Array.isArray(schema.items)) return schema;
   const { items, additionalItems, ...rest } = schema;

@@ -1,14 +1,14 @@
-// Validates input with ajv, and words its errors for people.
+// Validates input with ajv, and turns its errors into readable messages.
 import type { Ajv, ErrorObject, ValidateFunction } from 'ajv';
 
 import { COMMAS, EXPECTED, type JsonSchema, VISIBILITY } from '../schema.js';
 
-/** Returns what is wrong with a value. Undefined if it is valid. */
+/** Returns an error message, or undefined if the value is valid. */
 export type Validator = (value: unknown) => Promise<string | undefined>;
 
 let sharedAjv: Promise<Ajv> | undefined;
 
-/** Creates a validator. It loads ajv and compiles the schema on first use, to keep a start fast. */
+/** Loads ajv and compiles the schema lazily, to keep startup fast. */
 export function createValidator(schema: JsonSchema): Validator {
   let validate: ValidateFunction | undefined;
   return async (value) => {
@@ -16,7 +16,7 @@ export function createValidator(schema: JsonSchema): Validator {
     validate ??= (await sharedAjv).compile(schema);
     if (validate(value)) return undefined;
 
-    // The errors of the branches of a union come before its own.
+    // A union's own error comes last, after those of its branches.
     const error = validate.errors?.at(-1);
     return error === undefined ? 'the input is not valid' : describeError(error);
   };
@@ -26,11 +26,11 @@ async function loadAjv(): Promise<Ajv> {
   const { Ajv } = await import('ajv');
   return new Ajv({
     keywords: [VISIBILITY, EXPECTED, COMMAS],
-    // Puts the schema that has failed into each error.
+    // Includes the failing schema in each error.
     verbose: true,
-    // `constructor` and `toString` of an empty object are not input.
+    // Inherited properties such as `constructor` aren't input.
     ownProperties: true,
-    // To compile the meta-schema would take longer than all of our schemas.
+    // Compiling the meta-schema would take longer than all of our schemas combined.
     meta: false,
     validateSchema: false,
     logger: false,
@@ -74,7 +74,7 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
   null: 'null',
 };
 
-/** Returns the end of the sentence "… must be". Undefined if we have no words for the schema. */
+/** Completes the sentence "… must be", or returns undefined if the schema can't be described. */
 function describeValues(schema: JsonSchema): string | undefined {
   if (schema[EXPECTED] !== undefined) return schema[EXPECTED];
   if (schema.const !== undefined) return JSON.stringify(schema.const);

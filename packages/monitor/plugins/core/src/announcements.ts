@@ -1,8 +1,8 @@
 import { defineService } from '@aepkit/plugin';
 
-/** A notification that is not about a session. Its text must not contain content. */
+/** A notification that isn't about a session. Its text must be free of captured content. */
 export interface Announcement {
-  /** `limit`: a usage limit is nearly or fully used. The `notify-on` setting selects by it. */
+  /** `limit` means that a usage limit is nearly or fully used. `notify-on` filters by this. */
   readonly reason: 'limit';
   readonly title: string;
   readonly text: string;
@@ -20,13 +20,12 @@ export const NOTIFY = defineService<(announcement: Announcement) => void>(
 /** An agent that could take over from a session at its usage limit. */
 export interface Alternative {
   readonly agent: string;
-  /** Of its tightest limit. Undefined if it reports none. */
+  /** Usage of its tightest limit, if it reports any. */
   readonly usedPercent: number | undefined;
   /** Whether the page can start it. Otherwise only `aep resume --in` can. */
   readonly canStartFromPage: boolean;
 }
 
-/** Returns the {@link Alternative} for a session of the history, if there is one. */
 export type FindAlternative = (sessionId: number) => Promise<Alternative | undefined>;
 
 /** Sets how notifications find an alternative to offer. Optional, like {@link NOTIFY}. */

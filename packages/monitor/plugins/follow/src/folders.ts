@@ -4,12 +4,12 @@ import { isAbsolute, join, resolve } from 'node:path';
 
 import type { Finding } from '@aepkit/plugin';
 
-/** Permission bit that lets all users write. */
+/** The world-writable permission bit. */
 const OTHERS_WRITE = 0o002;
 
 /**
- * Returns the folders of the setting, each once. Throws for a relative path: a hook can start the
- * collector in any project, whose files would then enter the history.
+ * Resolves and deduplicates the folders. Relative paths are rejected, because a hook can start the
+ * collector in any project, whose files would then end up in the history.
  */
 export function resolveFolders(setting: readonly string[]): string[] {
   const folders = setting.map((path) => {
@@ -20,7 +20,6 @@ export function resolveFolders(setting: readonly string[]): string[] {
   return [...new Set(folders)];
 }
 
-/** The part of this plugin in `aep doctor`. */
 export async function* checkFolders(folders: readonly string[]): AsyncGenerator<Finding> {
   for (const folder of folders) {
     const stats = await stat(folder).catch(() => undefined);

@@ -14,14 +14,13 @@ import type { Ignored, IgnoredInput, Log, State, StateDefinition } from '@aepkit
 import { delay, own, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
-/** Pause after an error of the folder, in milliseconds. */
 const RETRY_MS = 500;
 /** Each kind of problem is logged at most this often, in milliseconds. */
 const WARNING_MS = 60_000;
 
 /**
- * Any program that can write a file can send these Events, also an agent in a sandbox. So they are
- * not the owner's, and cannot add to the sessions of hooks.
+ * Anything that can write a file can send these Events, including a sandboxed agent. They don't
+ * count as the owner's, and so can't be added to sessions from hooks.
  */
 const LOG_FILES: Principal = {
   name: 'follow',
@@ -31,12 +30,11 @@ const LOG_FILES: Principal = {
   authenticated: false,
 };
 
-/** How far the logs of one folder are stored. */
+/** How far each log in a folder has been ingested. */
 interface Saved {
   readonly logs: LogPositions;
 }
 
-/** Returns the definition of the positions in a folder. */
 export function positionsOf(folder: string): StateDefinition<Saved> {
   return {
     name: `follow-${hash('sha256', folder).slice(0, 16)}`,
@@ -45,7 +43,6 @@ export function positionsOf(folder: string): StateDefinition<Saved> {
   };
 }
 
-/** Options of {@link Follower}. */
 export interface FollowerOptions {
   readonly folder: string;
   readonly positions: State<Saved>;
@@ -55,7 +52,7 @@ export interface FollowerOptions {
   readonly maxLineBytes: number;
 }
 
-/** Stores the Events of the logs below one folder. */
+/** Ingests Events from the logs under one folder. */
 export class Follower {
   /** Number of lines that were not stored. */
   skipped = 0;
@@ -68,7 +65,7 @@ export class Follower {
   constructor(options: FollowerOptions) {
     this.#options = options;
     this.#queue = new IngestQueue(options.hub, {
-      // A command in a log is a record. It is stored, and reaches no agent.
+      // A logged command is only a record: it's stored, but never delivered to an agent.
       from: { principal: LOG_FILES, via: 'link' },
       onRejected: (error) => {
         this.skipped += 1;
@@ -118,10 +115,7 @@ export class Follower {
     for await (const event of events) await this.#queue.add(event);
   }
 
-  /**
-   * The Events before a position are stored first. After a crash some are then read twice, and the
-   * history drops those.
-   */
+  /** Flushes before saving, so a crash can only cause duplicates, which the history drops. */
   async #save(logs: LogPositions): Promise<void> {
     if (await this.#queue.flush()) await this.#options.positions.save({ logs });
   }
@@ -160,7 +154,7 @@ export class Follower {
     ignored.add({ sender: senderOf(LOG_FILES), origin: folder, ...input });
   }
 
-  /** A damaged file can have millions of bad lines. */
+  /** Rate-limited, since a damaged file can have millions of bad lines. */
   #warn(message: string, code: string | undefined, info: object): void {
     const kind = `${message} ${code}`;
     if (performance.now() - (this.#warnedAt.get(kind) ?? -Infinity) < WARNING_MS) return;

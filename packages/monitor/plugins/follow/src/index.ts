@@ -4,9 +4,7 @@ import { definePlugin } from '@aepkit/plugin';
 import { checkFolders, resolveFolders } from './folders.js';
 import { Follower, positionsOf } from './follower.js';
 
-/**
- * Stores the Events of all JSONL logs below the folders of the setting `follow` (AEP-0003 §3.1).
- */
+/** Ingests Events from all JSONL logs under the `follow` folders (AEP-0003 §3.1). */
 export const followPlugin = definePlugin({
   name: 'follow',
   settings: {

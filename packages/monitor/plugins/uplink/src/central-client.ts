@@ -1,4 +1,3 @@
-// An uplink sends the history of this collector to the central collector of a team.
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
@@ -13,17 +12,17 @@ const TIMEOUT_MS = 60_000;
 const MAX_DETAIL_CHARS = 200;
 
 /**
- * The central collector has not responded as expected.
+ * An unexpected response from the central collector.
  *
- * - `events-rejected`: because of their size or content.
- * - `request-rejected`: for another reason.
- * - `not-a-collector`: another program has this URL.
+ * - `events-rejected`: it refused the Events because of their size or content.
+ * - `request-rejected`: it refused the request for another reason.
+ * - `not-a-collector`: something else is serving this URL.
  */
 export class CentralError extends CodedError<
   'events-rejected' | 'request-rejected' | 'not-a-collector'
 > {
   override readonly name = 'CentralError';
-  /** Delay that the central collector asks for, in milliseconds. */
+  /** The delay from the `Retry-After` header. */
   readonly retryAfterMs: number;
 
   constructor(code: CentralError['code'], message: string, retryAfterMs = 0) {
@@ -84,10 +83,7 @@ export function createCentralClient(
       return offset;
     },
 
-    /**
-     * Sends the Events between two offsets. Resolves with those that the central collector has
-     * stored. It leaves out the sessions of other senders.
-     */
+    /** Sends a range of Events and returns those stored, which excludes other senders' sessions. */
     async send(
       events: readonly WireEvent[],
       { after, through, isKeyless }: { after: number; through: number; isKeyless: boolean },
@@ -126,8 +122,8 @@ function toCentralError(
   const safeReason = token === undefined ? reason : reason.replaceAll(token, '[token]');
   const detail = safeReason.slice(0, MAX_DETAIL_CHARS);
 
-  // The central collector names an invalid Event by its index. Any other 400 is about the request,
-  // so the same Events are tried again.
+  // An invalid Event is reported with its index. Any other 400 concerns the request itself, so the
+  // same Events are retried.
   const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
   return new CentralError(
     isAboutEvents ? 'events-rejected' : 'request-rejected',

@@ -10,7 +10,7 @@ import type { RemoteDecisions } from './remote-decisions.js';
 import { loadUplink, settings } from './settings.js';
 import { readSentOffset, UplinkUploader } from './uploader.js';
 
-/** Sends the history to the central collector of a team, and adds `GET /api/uplink`. */
+/** Forwards the history to a team's central collector, and adds `GET /api/uplink`. */
 export const uplinkPlugin = definePlugin({
   name: 'uplink',
   settings,
@@ -50,7 +50,7 @@ export const uplinkPlugin = definePlugin({
         );
       },
       async stop() {
-        // Wait for the last Events, because the machine of a CI job has no next start.
+        // Flush the last Events, since a CI machine never starts again.
         await uploader?.drain(values['shutdown-ms']);
         await Promise.all([uploader?.close(), decisions?.close()]);
       },

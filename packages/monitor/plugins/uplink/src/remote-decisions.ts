@@ -1,5 +1,4 @@
-// Implements the setting `uplink-answers`. The central collector sends
-// commands to the connection that has claimed their session.
+// Implements the `uplink-answers` setting.
 import type { Principal } from '@aepkit/access';
 import { connect, type SocketClient } from '@aepkit/client';
 import { acceptsRespond, RESPOND } from '@aepkit/client/control';
@@ -23,13 +22,10 @@ const CENTRAL_COLLECTOR: Principal = {
   sender: 'plugin:uplink',
   scopes: new Set(['control']),
   authenticated: true,
-  // People there see only what the uplink has sent. So they cannot allow a call that needs its
-  // preview.
+  // People there only see what the uplink sent, so they can't allow a call that needs a preview.
   ceiling: 'redacted',
 };
-/**
- * The hub accepts commands only from a connection. This one receives none, so `send` returns false.
- */
+/** The hub only accepts commands from a connection, so fake one that can't receive any. */
 const PEER: PeerConnection = {
   id: 'uplink',
   principal: CENTRAL_COLLECTOR,
@@ -37,7 +33,7 @@ const PEER: PeerConnection = {
   send: () => false,
 };
 
-/** Returns the open requests that the central collector has from before this start. */
+/** Returns the open requests that were sent to the central collector before this startup. */
 export async function readSentRequests(
   history: History,
   uplink: UplinkSettings,
@@ -60,10 +56,10 @@ export async function readSentRequests(
 }
 
 /**
- * Lets people at the central collector answer the requests of agents on this machine. The uplink
- * sends Events by POST, but only an Event on a WebSocket claims a session (AEP-0003 §4.1). So this
- * class sends each open request again, on its own WebSocket. Acks reach the central collector as
- * all other Events do.
+ * Lets people at the central collector answer requests from this machine's agents. Commands go to
+ * the connection that claims a session, and only Events on a WebSocket do that (AEP-0003 §4.1). The
+ * uplink uses POST, so this class resends each open request over its own WebSocket. Acks travel
+ * through the uplink like any other Event.
  */
 export class RemoteDecisions {
   /** Open requests that the central collector has stored and may answer, by {@link toKey}. */
@@ -125,8 +121,7 @@ export class RemoteDecisions {
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // The setting allows only decisions on the requests in `#open`, whatever the central collector
-    // sends.
+    // Only accept decisions on requests in `#open`, whatever the central collector sends.
     const { type, session, subject = '' } = command.event;
     if (type !== RESPOND || !this.#open.has(toKey(session, subject))) return;
     try {
@@ -144,7 +139,7 @@ export class RemoteDecisions {
   }
 }
 
-/** Any sender can use the id of a request in a session of its own. */
+/** Includes the session, since any sender can reuse a request's id in its own session. */
 function toKey(session: string | undefined, id: string): string {
   return JSON.stringify([session, id]);
 }

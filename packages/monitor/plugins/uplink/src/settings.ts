@@ -6,7 +6,6 @@ import type { PluginValues } from '@aepkit/plugin';
 import { readPrivateFile } from '@aepkit/utils/files';
 import { bearer, endpointUrl } from '@aepkit/utils/http';
 
-/** Settings of the uplink. */
 export const settings = {
   uplink: string({
     help: 'URL of the collector of your team, such as `https://aep.example`. This collector sends its whole history there.',
@@ -30,19 +29,19 @@ export const settings = {
   }),
 };
 
-/** Checked settings of an uplink. */
 export interface UplinkSettings {
   /** Base URL of the central collector. It ends in a slash. */
   readonly url: string;
   readonly token: string | undefined;
   readonly capture: Capture;
-  /** Whether people at the central collector may answer the requests of agents here. */
+  /** Whether people at the central collector may answer local agents' requests. */
   readonly acceptsDecisions: boolean;
 }
 
 /**
- * Returns the settings of the uplink, or undefined if there is none. Rejects with EndpointError
- * `config-unreadable`.
+ * Validates the uplink settings, or returns undefined if no uplink is configured.
+ *
+ * @throws {@link EndpointError} `config-unreadable` if they're invalid.
  */
 export async function loadUplink(
   values: PluginValues<typeof settings>,
@@ -65,7 +64,7 @@ export async function loadUplink(
     }
 
     const token = await readToken(values);
-    // Throws if the token does not fit into a header.
+    // Throws if the token isn't a valid header value.
     bearer(token);
     return { url: origin + pathname.replace(/\/?$/, '/'), token, capture, acceptsDecisions };
   });

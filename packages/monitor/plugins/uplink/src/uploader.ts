@@ -1,4 +1,3 @@
-// The uplink copies the history of this collector to the central collector of a team.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { isTrusted } from '@aepkit/access';
@@ -13,12 +12,11 @@ import { groupAdjacent } from '@aepkit/utils';
 import { CentralError, createCentralClient } from './central-client.js';
 import type { UplinkSettings } from './settings.js';
 
-/** Limits of one request. The central collector keeps one from each uplink in memory. */
+/** Kept small, since the central collector buffers one request per uplink. */
 const BATCH = { maxEvents: 500, maxChars: 131_072 };
-/** Longest wait for the central collector in {@link UplinkUploader.check}, in milliseconds. */
+/** The timeout for {@link UplinkUploader.check}. */
 const CHECK_MS = 5000;
 
-/** Dependencies of an {@link UplinkUploader}. */
 export interface UploaderDeps {
   readonly settings: UplinkSettings;
   /** Identity of this collector. */
@@ -40,15 +38,15 @@ export async function readSentOffset(
   return (await new SentOffset(history, url).read()) ?? 0;
 }
 
-/** Returns the name under which the history stores the number of Events that were left out. */
+/** Names the checkpoint that counts skipped Events. */
 function leftOutName(url: string): string {
   return `left out for ${url}`;
 }
 
 /**
- * Sends a history to the central collector, in the order of the log, until it is closed. Both sides
- * store the offset after the Events, and the lower one counts. So a crash or a restored backup on
- * either side only repeats Events, which the central collector stores once.
+ * Sends a history to the central collector in log order. Both sides save their offset after the
+ * Events, and the lower offset wins. A crash or restore on either side therefore only causes
+ * duplicates, which the central collector drops.
  */
 export class UplinkUploader {
   readonly #deps: UploaderDeps;
@@ -92,10 +90,7 @@ export class UplinkUploader {
     return { url, capture, waiting, leftOut: this.#leftOut, error };
   }
 
-  /**
-   * Asks the central collector, then returns the state. Without this request, an idle uplink may
-   * not have noticed that the central collector is down.
-   */
+  /** Probes the central collector first, since an idle uplink may not have noticed an outage. */
   async check(): Promise<UplinkState> {
     this.#checking ??= this.#central
       .offset()
@@ -121,7 +116,7 @@ export class UplinkUploader {
     await this.#forwarder.ended;
   }
 
-  /** Returns the lower one of the offsets that both sides have stored. */
+  /** Returns the lower of the two sides' offsets. */
   async #agreeOnOffset(sent: number): Promise<number> {
     const { history, settings, log } = this.#deps;
     this.#sent = sent;
@@ -137,7 +132,7 @@ export class UplinkUploader {
     return offset;
   }
 
-  /** A request says for all its Events whether their sender is trusted. */
+  /** Splits a batch by trust, since the keyless header applies to a whole request. */
   async #sendBatch(batch: readonly Outgoing[], through: number): Promise<void> {
     const requests = groupAdjacent(batch, (a, b) => isTrusted(a.sender) === isTrusted(b.sender));
     for (const [index, events] of requests.entries()) {
@@ -147,8 +142,8 @@ export class UplinkUploader {
   }
 
   /**
-   * An Event that the central collector rejects must not block all later ones. It is sent again
-   * with less content, because skipping it would leave a gap in its session.
+   * A rejected Event must not block later ones, but skipping it would leave a gap in its session,
+   * so it's resent at a lower capture level.
    */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
@@ -167,7 +162,7 @@ export class UplinkUploader {
     }
   }
 
-  /** Halving continues until the rejected Event is alone. */
+  /** Bisects a batch to isolate the rejected Event. */
   async #sendInHalves(batch: readonly Outgoing[], through: number): Promise<void> {
     const half = batch.slice(0, Math.floor(batch.length / 2));
     await this.#send(half, half.at(-1)?.offset ?? this.#sent);
@@ -181,8 +176,7 @@ export class UplinkUploader {
   ): Promise<void> {
     const reduced = [gate(rejected.wire, 'metadata'), gate(rejected.wire, 'none')];
     const wire = reduced.find(({ json }) => json !== rejected.wire.json);
-    // Nothing is left to remove. The uplink reports the error and tries again, and later Events
-    // wait.
+    // There's nothing left to strip, so report the error and retry. Later Events have to wait.
     if (wire === undefined) throw error;
 
     this.#deps.log.warn(

@@ -16,12 +16,11 @@ import { definePlugin, defineService } from '@aepkit/plugin';
  */
 export const API = defineService<AddRoute>('@aepkit/plugin-core/api');
 
-/** A call of a route that has succeeded. */
+/** A successful call to a route. */
 export interface ApiCall {
   readonly contract: Contract;
-  /** The valid parameters, and `body`. They can contain secrets. */
+  /** The validated parameters and `body`, which may contain secrets. */
   readonly input: unknown;
-  /** Result of the handler. */
   readonly result: unknown;
   readonly caller: Principal;
 }
@@ -29,10 +28,7 @@ export interface ApiCall {
 /** Must not reject. */
 type CallListener = (call: ApiCall) => Promise<void>;
 
-/**
- * Adds a listener for each successful call with another method than GET. The response waits for the
- * listener.
- */
+/** Subscribes to successful non-GET calls. The response waits for the listener. */
 export const API_CALLS = defineService<(listener: CallListener) => void>(
   '@aepkit/plugin-core/api-calls',
 );
@@ -52,7 +48,7 @@ export const apiPlugin = definePlugin({
   setup(host) {
     const contracts: Contract[] = [];
     const listeners: CallListener[] = [];
-    // Queries of the history run on the main thread, where all other requests wait for them.
+    // History queries run on the main thread and hold up other requests, so share it fairly.
     const reads = new FairQueue();
     const api: AddRoute = (contract, handler, options) => {
       const reported: typeof handler = async (input, caller, c) => {

@@ -1,4 +1,3 @@
-// The words of the log for calls of the API.
 import type { Principal } from '@aepkit/access';
 import type { Launch, Routes } from '@aepkit/api';
 import type { Input, Output } from '@aepkit/api/client';
@@ -53,16 +52,16 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
 
 const countSessions = (count: number): string => `${count} session${count === 1 ? '' : 's'}`;
 
-/** Returns what a call has changed. Undefined if it does not belong into the log. */
+/** Describes a call for the audit log, or returns undefined if it shouldn't be logged. */
 export function describeCall({ contract, input, result }: ApiCall): string | undefined {
   const describe = DESCRIPTIONS[contract.name as keyof Routes];
   if (describe !== undefined) return describe(input as never, result as never);
-  // So no route is forgotten. Its input may be a secret.
+  // A fallback, so no owner action goes unlogged. It omits the input, which may be secret.
   const isChange = contract.scope === 'owner' && contract.method !== 'GET';
   return isChange ? `Called ${contract.name}` : undefined;
 }
 
-/** Returns what identifies the start of an agent, even if the call is repeated. Else undefined. */
+/** For a call that starts an agent, returns an id that stays the same across retries. */
 export function identifyStart({ contract, result }: ApiCall): string | undefined {
   const starts: readonly string[] = ['POST /api/launches', 'POST /api/sessions/{sessionId}/launch'];
   if (!starts.includes(contract.name)) return undefined;
@@ -71,7 +70,6 @@ export function identifyStart({ contract, result }: ApiCall): string | undefined
   return `${id} ${attachCommand ?? ''}`;
 }
 
-/** Returns a caller in words. */
 export function describeCaller({ name, authenticated, tokenId }: Principal): string {
   if (!authenticated) return 'a new browser';
   if (name.startsWith('browser:')) return name.replace(':', ' ');

@@ -1,4 +1,4 @@
-// Finds ways in which an agent could answer itself although it only reads files.
+// `aep doctor` checks for ways that an agent could answer its own requests just by reading files.
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
@@ -10,14 +10,12 @@ import type { Finding } from '@aepkit/plugin';
 import { tokenFile } from '@aepkit/storage/data-folder';
 import { ignoreErrors } from '@aepkit/utils';
 
-/** The settings that the checks read. */
 interface Values {
   readonly data?: string | undefined;
   readonly token?: string | undefined;
   readonly 'token-file'?: string | undefined;
 }
 
-/** The part of this plugin in `aep doctor`. */
 export async function* checkReadableRights(values: Values): AsyncGenerator<Finding> {
   const data = resolve(values.data ?? '');
   const isTemporary = ['/tmp', tmpdir()].some((folder) => isInFolder(data, folder));
@@ -31,10 +29,10 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
 
   const file = values['token-file'] ?? tokenFile(data);
   const text = await readFile(file, 'utf8').catch(() => '');
-  // The check of the settings reports an invalid file.
+  // The settings check reports an invalid file.
   const entries = ignoreErrors(() => parseTokenFile(text)) ?? [];
   const controlling = entries.filter(({ scopes }) => scopes.includes('control'));
-  // An entry always has the hash. If the text lacks it, the line has the token itself.
+  // Parsed entries are always hashed. If the hash isn't in the file, the token is in plain text.
   for (const { name } of controlling.filter(({ token }) => !text.includes(token))) {
     yield {
       level: 'warning',
@@ -43,7 +41,7 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
     };
   }
 
-  // A token from the settings file is a hash. So a plain one comes from the environment.
+  // Tokens from the settings file are hashed, so a plain one must come from the environment.
   const plain = values.token?.startsWith('sha256:') === false ? values.token : undefined;
   if (plain === undefined) return;
   const created = entries.find(({ token }) => token === `sha256:${hash('sha256', plain)}`);

@@ -8,18 +8,18 @@ import { describeCall, describeCaller, identifyStart } from './describe.js';
 import { checkReadableRights } from './doctor.js';
 import { appendAudit, type NewAuditEntry, readAudit } from './log.js';
 
-/** Rejections at one route are logged at most this often, in milliseconds. */
+/** Rejections are logged at most this often per route. */
 const REJECTION_MS = 60_000;
 const MAX_REMEMBERED_STARTS = 1000;
 
-/** Logs changes of the collector and rejected attempts, and serves `GET /api/audit`. */
+/** Logs changes to the collector and rejected attempts, and serves `GET /api/audit`. */
 export const auditPlugin = definePlugin({
   name: 'audit',
   needs: { api: API, onCall: API_CALLS, onRejected: ROUTE_REJECTIONS, data: DATA_FOLDER },
   doctor: (values) => checkReadableRights(values),
   setup(host, { plugins }, { api, onCall, onRejected, data }) {
     const inOrder = serial();
-    // The action has happened. So a full disk must not turn its response into an error.
+    // The action has already happened, so a full disk must not turn its response into an error.
     const record = (entry: NewAuditEntry): Promise<void> =>
       inOrder(() => appendAudit(data, entry)).catch((error: unknown) => {
         host.log.error({ ...entry, err: error }, 'cannot write the audit log');

@@ -1,4 +1,4 @@
-// Entry `@aepkit/plugin-core/audit-log`: the audit log's files. The collector and `aep` both
+// The audit log's files. The collector and `aep` both
 // append to them, because some commands work without a collector.
 import { appendFile, constants, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,9 +8,8 @@ import { ignoreErrors, own, ownString } from '@aepkit/utils';
 import { orMissing, renameWithRetries } from '@aepkit/utils/files';
 
 /**
- * Rejections and the calls of guests have their own files. Otherwise a flood of either could push
- * the owner's changes out of the log. So do the starts of agents, which a stolen phone could
- * otherwise bury under its own replies.
+ * Rejections and guests' calls get their own files, so that a flood of either can't push out the
+ * owner's changes. So do agent launches, which a stolen phone could otherwise bury under replies.
  */
 const LOGS = {
   owner: { file: 'audit.jsonl', outcome: 'done' },
@@ -18,7 +17,7 @@ const LOGS = {
   starts: { file: 'audit-starts.jsonl', outcome: 'done' },
   rejected: { file: 'audit-rejected.jsonl', outcome: 'rejected' },
 } as const;
-/** `aep` logs the attempts of agents, in a folder that `AEP_DATA` can move into their project. */
+/** Never follows symlinks, since an agent can point `AEP_DATA` at a folder that it controls. */
 const APPEND = {
   flag: constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW,
   mode: 0o600,
@@ -30,17 +29,15 @@ const MAX_READ = 100;
 
 type AuditLog = (typeof LOGS)[keyof typeof LOGS];
 
-/** An entry without its time. */
 export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
-  /** Whether the caller lacks the scope `owner`. Default false. */
+  /** Whether the caller lacks the `owner` scope. */
   readonly isGuest?: boolean;
-  /** Whether it has started or resumed an agent. Default false. */
+  /** Whether the call started or resumed an agent. */
   readonly isStart?: boolean;
 }
 
 /**
- * Adds an entry with the current time to the log in a data folder. Rejects with the error of the
- * file system, for example if the folder does not exist.
+ * Appends a timestamped entry. File system errors, such as a missing folder, are passed through.
  */
 export async function appendAudit(
   data: string,
@@ -52,7 +49,7 @@ export async function appendAudit(
   const file = join(data, log.file);
   const stats = await orMissing(stat(file));
   if (stats !== undefined && stats.size >= MAX_FILE_BYTES) {
-    // What a quiet caller did moves on to the new file, however often a noisy one fills it.
+    // Carry a quiet caller's entries over, however often a noisy one forces a rotation.
     const kept = await readLatest(data, log);
     await renameWithRetries(file, `${file}.old`);
     await appendFile(file, kept.map(toLine).join(''), APPEND);
@@ -64,7 +61,7 @@ function toLine({ at, by, text }: Omit<AuditEntry, 'outcome'>): string {
   return `${JSON.stringify({ at, by, text: text.slice(0, MAX_TEXT_CHARS) })}\n`;
 }
 
-/** Returns up to 100 entries of each of the files, the newest first. */
+/** Returns up to 100 entries from each log, newest first. */
 export async function readAudit(data: string): Promise<AuditEntry[]> {
   const logs = await Promise.all(Object.values(LOGS).map((log) => readLatest(data, log)));
   return logs
@@ -77,7 +74,7 @@ export async function readAudit(data: string): Promise<AuditEntry[]> {
 async function readLatest(data: string, { file, outcome }: AuditLog): Promise<AuditEntry[]> {
   const lines = ((await orMissing(readFile(join(data, file), 'utf8'))) ?? '').split('\n');
   const entries = lines.flatMap((line) => {
-    // A full disk can cut a line, and the next entry then continues it.
+    // A full disk can truncate a line, leaving the next entry appended to it.
     const json = line.slice(Math.max(0, line.lastIndexOf('{"at":')));
     const parsed = ignoreErrors((): unknown => JSON.parse(json));
     const at = own(parsed, 'at');

@@ -1,6 +1,5 @@
-// A browser registers its public key once, with a code that is part of the address of the page
-// (`createCode`, `add`). From then on, it signs a nonce to get a token for its requests
-// (`createNonce`, `signIn`, `find`).
+// A browser registers its public key once, using the code in a pairing link (`createCode`, `add`).
+// After that, it signs a nonce to get a token for its requests (`createNonce`, `signIn`, `find`).
 import { createPublicKey, verify } from 'node:crypto';
 
 import { standardSchema } from '@aepkit/api/server';
@@ -11,33 +10,26 @@ import * as Type from 'typebox';
 
 import { evictFairly, type Grant, Nonces, Secrets } from './secrets.js';
 
-/** How long an address with a code works, in milliseconds. */
+/** How long a pairing link stays valid. */
 const CODE_MS = 3_600_000;
-/** The same for a phone. Its code is on a screen, where others may see it. */
+/** Shorter for phones, since their code is shown on a screen where others may see it. */
 const PHONE_CODE_MS = 600_000;
 /** A token in a shared database outlives its collector, so it has to expire. */
 const SHARED_TOKEN_MS = 3_600_000;
-/**
- * The last use of a key is stored at most this often, in milliseconds. So most sign-ins do not wait
- * for the disk.
- */
+/** `usedAt` is saved at most this often, so most sign-ins don't wait for the disk. */
 const USED_MS = 3_600_000;
-/** Maximum number of browsers with a key. */
 const MAX_KEYS = 100;
 
-/** Key with which a browser signs in. Its private part never leaves the browser. */
+/** The key that a browser signs in with. The private half never leaves the browser. */
 export interface BrowserKey {
   readonly id: string;
   /** Browser and system, such as `Firefox on Linux`. */
   readonly name: string;
-  /** Origin of the page that made the key. It works for no other address. */
+  /** The origin that created the key, and the only one where it's valid. */
   readonly origin: string;
-  /** ECDSA key on P-256 as SPKI in base64. */
+  /** An ECDSA P-256 key, as base64-encoded SPKI. */
   readonly publicKey: string;
-  /**
-   * The browser has the rights of the caller that created its code. This is the `tokenId` of that
-   * caller, or null for the owner.
-   */
+  /** The `tokenId` of whoever paired the browser, whose rights it inherits. Null for the owner. */
   readonly token: string | null;
   readonly createdAt: number;
   readonly usedAt: number;
@@ -79,7 +71,6 @@ interface Parts {
   readonly isShared: boolean;
 }
 
-/** The public keys of browsers. */
 export class BrowserKeys {
   readonly #parts: Parts;
 
@@ -102,7 +93,7 @@ export class BrowserKeys {
     return this.#parts.keys.sync();
   }
 
-  /** Returns all keys, the oldest first. */
+  /** Returns all keys, oldest first. */
   list(): readonly BrowserKey[] {
     return this.#parts.keys.value ?? [];
   }
@@ -111,17 +102,14 @@ export class BrowserKeys {
     return this.list().find((browserKey) => browserKey.id === id);
   }
 
-  /** Returns a new code. A browser can trade it for a key once. */
+  /** Creates a one-time pairing code. */
   async createCode(grant: Grant): Promise<{ readonly code: string; readonly expiresAt: number }> {
     const expiresAt = Date.now() + (grant.origin === undefined ? CODE_MS : PHONE_CODE_MS);
-    // People copy it as part of an address, so it has only 16 bytes.
+    // Only 16 bytes, since people copy it as part of a URL.
     return { code: await this.#parts.codes.create(grant, expiresAt, 16), expiresAt };
   }
 
-  /**
-   * Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired,
-   * or if the public key is invalid.
-   */
+  /** Registers a key. Returns undefined if it's invalid, or the code is wrong, used or expired. */
   async add(
     code: string,
     { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>,
@@ -153,7 +141,7 @@ export class BrowserKeys {
 
     const usedAt = Date.now();
     if (usedAt - browserKey.usedAt >= USED_MS) {
-      // The owner needs the page most when the disk is full.
+      // Ignore write errors: the owner needs the page most when the disk is full.
       await keys
         .update((all) => all?.map((each) => (each.id === id ? { ...each, usedAt } : each)))
         .catch(() => undefined);
@@ -162,12 +150,12 @@ export class BrowserKeys {
     return await tokens.create({ token: browserKey.token, creator: id }, expiresAt);
   }
 
-  /** Returns the key of the browser that got a token. */
+  /** Returns the browser key that a sign-in token was issued to. */
   find(token: string): BrowserKey | undefined {
     return this.get(this.#parts.tokens.find(token)?.creator);
   }
 
-  /** Removes keys, and returns whether there were any. Their browsers lose all rights. */
+  /** Revokes the matching keys, and returns whether there were any. */
   async remove(matches: (browserKey: BrowserKey) => boolean): Promise<boolean> {
     const before = await this.#parts.keys.update((all) =>
       all?.some(matches) === true ? all.filter((each) => !matches(each)) : all,
@@ -177,7 +165,7 @@ export class BrowserKeys {
 }
 
 function isSignedBy({ publicKey }: BrowserKey, text: string, signature: string): boolean {
-  // Web Crypto signs in the format of IEEE P1363. Node expects DER by default.
+  // Web Crypto produces IEEE P1363 signatures, while Node defaults to DER.
   const verifier = { key: readPublicKey(publicKey), dsaEncoding: 'ieee-p1363' } as const;
   return verify('sha256', Buffer.from(text), verifier, Buffer.from(signature, 'base64'));
 }

@@ -4,8 +4,7 @@ import { resolveBelow, responseObject } from '@aepkit/utils/http';
 const TIMEOUT_MS = 5000;
 
 /**
- * Returns the address of the page, with a one-time code that lets a browser sign in. Rejects if the
- * collector does not respond.
+ * Returns the page's URL with a one-time pairing code. Rejects if the collector doesn't respond.
  */
 export async function pageAddress({
   url,

@@ -1,5 +1,3 @@
-// A page trades the code in its address for a browser key, and signs in with that key. The owner
-// lists and removes browser keys.
 import {
   type Access,
   isLoopbackHost,
@@ -19,26 +17,24 @@ import { API } from '../api/index.js';
 import { type BrowserKey, BrowserKeys } from './browser-keys.js';
 import type { Grant } from './secrets.js';
 
-/** Begins the names of callers with a browser key. No configured token can have such a name. */
+/** Prefixes a browser's principal name. Token names can't collide with it. */
 const BROWSER = 'browser:';
 const MAX_NAME_CHARS = 100;
 
-/** The browsers that have the rights of the owner, and whose address still works. */
+/** Browsers that have the owner's rights, and whose origin is still served. */
 export interface OwnerBrowsers {
-  /** Returns the browser with this id. */
   get(id: string): BrowserKeyInfo | undefined;
-  /** Returns the browser that a caller is. */
+  /** Returns the caller's browser, if it's one of these. */
   find(caller: Principal): BrowserKeyInfo | undefined;
   /**
-   * Adds a listener for each browser that the owner removes, even if that can't be saved yet. It
-   * gets the name of the browser's principal, and must not reject. The response waits for it.
+   * Calls the listener with a browser's principal name when the owner removes it, even if the
+   * removal can't be saved yet. The response waits for the listener, which must not reject.
    */
   onRemoved(listener: (name: string) => Promise<void>): void;
 }
 
 type RemovalListener = Parameters<OwnerBrowsers['onRemoved']>[0];
 
-/** See {@link OwnerBrowsers}. */
 export const OWNER_BROWSERS = defineService<OwnerBrowsers>('@aepkit/plugin-core/owner-browsers');
 
 /** Lets browsers sign in, with the routes under `/api/browser-keys`. */
@@ -52,7 +48,7 @@ export const browserKeysPlugin = definePlugin({
     const origins = new PageOrigins(publicUrls);
 
     function findRights(browserKey: BrowserKey | undefined): Principal | undefined {
-      // So removing an address from `public-url` also ends the open streams of its browsers.
+      // This way, removing an address from `public-url` also ends its browsers' open streams.
       if (browserKey === undefined || !origins.has(browserKey.origin)) return undefined;
       return toPrincipal(browserKey, access);
     }
@@ -74,8 +70,8 @@ export const browserKeysPlugin = definePlugin({
 
     codeRoutes(api, browserKeys, origins);
     signInRoutes(api, browserKeys, origins);
-    // These routes come last. A path takes requests of all methods, so `{id}` would otherwise catch
-    // the POSTs to `codes` and `nonces`.
+    // Register these last. A path matches every method, so `{id}` would otherwise shadow the POSTs
+    // to `codes` and `nonces`.
     ownerRoutes(api, browserKeys, listeners);
 
     // A service worker that another program left at our origin could use that browser's key.
@@ -121,8 +117,8 @@ class PageOrigins {
   }
 
   /**
-   * Returns the origin of a request, which must be one of these. Otherwise a program at another
-   * address could pass on what a browser signs there.
+   * Returns a request's origin, which must be one of ours. Otherwise a program at another address
+   * could relay what a browser signs there.
    */
   check(c: Context): string {
     if (this.#ownUrl === undefined) {
@@ -155,7 +151,6 @@ function adviseOnTunnel(given: URL | null, own: URL): string | undefined {
   );
 }
 
-/** Returns the id of the browser key of a caller, if it is a browser. */
 function findBrowserId({ name }: Principal): string | undefined {
   return name.startsWith(BROWSER) ? name.slice(BROWSER.length) : undefined;
 }
@@ -163,16 +158,14 @@ function findBrowserId({ name }: Principal): string | undefined {
 function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {
   async function createPath(grant: Grant): Promise<{ path: string; expiresAt: number }> {
     const { code, expiresAt } = await browserKeys.createCode(grant);
-    // Another program on this port may have left its own page in the cache of the browser. `new`
-    // makes an address that is not in that cache.
+    // `new` busts the cache, where another program on this port may have left its own page.
     return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt };
   }
 
   api(
     ROUTES['POST /api/browser-keys/codes'],
     (_input, caller) => {
-      // Otherwise a browser could get a second key like its own, and keep its rights after the
-      // owner has removed the first.
+      // Otherwise a browser could pair a second key, and keep its rights after being revoked.
       if (findBrowserId(caller) !== undefined) throw notAllowed();
       return createPath({ token: findGrantingToken(caller) });
     },
@@ -182,12 +175,12 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
   api(
     ROUTES['POST /api/browser-keys/phone-codes'],
     async (_input, caller) => {
-      // The browser of the owner may pair a phone. A phone may not pair another.
+      // The owner's browser may pair a phone, but a phone may not pair another.
       const creator = findBrowserId(caller);
       if (creator !== undefined && !caller.scopes.has('owner')) throw notAllowed();
       const token = findGrantingToken(caller);
 
-      // A key that is made at a loopback address would have the scope `owner`.
+      // A key created at a loopback address would get the `owner` scope.
       const url = origins.publicUrls.find((each) => !isLoopbackHost(new URL(each).hostname));
       if (url === undefined) {
         const detail = 'a phone cannot reach this collector: it has no public-url';
@@ -200,13 +193,13 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
   );
 }
 
-/** Returns the id of the token whose rights a new browser gets. Null stands for the owner. */
+/** Returns the id of the token whose rights a new browser inherits, or null for the owner. */
 function findGrantingToken(caller: Principal): string | null {
   if (caller.needsProof === true) throw proofNeeded();
   if (!caller.authenticated) throw notAllowed();
   if (caller.scopes.has('owner')) return null;
   if (caller.tokenId !== undefined) return caller.tokenId;
-  // Away from this machine, the owner token has neither the scope `owner` nor a `tokenId`.
+  // Used remotely, the owner token has neither the `owner` scope nor a `tokenId`.
   throw new RouteError(
     403,
     'key-needed',
@@ -243,8 +236,8 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
     const token = await browserKeys.signIn({ id, nonce, origin, signature });
     if (token !== undefined) return { token };
 
-    // The two errors differ because a browser deletes its key after `unknown-key`. It must keep the
-    // key if only the nonce has expired, as after a restart.
+    // A browser deletes its key on `unknown-key`, so an expired nonce (after a restart, for
+    // example) needs a different error.
     if (browserKeys.get(id) !== undefined) {
       throw new RouteError(
         403,
@@ -274,7 +267,7 @@ function ownerRoutes(
     try {
       if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
     } finally {
-      // After a failed write, the key is gone all the same, so the owner can't try again.
+      // Even if the write fails, the key is gone from memory, so the owner can't retry.
       for (const listener of listeners) await listener(`${BROWSER}${id}`);
     }
     throw new RouteError(
@@ -292,8 +285,8 @@ function viewBrowserKey(browserKey: BrowserKey): BrowserKeyInfo {
 }
 
 /**
- * Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that
- * token was removed. No browser can emit: a page only reads and decides.
+ * A browser inherits the rights of the owner or token that paired it, except `emit`, which the page
+ * never needs. Returns undefined if that token has been revoked.
  */
 function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
   const name = `${BROWSER}${id}`;
@@ -304,8 +297,8 @@ function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Princip
     return { ...rights, name, sender: rights.name, scopes };
   }
 
-  // Behind a proxy that does not reveal itself, a phone seems to be on this machine. So the scope
-  // `owner` depends on the origin at which the browser key was made.
+  // Behind a transparent proxy, a phone looks local. So the `owner` scope depends on the origin
+  // where the key was created, rather than on the connection.
   const scopes = new Set<Scope>(['observe', 'control']);
   if (isLoopbackHost(new URL(origin).hostname)) scopes.add('owner');
   return { name, sender: OWNER, scopes, authenticated: true };

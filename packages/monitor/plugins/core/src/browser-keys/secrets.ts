@@ -1,5 +1,5 @@
-// Codes, tokens and nonces are never in the data folder. So if another program later listens on the
-// port of a single collector, a browser sends it nothing that still works.
+// Codes, tokens and nonces are never written to the data folder. If another program later takes
+// over a standalone collector's port, nothing that a browser sends it is still valid.
 import { hash } from 'node:crypto';
 
 import { createSecret } from '@aepkit/access';
@@ -22,7 +22,7 @@ export interface Grant {
   readonly token: string | null;
   /** The only origin at which a phone can use the code. */
   readonly origin?: string | undefined;
-  /** Id of the browser key that created the secret. It ends with that key. */
+  /** The id of the browser key that created the secret. Revoking that key revokes it too. */
   readonly creator?: string | undefined;
 }
 
@@ -83,8 +83,8 @@ function unexpired<T extends { readonly expiresAt: number }>(all: readonly T[] =
 }
 
 /**
- * Above `max` entries, the `token` with the most gives up its least recently used one, or else its
- * oldest. So a guest can't push out those of the owner.
+ * Above `max` entries, evicts the least recently used (or oldest) entry of the `token` that has the
+ * most, so a guest can't push out the owner's.
  */
 export function evictFairly<T extends Grant & { readonly usedAt?: number }>(
   all: readonly T[],
@@ -110,9 +110,8 @@ interface Round {
 }
 
 /**
- * Strings that a browser can sign once, for 30 to 60 seconds. Anyone may ask for one, so that must
- * not cost a write: the nonces of a round share an unpredictable prefix, and only used ones are
- * kept.
+ * Single-use nonces, valid for 30 to 60 seconds. Anyone can request one, so issuing must not cost a
+ * write: each round of nonces shares an unpredictable prefix, and only used ones are stored.
  */
 export class Nonces {
   readonly #state: State<readonly Round[]>;
@@ -135,7 +134,7 @@ export class Nonces {
     return (before?.find(isFresh) ?? next).prefix + createSecret(16);
   }
 
-  /** Returns whether a nonce is valid, and uses it up. Check its signature first. */
+  /** Consumes a nonce, and returns whether it was valid. Verify its signature first. */
   async take(nonce: string): Promise<boolean> {
     const digest = hash('sha256', nonce);
     const accepts = ({ prefix, expiresAt, used }: Round): boolean =>

@@ -14,21 +14,18 @@ import { readingRoutes } from './reading-routes.js';
 import { sendersRoute } from './sender-routes.js';
 import { type CatalogReader, SessionCatalog } from './sessions/catalog.js';
 
-/**
- * Longest wait for the search index and the rebuilds that a collector has not finished, in
- * milliseconds. The next command continues that work.
- */
+/** How long to spend on unfinished indexing and rebuilds. The next command resumes the work. */
 const CATCH_UP_MS = 60_000;
 
 /** A user who can open the file can read all of it. */
 const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
 
 /**
- * Answers a GET for sessions, search or usage from a data folder, as its collector would. It does
- * not lock the folder, so a collector can start meanwhile. Rejects with EndpointError
- * `data-unusable`.
+ * Serves a GET request for sessions, search or usage straight from a data folder, as its collector
+ * would. It takes no lock, so a collector can start in the meantime.
  *
- * @param ownPrices value of the setting `prices`
+ * @param ownPrices the `prices` setting
+ * @throws {@link EndpointError} `data-unusable` if the history can't be opened.
  * @example
  * const response = await askData('./history', '/api/sessions?limit=5');
  */
@@ -37,7 +34,7 @@ export async function askData(
   path: string,
   ownPrices: readonly string[] = [],
 ): Promise<Response> {
-  // Without the tokens, only the names of people are missing.
+  // The tokens are only needed for people's names.
   const tokens = await listTokens(tokenFile(folder)).catch(() => []);
   const readPeople = () => new Map(tokens.map(({ name, person }) => [name, person]));
   const store = openData(folder);

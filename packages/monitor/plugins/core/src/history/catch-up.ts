@@ -5,9 +5,9 @@ import { backgroundTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 /**
- * Returns a function that adds routes whose responses have every Event that was acknowledged before
- * the request. The search index and rebuilds of turns and calls follow after a commit, so these
- * routes wait for them. After `maxWaitMs`, they respond with 503 `catching-up`.
+ * Wraps `api` so that each response reflects every Event acknowledged before the request. Indexing
+ * and rebuilds lag behind commits, so handlers wait up to `maxWaitMs` for them, and then respond
+ * with 503 `catching-up`.
  */
 export function afterCatchingUp(
   api: AddRoute,
@@ -53,8 +53,7 @@ async function catchUp(history: HistoryReader, part: Derived): Promise<true> {
   try {
     await history.caughtUp(part);
   } catch (error) {
-    // If the history cannot catch up, respond with older rows. A full disk is such a case, and
-    // people then need the list of sessions to delete some.
+    // Fall back to stale rows. On a full disk, the user needs the session list to delete some.
     if (!(error instanceof LogError)) throw error;
   }
   return true;

@@ -11,15 +11,14 @@ import type { CatalogReader } from './sessions/catalog.js';
 import { findWriters } from './sessions/conflicts.js';
 import { findInConflict, viewRows } from './sessions/rows.js';
 
-/** Shortest time between two updates of one client, in milliseconds. */
+/** Minimum interval between updates to one client. */
 const UPDATE_MS = 250;
-/** Silence after which a comment shows that the stream is alive, in milliseconds. */
+/** Idle time before a heartbeat comment is sent. */
 const HEARTBEAT_MS = 15_000;
-/** Sessions in one update. The next update has the rest. */
+/** Maximum sessions per update. The rest follow in the next one. */
 const MAX_SESSIONS = 500;
 const MAX_CLIENTS = 100;
 
-/** What one client wants to know. */
 interface Subscription {
   /** Revision to continue from. */
   readonly after: number;
@@ -27,8 +26,8 @@ interface Subscription {
 }
 
 /**
- * Adds `GET /api/changes`. The `id` of a message is the revision of the history to continue from,
- * so a client that slept or reads slowly gets one update, however much happened.
+ * Each message's `id` is the revision to resume from, so a slow or sleeping client gets a single
+ * update, however much has happened.
  */
 export function changeRoutes(
   api: AddRoute,
@@ -79,14 +78,13 @@ export function changeRoutes(
   };
 }
 
-/** Returns the messages for one client, until the signal aborts. */
 async function* updates(
   history: History & CatalogReader,
   subscription: Subscription,
   signal: AbortSignal,
 ): AsyncGenerator<StreamMessage<Changes>> {
   let revision = subscription.after;
-  // The client may know an earlier conflict of any session that could have one.
+  // The client may be showing a stale conflict for any session with uncommitted changes.
   const writers = findWriters(await history.catalog.entries(), Date.now());
   const conflicts = new Set(writers.map(({ sessionId }) => sessionId));
   yield { comment: 'open' };
@@ -116,7 +114,7 @@ async function waitForChange(history: History, signal: AbortSignal): Promise<boo
   }
 }
 
-/** `reported` has the sessions whose conflict the client may know, and is updated. */
+/** Updates `reported`, the sessions that the client may be showing as in conflict. */
 async function readChanges(
   history: CatalogReader,
   { after, caller }: Subscription,
@@ -125,7 +123,7 @@ async function readChanges(
   const now = Date.now();
   const changes = await history.changes(after, MAX_SESSIONS);
 
-  // A conflict also begins and ends by a change of the other session.
+  // A change to one session can also start or end another session's conflict.
   const current = await findInConflict(history);
   const unchanged = new Set([...reported, ...current]);
   for (const summary of changes.sessions) unchanged.delete(summary.sessionId);

@@ -1,6 +1,6 @@
 import { invalidParameter } from '@aepkit/api/server';
 
-/** A day of a period. Times are in milliseconds since 1970. */
+/** A day of a period. Times are in Unix milliseconds. */
 export interface Day {
   /** Date, such as `2026-01-31`. */
   readonly key: string;
@@ -20,12 +20,12 @@ export const DAY_MS = 86_400_000;
 /** The longest period that {@link Calendar.listDays} accepts. */
 export const MAX_LISTED_MS: number = MAX_DAYS * DAY_MS;
 
-/** Days of a time zone. */
+/** Date arithmetic in one time zone. */
 export class Calendar {
   readonly zone: string;
   readonly #format: Intl.DateTimeFormat;
 
-  /** Throws RouteError if the zone is unknown. Default: the zone of this machine. */
+  /** Defaults to this machine's time zone, and throws a RouteError for an unknown one. */
   constructor(zone?: string) {
     try {
       // The Swedish format is 2026-01-31, so dates can be compared as strings.
@@ -46,7 +46,7 @@ export class Calendar {
     return this.#format.format(time);
   }
 
-  /** Returns the first moment after a time that has another date. */
+  /** Returns the start of the following day. */
   nextDay(time: number): number {
     const date = this.formatDate(time);
     const second = Math.floor(time / 1000);
@@ -65,7 +65,7 @@ export class Calendar {
     return (second + other) * 1000;
   }
 
-  /** Returns the start of the day that is a number of days before the day of a time. */
+  /** Returns the start of the day that contains `time`, moved back by `daysBefore` days. */
   startOfDay(time: number, daysBefore = 0): number {
     const midnight = Date.parse(`${this.formatDate(time)}T00:00:00Z`) - daysBefore * DAY_MS;
     const wanted = new Date(midnight).toISOString().slice(0, 10);
@@ -76,10 +76,7 @@ export class Calendar {
     return start;
   }
 
-  /**
-   * Returns the days of a period. The first and the last one can be parts of a day. Throws
-   * RouteError if there are too many.
-   */
+  /** The first and last days may be partial. Throws a RouteError if the period is too long. */
   listDays(since: number, until: number): Day[] {
     if (until - since > MAX_LISTED_MS) {
       throw invalidParameter(`since and until must be at most ${MAX_DAYS} days apart`);
@@ -94,7 +91,7 @@ export class Calendar {
   }
 }
 
-/** Returns the index of the day that has a time, or -1. */
+/** Returns the index of the day that contains `time`, or -1. */
 export function findDay(days: readonly Day[], time: number): number {
   // Days differ so little in length that this guess is close.
   const guess = Math.floor((time - (days[0]?.since ?? 0)) / DAY_MS);

@@ -1,4 +1,4 @@
-// Passes the decision of a person to the agent that has asked.
+// Delivers the user's decision to the agent that made the request.
 import type { Principal } from '@aepkit/access';
 import { computeOutcome, findWaitingRequests } from '@aepkit/activity';
 import { FIRST_DECISION, type FirstDecision } from '@aepkit/api';
@@ -18,34 +18,33 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { findEvent, findSummary } from './views.js';
 
-/** Maximum number of requests that are read for one millisecond. */
+/** Maximum number of requests to read that share a timestamp. */
 export const MAX_PER_MILLISECOND = 200;
 /**
- * Sources of a session that `hasLookalike` checks. A real session has a few. At this limit it
- * reports a lookalike, since an unchecked source could have one.
+ * How many sources `hasLookalike` checks. Real sessions have only a few, so it fails closed at this
+ * limit.
  */
 const MAX_SOURCES = 20;
 
 /**
- * How `aep` names itself in the commands that it sends over a WebSocket. With the same source here,
- * the agent recognizes a repeat with `--id`.
+ * Matches the identity that `aep` uses over a WebSocket, so the agent recognizes an `--id` retry.
  */
 const CLI_DISPATCHER = {
   source: sourceUri({ host: 'localhost', agent: 'aep-cli' }),
   agent: 'aep-cli',
 };
 
-/** A decision about a request, and who gives it. */
+/** A decision, and who made it. */
 export interface GivenDecision {
   readonly history: History;
   readonly hub: Hub;
   readonly principal: Principal;
-  /** Name of the sender. The request has it as `decidedBy` afterwards. */
+  /** Recorded as the request's `decidedBy`. */
   readonly name: string;
-  /** Id that `aep inbox` has chosen for the command, which then comes from `aep` and not `name`. */
+  /** A command id chosen by `aep inbox`. If set, the command is sent as `aep` instead of `name`. */
   readonly cliCommand?: string | undefined;
   readonly sessionId: number;
-  /** Id of the Event with the request. */
+  /** The request's Event id. */
   readonly event: string;
   readonly decision: JsonObject;
 }
@@ -58,7 +57,7 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
   const request = await findOpenRequest(given);
   const verdict = checkAnswer(request, given.decision);
   if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
-  // The agent's side checks this, too. But at `metadata`, its rejection cannot say why.
+  // The agent's side checks this too, but at the `metadata` level its rejection can't say why.
   const problem = findAllowProblem(shownIn(request.data), mayReadContent(given.principal));
   if (needsWholeText(request.data, verdict.answer.option) && problem !== undefined) {
     throw new RouteError(409, 'not-shown', problem);
@@ -94,7 +93,7 @@ function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>):
   return "the agent didn't accept the answer. The request may have been answered in the terminal or elsewhere";
 }
 
-/** Returns the Event with the request. Rejects with RouteError `unknown-request` or `settled`. */
+/** Rejects with an `unknown-request` or `settled` RouteError unless the request is open. */
 async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
   const { history, sessionId } = given;
   const request = (await findEvent(history, sessionId, given.event))?.event;
@@ -129,7 +128,7 @@ async function findFirstDecision(
   const outcome = computeOutcome(row, Date.now());
   if (outcome === 'open') return undefined;
 
-  // This goes into an error response, which the schema of the route does not cover.
+  // This goes into an error response, which the route's schema doesn't filter.
   return visibleTo(principal, FIRST_DECISION, {
     outcome,
     decision: row.answer,
@@ -141,9 +140,9 @@ async function findFirstDecision(
 }
 
 /**
- * Returns whether another source has an Event with the id of a request. A decision names only
- * session and id. So an attacker could send a harmless copy of a request, and the decision about
- * it would allow the real one.
+ * Returns whether another source has an Event with the request's id. A decision only names the
+ * session and id, so an attacker could otherwise get the real request allowed by showing a harmless
+ * copy.
  */
 async function hasLookalike(
   history: History,
@@ -157,7 +156,7 @@ async function hasLookalike(
   return found.includes(true);
 }
 
-/** Sends a command as a client on a connection would. The agent's side says whether it counts. */
+/** Sends a command as a connected client would, and waits for the agent's ack. */
 export async function sendCommand(
   given: Pick<GivenDecision, 'hub' | 'principal' | 'name' | 'cliCommand'> & {
     readonly session: string;
@@ -174,8 +173,7 @@ export async function sendCommand(
     ...callbackSink((event) => dispatcher.observe(event)),
     close: () => dispatcher.close(),
   };
-  // The hub accepts commands only from a connection. This one receives no commands, so `send`
-  // returns false.
+  // The hub only accepts commands from a connection, so fake one that can't receive any.
   const peer: PeerConnection = { id: createId(), principal, role: 'consumer', send: () => false };
   const connection = hub.connect({ sink, principal, peer });
 

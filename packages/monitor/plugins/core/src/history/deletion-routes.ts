@@ -5,14 +5,12 @@ import { LogError } from '@aepkit/hub/durable';
 import type { StateStore } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 
-/** Adds `POST /api/delete`. */
 export function deletionRoutes(api: AddRoute, history: History, state: StateStore): void {
   api(ROUTES['POST /api/delete'], async ({ body }) => {
     try {
       return await history.delete(body.sessionIds);
     } catch (error) {
-      // This message says what the person has to do. `mapHistoryError` would replace it with a
-      // general one.
+      // Keep this message's advice, which `mapHistoryError` would replace with a generic one.
       if (error instanceof LogError && error.code === 'unavailable') {
         throw new RouteError(503, 'unavailable', error.message);
       }
@@ -24,7 +22,7 @@ export function deletionRoutes(api: AddRoute, history: History, state: StateStor
   });
 }
 
-/** Removes the sessions that the history no longer has from the state of all plugins. */
+/** Purges deleted sessions from every plugin's state. */
 export function forgetDeleted(history: History, state: StateStore): Promise<void> {
   return state.forgetSessions(async ({ agent, session }) =>
     (await history.sessions({ session })).some((summary) => summary.agent === agent),

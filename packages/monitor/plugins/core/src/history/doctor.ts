@@ -3,10 +3,7 @@ import { createClient } from '@aepkit/api/client';
 import { nodeFetch } from '@aepkit/api/node';
 import { type DoctorContext, type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
-/**
- * Compares this machine's clock with that of the collector, and with the latest Events. Finds
- * nothing if the collector doesn't answer.
- */
+/** Checks this machine's clock against the collector (if it responds) and the latest Events. */
 export async function* checkClock({ collector, remote }: DoctorContext): AsyncGenerator<Finding> {
   const target = remote ?? collector;
   if (target === undefined) return;

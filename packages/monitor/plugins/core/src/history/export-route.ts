@@ -1,4 +1,3 @@
-// Exports Events as NDJSON, for `aep history export`.
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute } from '@aepkit/api/server';
 import type { History, StoredEvent } from '@aepkit/history';
@@ -12,10 +11,7 @@ export const EXPORT_PAGE_CHARS = 1_048_576;
 /** Maximum number of Events that are read for one page, including those that do not match. */
 export const EXPORT_PAGE_SCAN = 20_000;
 
-/**
- * Adds `GET /api/export`. If its Events are imported into an empty history in this order, both
- * histories give the same replay.
- */
+/** Exports Events as NDJSON in log order, so importing them elsewhere yields the same replay. */
 export function exportRoute(api: AddRoute, history: History): void {
   const contract = ROUTES['GET /api/export'];
   api(contract, async (input, caller) => {
@@ -43,10 +39,10 @@ export function exportRoute(api: AddRoute, history: History): void {
 }
 
 /**
- * Returns the lines of one page, and the offset after which the next page begins, if there is one.
+ * Returns one page of lines and, if more follow, the offset to resume after.
  *
- * @param through offset of the last Event that belongs to the export
- * @param toJson returns undefined for an Event that is not wanted
+ * @param through the last offset to export
+ * @param toJson returns undefined to skip an Event
  */
 export async function exportPage(
   events: AsyncIterable<StoredEvent>,

@@ -1,22 +1,20 @@
 import type { SessionRequest } from '@aepkit/api';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
-/** Number of calls before a request that are checked. */
+/** How many calls to look back. */
 const RECENT_CALLS = 20;
 
 type Call = StoredRow<'calls'>;
 
 /**
- * Returns the last failure shortly before a request, which often explains why the agent asks.
- * Earlier turns do not count. Neither does a call that has passed since: it would argue for the
- * wrong answer.
+ * Finds the last failure shortly before a request, which often explains why the agent is asking. It
+ * ignores earlier turns, and calls that have since succeeded, which would be misleading.
  */
 export async function findFailureBefore(
   history: HistoryReader,
   { sessionId, turn, askedAt }: StoredRow<'requests'>,
 ): Promise<SessionRequest['failedBefore']> {
-  // Filter here, not in the query. In search of enough failed calls of this turn, the query could
-  // read a long session back to its start.
+  // Filter here, since a filtered query could scan a long session all the way back to its start.
   const calls = await history.rows('calls', {
     sessionId,
     until: askedAt + 1,
@@ -38,7 +36,7 @@ export async function findFailureBefore(
   return { tool: last.tool, text: last.text, times };
 }
 
-/** Agents give each attempt of a command a new description, so the digests of two can differ. */
+/** Agents reword the description on each retry, so the same command can have different digests. */
 function isSameCall(a: Call, b: Call): boolean {
   if (a.tool !== b.tool) return false;
   if (a.text !== null && a.text === b.text) return true;

@@ -1,6 +1,5 @@
-// Imports Events as NDJSON, for `aep history import FILE` and uplinks. For the
-// past sessions of agents, see `@aepkit/plugin-live`. An uplink sends the history of another
-// collector to this one. We store the offset that it has reached in a checkpoint.
+// Imports NDJSON Events, for `aep history import FILE` and for uplinks, which forward another
+// collector's history to this one. Each uplink's progress is stored in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import { emitsAs, type Principal, toKeylessSender } from '@aepkit/access';
@@ -15,31 +14,29 @@ import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
 /**
- * Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector
- * `id` after the offset `after`, up to and including `through`.
+ * An uplink request header, `<id> <after> <through>`: the body holds collector `id`'s Events with
+ * `after < offset <= through`.
  */
 export const UPLINK_HEADER = 'aep-uplink';
 
 /**
- * Request header of an uplink, with any value: its collector doesn't trust the sender of the
- * Events. They then get no more trust here than there.
+ * An uplink request header, with any value, for Events whose sender the uplink's collector doesn't
+ * trust. They stay untrusted here too.
  */
 export const KEYLESS_HEADER = 'aep-keyless';
 
 /**
- * Response header for an uplink: the indexes of the Events that were not stored, with commas
- * between them. Their sessions belong to other senders, and must not block all that follows. A move
- * of sessions resets the offset of the uplink, which then sends them again.
+ * An uplink response header with the comma-separated indexes of Events that were skipped because
+ * other senders own their sessions. Skipping them keeps later Events flowing. Moving the sessions
+ * resets the uplink's offset, so it sends them again.
  */
 export const LEFT_OUT_HEADER = 'aep-left-out';
 
-/** What passes between an HTTP request and the ingest of its Events. */
+/** State shared between an HTTP request and its `ingest` call. */
 interface ImportRequest {
-  /** The uplink header. */
   readonly uplink: string | undefined;
   readonly isKeyless: boolean;
   duplicates: number;
-  /** See {@link LEFT_OUT_HEADER}. */
   readonly leftOut: number[];
 }
 
@@ -106,8 +103,8 @@ export function importRoutes(
 }
 
 /**
- * Stores a batch. With `leftOut`, it stores the Events of the sender's own sessions even if others
- * are taken, and adds the indexes of those to that list.
+ * Stores a batch. If `leftOut` is given, Events for other senders' sessions are skipped instead of
+ * failing the batch, and their indexes are added to it.
  */
 async function ingestOwn(
   hub: Hub,
@@ -141,9 +138,9 @@ function findImporter(caller: Principal, isKeyless: boolean): Principal {
 }
 
 /**
- * A token needs the scope `control` to import commands. Otherwise its owner could forge who has
- * given a command to an agent. Callers without a token are not checked. They get here only from
- * this machine, and the history rejects their commands for the sessions of others.
+ * Importing commands requires the `control` scope, or a token holder could forge who commanded an
+ * agent. Unauthenticated callers are exempt: they're always local, and the history rejects their
+ * commands for other senders' sessions.
  */
 function checkCommands(events: readonly WireEvent[], sender: Principal): void {
   if (!sender.authenticated || sender.scopes.has('control')) return;
@@ -154,15 +151,14 @@ function checkCommands(events: readonly WireEvent[], sender: Principal): void {
   }
 }
 
-/** The offsets in the log of another collector that a batch covers. */
+/** The range of the sending collector's log that a batch covers. */
 interface UplinkRange {
-  /** Name of the checkpoint with the offset that has arrived. */
+  /** The checkpoint that records how much has been received. */
   readonly checkpoint: string;
   readonly after: number;
   readonly through: number;
 }
 
-/** Parses the uplink header: the id of the sending collector, and two offsets. */
 function parseUplinkRange(header: string, sender: Principal): UplinkRange {
   const parts = /^(?<id>\w{26}) (?<after>\d{1,15}) (?<through>\d{1,15})$/.exec(header)?.groups;
   if (parts?.id === undefined) {
@@ -183,9 +179,8 @@ async function checkNoneMissing(history: History, range: UplinkRange): Promise<v
 }
 
 /**
- * Returns the name of the checkpoint for an uplink. It includes the name of the token, so that no
- * sender can change the offset of another. If `rescueHistory` loses Events, it removes the
- * checkpoints that begin with `received from `, so that the uplinks start again.
+ * Includes the token name, so one sender can't change another's offset. The `received from ` prefix
+ * tells `rescueHistory` to remove it if Events are lost, which makes the uplink start over.
  */
 function checkpointName(id: string, { name }: Principal): string {
   return `received from ${id} ${name}`;

@@ -1,18 +1,18 @@
-// A token can be limited to its own sessions, and a reader can ask for those of one person. Routes
-// need no code for either: they get a history that has no other sessions.
+// A token can be restricted to its own sessions, and a caller can filter by person. Routes don't
+// handle either case: they're given a view of the history that contains nothing else.
 import type { Principal } from '@aepkit/access';
 import type { AddRoute, Contract, Handler } from '@aepkit/api/server';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { CatalogReader } from './sessions/catalog.js';
 
-/** Names of the tokens, each with its person if it has one. */
+/** Maps token names to their person, if any. */
 export type People = ReadonlyMap<string, string | undefined>;
 
-/** Lists of senders whose handlers stay in memory, with their caches. */
+/** Number of sender lists whose handlers, and their caches, are kept in memory. */
 const MAX_LISTS = 100;
 
-/** Returns the senders whose sessions a request is about. Undefined: all. */
+/** Returns the senders that a request is limited to, or undefined for no limit. */
 export function selectSenders(
   { only }: Principal,
   person: string | undefined,
@@ -20,18 +20,18 @@ export function selectSenders(
 ): readonly string[] | undefined {
   if (person === undefined) return only?.sender;
   const tokens = [...people.keys()].filter((name) => people.get(name) === person);
-  // A sender is found by its own name too, unless that is the token of another person.
+  // `person` can also be a sender's name, unless that token belongs to someone else.
   const wanted =
     tokens.length > 0 && people.get(person) !== undefined ? tokens : [person, ...tokens];
   return wanted.filter((sender) => only?.sender?.includes(sender) ?? true);
 }
 
-/** Returns a history in which queries find only the sessions of some senders. */
+/** Returns a view of the history that only contains these senders' sessions. */
 export function limitHistory<H extends CatalogReader>(history: H, senders: readonly string[]): H {
   const isOwn = async (query: { session: string } | { sessionId: number }): Promise<boolean> =>
     (await history.sessions({ ...query, senders, limit: 1 })).length > 0;
 
-  // This lists all methods, so that a new one does not compile until it is limited too.
+  // Every method is listed, so a new one won't compile until it's restricted too.
   const reader: CatalogReader = {
     catalog: {
       entries: async () =>
@@ -42,7 +42,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     revision: () => history.revision(),
     caughtUp: (part) => history.caughtUp(part),
     checkpoint: (name) => history.checkpoint(name),
-    // Only to find a forged copy of a request, which may be anywhere.
+    // Unrestricted, because it's only used to detect forged requests, which could be anywhere.
     has: (source, id) => history.has(source, id),
     sessions: (query) => history.sessions({ ...query, senders }),
     rows: (table, query) => history.rows(table, { ...query, senders }),
@@ -73,8 +73,8 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
 }
 
 /**
- * Adds routes that obey the limit of a token and the parameter `person`. It calls `addRoutes` for
- * the whole history, and again for each list of senders that a request selects.
+ * Adds routes that respect token restrictions and the `person` parameter. `addRoutes` is called
+ * once for the whole history, and again for each distinct list of senders.
  */
 export function addLimitedRoutes<H extends CatalogReader>(
   api: AddRoute,

@@ -1,10 +1,10 @@
 // Gateways and clouds spell a model's name in their own ways, and agents switch to a new model
 // weeks before any price list has it.
 
-/** Ids of the makers in the price library whose models carry a version in their names. */
+/** The price library's ids for vendors whose model names include a version. */
 export const MAKERS = ['anthropic', 'openai', 'google', 'x-ai', 'moonshotai', 'deepseek', 'zai'];
 
-/** The name of a series. Gateways put their own words in front of it. */
+/** A model series, which gateways may prefix with their own words. */
 const SERIES = /(?:claude|gpt|gemini|grok|kimi|deepseek|glm)-.*/;
 /** Series whose makers sell them at the same price in most places. */
 const SAME_PRICE_SERIES = /(?:claude|gpt|gemini)-.*/;
@@ -20,7 +20,7 @@ const DATE_OR_TAG = /(?:-20\d\d-\d\d-\d\d|[:@[]).*/;
 /** A name to look for, and the price list that may have it. */
 export interface Spelling {
   readonly model: string;
-  /** Id of a provider in the price library. Default: the library chooses by the name. */
+  /** A provider id in the price library, which otherwise infers it from the name. */
   readonly providerId?: string;
 }
 

@@ -1,4 +1,4 @@
-// The bar at the top of a session in the page: its calls and waits on one axis.
+// The strip at the top of the timeline view, which shows calls and waits on one axis.
 import { computeStatus } from '@aepkit/activity';
 import type { Timeline } from '@aepkit/api';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
@@ -8,13 +8,12 @@ import { findSummary } from './views.js';
 
 /** Bars across the width of an overview. The page stretches them, so any number would do. */
 const BARS = 345;
-/** Pauses shrink on the axis from about this fraction of the time that the agent worked. */
+/** Pauses longer than roughly this fraction of the working time are compressed. */
 const PAUSE_FRACTION = 0.025;
 
 type Span = readonly [from: number, to: number];
 type Point = readonly [time: number, x: number];
 
-/** Returns the timeline of a session. */
 export async function readTimeline(
   history: HistoryReader,
   sessionId: number,
@@ -81,7 +80,7 @@ function countByBar(
   return Array.from(bars, ([index, bar]) => [index, bar.calls, bar.failed]);
 }
 
-/** Returns where a time of a segment is on the axis, from 0 to 1. */
+/** Interpolates a time within a segment to a position on the axis, from 0 to 1. */
 function locate(axis: readonly Point[], segment: number, time: number): number {
   const [fromTime, fromX] = axis[segment] ?? [0, 0];
   const [toTime, toX] = axis[segment + 1] ?? [0, 1];
@@ -89,15 +88,12 @@ function locate(axis: readonly Point[], segment: number, time: number): number {
   return fromX + Math.min(1, Math.max(0, fraction)) * (toX - fromX);
 }
 
-/**
- * Returns the points of an axis on which times between turns, and those of waiting for a person,
- * are short. `x` goes from 0 to 1.
- */
+/** Builds an axis from 0 to 1 that compresses the time between turns and spent waiting. */
 export function buildAxis(turns: readonly Span[], waits: readonly Span[]): readonly Point[] {
   const sortedWaits = waits.toSorted(byStart);
   const working = mergeSpans(turns.flatMap((turn) => withoutWaits(turn, sortedWaits)));
   const workedMs = working.reduce((sum, [from, to]) => sum + to - from, 0);
-  // With a logarithm, a night takes little room, and a longer pause is still the wider one.
+  // On a log scale, an overnight pause takes little room, yet longer pauses are still wider.
   const unit = workedMs * PAUSE_FRACTION;
   const shorten = (ms: number): number => unit * Math.log1p(ms / unit);
 

@@ -1,13 +1,12 @@
-// The setting `prices`: for models that the price list lacks, and for contracts with other prices.
+// The `prices` setting, for unlisted models and negotiated rates.
 import { list, type Setting } from '@aepkit/config';
 
-/** An entry of the setting. */
 export interface OwnPrice {
-  /** Name of a model in lower case. `*` at its end stands for any characters. */
+  /** A lowercase model name, optionally ending in a `*` wildcard. */
   readonly model: string;
-  /** Another model whose list prices count. */
+  /** Use this other model's list prices. */
   readonly like?: string;
-  /** US dollars for a million tokens, with the names of the price library. */
+  /** US dollars per million tokens, keyed by the price library's field names. */
   readonly prices: Readonly<Record<string, number>>;
 }
 
@@ -23,7 +22,6 @@ const entries = list({
   help: 'Your prices in US dollars for a million tokens, such as "acme-large input=3 output=15 cache-read=0.3", or "my-deployment like=gpt-5.4". They replace list prices.',
 });
 
-/** Settings that change the cost of tokens. */
 export const PRICE_SETTINGS: { readonly prices: Setting<readonly string[]> } = {
   prices: {
     ...entries,
@@ -34,7 +32,7 @@ export const PRICE_SETTINGS: { readonly prices: Setting<readonly string[]> } = {
   },
 };
 
-/** Returns undefined for an invalid entry. It needs `input` and `output`, or else only `like`. */
+/** An entry needs either both `input` and `output`, or just `like`. Returns undefined otherwise. */
 export function parseOwnPrice(entry: string): OwnPrice | undefined {
   const [model = '', ...words] = entry.trim().toLowerCase().split(/\s+/);
   const like = /^like=(\S+)$/.exec(words.join(' '))?.[1];
@@ -50,7 +48,7 @@ export function parseOwnPrice(entry: string): OwnPrice | undefined {
   return 'input_mtok' in prices && 'output_mtok' in prices ? { model, prices } : undefined;
 }
 
-/** Returns the first entry that is about a model. */
+/** Returns the first entry that matches a model. */
 export function findOwnPrice(own: readonly OwnPrice[], name: string): OwnPrice | undefined {
   const wanted = name.toLowerCase();
   return own.find(({ model }) =>

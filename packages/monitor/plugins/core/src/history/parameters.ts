@@ -1,11 +1,12 @@
-// Gives meaning to parameters that a schema can only describe as strings.
 import { homedir } from 'node:os';
 
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import { isInFolder, withTilde } from '@aepkit/config/folders';
 import { RouteError } from '@aepkit/utils/http';
 
-/** Returns the filter in a parameter, if there is one. Throws RouteError `invalid-filter`. */
+/**
+ * Parses an optional attr-match filter, and throws an `invalid-filter` RouteError if it's invalid.
+ */
 export function readFilter(text: string | undefined): Filter | undefined {
   if (text === undefined) return undefined;
   try {
@@ -16,22 +17,18 @@ export function readFilter(text: string | undefined): Filter | undefined {
   }
 }
 
-/**
- * Adds the absolute path for each folder such as `~/x`, because a session can have either form. See
- * `withTilde` in `@aepkit/config/folders`.
- */
 function expandFolders(paths: readonly string[] | undefined): readonly string[] | undefined {
   return paths?.flatMap((path) =>
     isInFolder(path, '~') ? [path, homedir() + path.slice(1)] : path,
   );
 }
 
-/** Returns the forms that a changed path can have in a session. */
+/** Returns a path's `~` and absolute forms, since a session can store either. */
 export function toChangedPaths(path: string): readonly string[] | undefined {
   return expandFolders([withTilde(path.replace(/^\.[\\/]/, ''))]);
 }
 
-/** Returns a path with `~`. At the capture level `full`, sessions have absolute paths. */
+/** Abbreviates the home folder to `~`. Sessions captured at `full` store absolute paths. */
 export function shorten(path: string | null): string | null {
   return path === null ? null : withTilde(path);
 }

@@ -9,10 +9,10 @@ import type { CatalogReader, Entry } from './sessions/catalog.js';
 import { selectSessionIds } from './sessions/filter.js';
 import { findSummary } from './views.js';
 
-/** Today and the days before it, if the request names no period. */
+/** The default period, including today. */
 const DEFAULT_DAYS = 7;
 
-/** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
+/** Resolves a request's period and time zone, and rejects with a RouteError if they're invalid. */
 export async function resolvePeriod(
   history: CatalogReader,
   parameters: PeriodParameters,
@@ -31,7 +31,7 @@ export async function resolvePeriod(
   return { period: { ...selection, since, until }, calendar };
 }
 
-/** Returns the default start of a period: the first day of its session, or some days before. */
+/** A period starts on its session's first day or, without a session, `days` before its end. */
 async function findStart(
   history: HistoryReader,
   calendar: Calendar,
@@ -40,18 +40,18 @@ async function findStart(
   const summary = sessionId === undefined ? undefined : await findSummary(history, sessionId);
   if (summary === undefined) return calendar.startOfDay(until, days - 1);
 
-  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
+  // Senders choose their own timestamps, so a session can start before 1970 or in the future.
   const firstTime = Math.max(0, Math.min(summary.firstTime, until - 1));
   return calendar.startOfDay(firstTime);
 }
 
-/** Returns when the first session began, but never before 1970 or at `until`. */
+/** Returns when the first session began, clamped to between 1970 and just before `until`. */
 export function findFirstTime(entries: readonly Pick<Entry, 'firstTime'>[], until: number): number {
   const first = entries.reduce((min, { firstTime }) => Math.min(min, firstTime), until - 1);
   return Math.max(0, first);
 }
 
-/** A session can switch branches, so the filter of sessions isn't enough. */
+/** A session can switch branches, so filtering by session isn't enough. */
 export async function* onBranches(
   usages: AsyncIterable<TurnUsage>,
   branches: readonly string[] | undefined,

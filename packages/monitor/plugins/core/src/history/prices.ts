@@ -4,27 +4,22 @@ import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydant
 import { findRelative, findSpellings, findTierInName, MAKERS } from './model-names.js';
 import { findOwnPrice, parseOwnPrice } from './own-prices.js';
 
-/** Tokens that were used with one model. `Usage` of `@aepkit/activity` is one. */
+/** Token usage for one model. Compatible with `Usage` from `@aepkit/activity`. */
 interface TokenUsage {
-  /** Name as the agent reports it, such as `claude-sonnet-4-5-20250929`. Null: unknown. */
+  /** The name that the agent reports, such as `claude-sonnet-4-5-20250929`, or null if unknown. */
   readonly model: string | null;
-  /** Speed or service tier, such as `fast`, `priority` or `flex`. Default: the standard one. */
+  /** A non-standard speed or service tier, such as `fast`, `priority` or `flex`. */
   readonly tier?: string | null;
-  /** Milliseconds since 1970. Prices change. */
+  /** When the tokens were used, in Unix milliseconds, since prices change. */
   readonly time: number;
-  /**
-   * Number of requests with these tokens: long requests cost more with some models. Default:
-   * unknown, and all count as short.
-   */
+  /** Some models charge more for long requests. Without a count, all are assumed to be short. */
   readonly requests?: number | null;
-  /** All input, including what came from and went to the cache. */
+  /** All input tokens, including cache reads and writes. */
   readonly inputTokens: number;
   readonly outputTokens: number;
-  /** Default 0. */
   readonly cacheReadTokens?: number;
-  /** Default 0. */
   readonly cacheWriteTokens?: number;
-  /** Part of `cacheWriteTokens` that the cache stores for an hour. Default 0. */
+  /** The part of `cacheWriteTokens` that's cached for an hour. */
   readonly cacheWrite1hTokens?: number;
 }
 
@@ -46,11 +41,11 @@ const DAY_MS = 86_400_000;
 const HALF_HOUR_MS = 1_800_000;
 /** Maximum number of cached prices. Each is for one model in one period. */
 const MAX_REMEMBERED = 10_000;
-/** Longer names are not looked up. An address of a model in a cloud has about 130 characters. */
+/** Longer names aren't looked up. Even a cloud resource name is only about 130 characters. */
 const MAX_NAME_CHARS = 300;
-/** The library has prices of tiers from this day on. Earlier requests get the same surcharge. */
+/** The library has tier prices from this date on. Earlier requests get the same surcharge. */
 const TIERS_SINCE = Date.UTC(2026, 9, 15);
-/** Usual price of a tier in multiples of the standard one, where the library has none. */
+/** Fallback price multipliers, for tiers that the library has no price for. */
 const TIER_FACTORS = new Map([
   ['fast', 2],
   ['priority', 2],
@@ -63,10 +58,10 @@ const EARLY_FAST = { models: /claude-opus-4[.-][67]/, factor: 6 };
 export type Prices = () => Promise<EstimateCost>;
 
 /**
- * Creates {@link Prices}. The first call loads the price list, which takes about 0.1 seconds. The
- * list is part of a package: nothing is fetched from the network.
+ * Creates a lazy loader for the bundled price list. The first call takes about 0.1 seconds, and
+ * nothing is fetched from the network.
  *
- * @param entries value of the setting `prices`
+ * @param entries the `prices` setting
  */
 export function createPrices(entries: readonly string[] = []): Prices {
   let loaded: Promise<EstimateCost> | undefined;
@@ -93,7 +88,7 @@ async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
     const prices = pricedLike === undefined ? exact : list.findPrices(pricedLike, usage.time);
     if (prices === undefined) return undefined;
 
-    // An own price for a name with a tier is the price of that tier.
+    // A custom price for a name like `…-fast` already includes the tier.
     const tierInName = isListed ? findTierInName(model) : undefined;
     const tier = usage.tier ?? tierInName;
     const factor = tier === undefined ? 1 : list.findFactor(pricedLike ?? model, tier);
@@ -102,7 +97,7 @@ async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
   };
 }
 
-/** The list prices. The library is slow, so its results are remembered. */
+/** Caches lookups in the price library, which is slow. */
 class PriceList {
   readonly #calcPrice: typeof calcPrice;
   readonly #prices = new BoundedMap<PriceCalculation | null>(MAX_REMEMBERED);
@@ -129,7 +124,7 @@ class PriceList {
     return this.#findInPeriod(model, time, HALF_HOUR_MS)?.model_price;
   }
 
-  /** Returns the price of a tier in multiples of the standard price. 1 for an unknown tier. */
+  /** Returns a tier's price multiplier, or 1 for an unknown tier. */
   findFactor(model: string, tier: string): number {
     const key = `${tier} ${model}`;
     const factor = this.#factors.get(key) ?? this.#computeFactor(model, tier);
@@ -188,13 +183,10 @@ function computeCost(usage: TokenUsage, prices: ModelPrice): number {
     cacheWrite1hTokens = 0,
   } = usage;
   const requestTokens = requests ? inputTokens / requests : 0;
-  /**
-   * Returns the cost of tokens at the first of `kinds` that has a price. `mtok` means a million
-   * tokens.
-   */
+  /** Prices tokens at the first of `kinds` that's listed. `mtok` is a million tokens. */
   const cost = (tokens: number, ...kinds: readonly string[]): number => {
     const price = kinds.map((kind) => prices[kind]).find((each) => each !== undefined) ?? 0;
-    // With tiers, the average input of a request chooses one price for all tokens of this kind.
+    // With tiered pricing, the average request size picks one price for all of these tokens.
     const perMillion =
       typeof price === 'number'
         ? price

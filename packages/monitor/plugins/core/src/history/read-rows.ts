@@ -1,10 +1,9 @@
-// Reads more rows of a session than one query returns.
 import type { HistoryReader, RowQuery, Rows, StoredRow } from '@aepkit/history';
 import { Slices } from '@aepkit/utils/slices';
 
 const PAGE_ROWS = 1000;
 
-/** Returns all rows of one session that meet a query. Its columns must include `number`. */
+/** Pages through all of a session's matching rows. The columns must include `number`. */
 export async function readAll<Table extends keyof Rows, Column extends keyof StoredRow<Table>>(
   history: HistoryReader,
   table: Table,
@@ -25,15 +24,14 @@ export async function readAll<Table extends keyof Rows, Column extends keyof Sto
   }
 }
 
-/** Returns the rows of one session that have these numbers, by their numbers. */
+/** Reads specific rows of a session, keyed by number. */
 export async function readNumbered<Table extends keyof Rows, Column extends keyof StoredRow<Table>>(
   history: HistoryReader,
   table: Table,
   query: RowQuery<Column | 'number'>,
   numbers: readonly number[],
 ) {
-  // Numbers that follow each other need one query. In a sorted list, they have the same
-  // `number - index`.
+  // Use one query per run of consecutive numbers. Once sorted, those share `number - index`.
   const sorted = new Set(numbers.toSorted((a, b) => a - b));
   const runs = Map.groupBy(sorted, (number, index) => number - index);
 

@@ -14,10 +14,9 @@ import { decideRequest, type GivenDecision, MAX_PER_MILLISECOND } from './decisi
 import { findFailureBefore } from './failure-before.js';
 import { SETTLED, viewEvent, viewRequest, viewSessions } from './views.js';
 
-/** Decisions with an idempotency key that are remembered. */
+/** Number of idempotency keys to remember. */
 const MAX_REMEMBERED = 1000;
 
-/** Adds the route that lists the requests of agents. */
 export function requestsRoute(api: AddRoute, history: History): void {
   api(ROUTES['GET /api/requests'], async (query, caller) => {
     const { rows, next } = await readRequestPage(history, query);
@@ -33,7 +32,6 @@ export function requestsRoute(api: AddRoute, history: History): void {
   });
 }
 
-/** Adds the route that takes a person's decision. */
 export function decisionRoute(api: AddRoute, history: History, hub: Hub): void {
   const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
   const deciding = ROUTES['POST /api/sessions/{sessionId}/requests/{event}/decision'];
@@ -98,8 +96,8 @@ async function readRequestPage(history: History, { state, before, limit }: Reque
 }
 
 /**
- * For a retry, returns the result of the first try, unless that has failed. A different decision is
- * never a retry: "deny" must not get the success of "allow".
+ * A retry gets the first attempt's result, unless that failed. A different decision is never a
+ * retry: "deny" must not inherit the success of "allow".
  */
 function decideOnce(
   remembered: BoundedMap<Promise<CommandOutcome>>,
@@ -117,7 +115,6 @@ function decideOnce(
   return outcome;
 }
 
-/** Returns a request with its payload, and the session that asks. */
 async function viewSessionRequest(
   history: History,
   row: StoredRow<'requests'>,
@@ -152,8 +149,7 @@ async function findFirstAsked(history: History, stored: WireEvent | undefined): 
 }
 
 function findPermission(event: AepEvent | undefined) {
-  // At lower capture levels, a general sentence replaces the prompt. That sentence must not be
-  // shown as a command.
+  // Lower capture levels replace the prompt with a generic sentence, which isn't a command.
   if (event?.capture !== 'redacted' && event?.capture !== 'full') return undefined;
   const prompt = event.data?.prompt;
   return typeof prompt === 'string' ? readPermission(prompt) : undefined;

@@ -8,7 +8,6 @@ import type { People } from './limited-history.js';
 
 const NO_SESSIONS = { sessions: 0, bytes: 0, arrivedAt: null };
 
-/** Adds `GET /api/senders`. */
 export function sendersRoute(
   api: AddRoute,
   history: HistoryReader,
@@ -34,7 +33,6 @@ export function sendersRoute(
   );
 }
 
-/** Adds `POST /api/senders/move`. */
 export function moveRoute(api: AddRoute, history: History, readPeople: () => People): void {
   api(ROUTES['POST /api/senders/move'], async ({ body }) => {
     const { from, to, sessions } = body;
@@ -50,7 +48,7 @@ export function moveRoute(api: AddRoute, history: History, readPeople: () => Peo
     }
 
     const keyless = { from: toKeylessSender(from), to: toKeylessSender(to), sessions };
-    // Sessions that an uplink has passed on without a key follow the token of that uplink.
+    // Keyless sessions that an uplink forwarded move along with its token.
     const moved = (await history.move(keyless)) + (await history.move(body));
     if (moved > 0) return { sessions: moved };
     throw new RouteError(

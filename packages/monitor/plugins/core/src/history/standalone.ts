@@ -1,4 +1,4 @@
-// Entry `@aepkit/plugin-core/standalone`: the history's routes without a collector around them. The
+// The history's routes without a collector around them. The
 // demo runs them in a browser, where `apps/console/src/demo/node.ts` stands in for Node's modules.
 import type { AddRoute } from '@aepkit/api/server';
 import type { History } from '@aepkit/history';
@@ -25,7 +25,7 @@ const NO_STATE = {
 /** Adds the routes that read, mark and delete sessions. They treat every caller as the owner. */
 export async function addHistoryRoutes(api: AddRoute, store: MemoryHistory): Promise<void> {
   const prices = createPrices();
-  // These routes use no more of a history than the one in memory has.
+  // These routes only use methods that the in-memory history has.
   const history = { ...(store as History), catalog: new SessionCatalog(store, prices) };
   const readPeople = (): People => new Map();
   readingRoutes(api, history, { prices, readPeople });

@@ -1,4 +1,4 @@
-// An outline of all calls of a turn decides which rows the page shows for it.
+// A lightweight outline of a turn's calls, which determines its timeline rows.
 import type { SessionActivity } from '@aepkit/activity';
 import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
 
@@ -15,16 +15,12 @@ const COLUMNS = [
   'inputDigest',
 ] as const;
 
-/** A call, as far as it decides which rows a turn has. */
 export interface CallOutline extends Pick<StoredRow<'calls'>, (typeof COLUMNS)[number]> {
-  /** The first call of the turn with this tool and input, if there are several. It may be this. */
+  /** For a repeated tool and input, the turn's first such call (which may be this one). */
   firstSame?: CallOutline;
 }
 
-/**
- * All calls of a turn. A long turn has tens of thousands, and the page asks for one window of them
- * after the other.
- */
+/** Cached, since a long turn has tens of thousands of calls and is fetched a window at a time. */
 export interface TurnOutline {
   readonly calls: readonly CallOutline[];
   /** The first call for each {@link inputKey}. */
@@ -45,7 +41,6 @@ interface OutlineQuery {
   readonly earlier?: TurnOutline | undefined;
 }
 
-/** Returns the outline of a turn. */
 export async function readOutline(
   history: HistoryReader,
   { summary, turn, earlier }: OutlineQuery,
@@ -71,17 +66,13 @@ export async function readOutline(
 }
 
 function findFirstOpen(activity: SessionActivity, turn: number): number {
-  // An unclear call has ended, but its hook did not say whether it failed. A transcript may still
-  // report that.
+  // An unclear call has ended, but its hook didn't say whether it failed. A transcript still may.
   const unclear = activity.unclearCalls.map(([_id, number, inTurn]) => ({ number, turn: inTurn }));
   const open = [...activity.openCalls, ...unclear].filter((call) => call.turn === turn);
   return Math.min(activity.calls + 1, ...open.map(({ number }) => number));
 }
 
-/**
- * Sets `firstSame` of the next calls of a turn. A call that was read again replaces its earlier
- * copy.
- */
+/** Sets `firstSame` on newly read calls. A call that was reread replaces its earlier copy. */
 export function linkRepeated(
   calls: readonly CallOutline[],
   firsts: Map<string, CallOutline>,

@@ -1,4 +1,4 @@
-// The rows of a turn in the page. Only the rows in view get their whole calls.
+// Builds a turn's timeline rows. Full calls are only loaded for the visible ones.
 import { type SessionStatus, viewCall } from '@aepkit/activity';
 import type { Request, RowFilter, TurnRow, TurnRows } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
@@ -7,23 +7,20 @@ import { readNumbered } from './read-rows.js';
 import { type CallOutline, inputKey, type TurnOutline } from './turn-outline.js';
 import { findEvent, SETTLED, unknownEvent, viewRequest } from './views.js';
 
-/** A call is slow from this length on, in milliseconds. */
+/** Calls that take at least this long count as slow. */
 const SLOW_MS = 10_000;
-/** A time without calls has its own row from this length on, in milliseconds. */
+/** Idle periods of at least this length get their own row. */
 const PAUSE_MS = 300_000;
-/**
- * A fold is one row for at least this many similar calls. The page also gets this many calls of
- * each fold, as examples.
- */
+/** The minimum number of similar calls in a fold, and also how many are sent as examples. */
 const MIN_FOLD = 3;
 /** Tools that run shell commands. Their calls differ too much to share one row. */
 const COMMANDS = /bash|shell|exec|command|terminal/i;
-/** Maximum number of calls that {@link findTarget} searches, back from the time of the Event. */
+/** How many calls {@link findTarget} looks back from the Event. */
 const TARGET_CALLS = 5000;
 
 type GapOrRequest = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
 
-/** Returns the requests of a turn that were settled, and the gaps in its Events, by time. */
+/** Returns a turn's settled requests and Event gaps, sorted by time. */
 export async function gapsAndRequests(
   history: HistoryReader,
   summary: SessionSummary,
@@ -72,19 +69,18 @@ export function countRows(calls: readonly CallOutline[]): TurnRows['counts'] {
   };
 }
 
-/** What a person has chosen to see of a turn. */
 interface RowChoice {
-  /** Filters. A row has to pass one of them. */
+  /** A row must match at least one of these filters. */
   readonly only?: readonly RowFilter[] | undefined;
-  /** Folds whose calls get rows too, each by the number of its first call. */
+  /** Expanded folds, each identified by its first call's number. */
   readonly open?: readonly number[] | undefined;
 }
 
 /**
- * Returns the rows of a turn. Without a filter, quick calls of one tool that follow each other
- * share a row, and pauses have rows. The request about a call is in the row of that call.
+ * Builds a turn's rows. Without a filter, consecutive quick calls to one tool are folded, pauses
+ * get their own rows, and a request shares its call's row.
  *
- * @param others requests and gaps, by time
+ * @param others requests and gaps, sorted by time
  */
 export function buildRows(
   calls: readonly CallOutline[],
@@ -137,7 +133,7 @@ function foldRows(
   return [...rows, ...waiting];
 }
 
-/** Returns the last request about each of the calls, by the number of the call. */
+/** Maps each call's number to its last request. */
 function findRequestsByCall(
   calls: readonly CallOutline[],
   others: readonly GapOrRequest[],
@@ -234,10 +230,7 @@ export async function findTarget(
   return { event, time, call: call?.number };
 }
 
-/**
- * Returns the index of the row of a target, or of the last row before it. Undefined if the target
- * names nothing.
- */
+/** Returns the index of the row at or just before a target, or undefined if none was given. */
 export function indexOfRow(
   rows: readonly TurnRow[],
   { event, call, time }: RowTarget,
@@ -260,7 +253,7 @@ interface RowSource {
   readonly status: SessionStatus;
 }
 
-/** Returns rows with their calls: one, or the first ones of a fold. */
+/** Attaches the full call to each row, or the first few calls to a fold. */
 export async function withCalls(
   history: HistoryReader,
   rows: readonly TurnRow[],

@@ -61,7 +61,6 @@ export function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices
   });
 }
 
-/** Returns the key of the group in which a usage counts. */
 function toGroupKey(
   usage: TurnUsage,
   by: UsageReport['by'],
@@ -75,7 +74,7 @@ function toGroupKey(
   return by === 'session' ? usage.sessionId : usage[by];
 }
 
-/** Returns the sums of a group. Without one, they are zero. */
+/** Returns a group's totals, or zeros if there is no group. */
 function viewSums(group: UsageGroup | undefined): Omit<UsageRow, 'key'> {
   const { sums } = group?.all ?? new UsageAdder();
   const models = Array.from(group?.models ?? [], ([key, model]) => ({ key, ...model.sums }));
@@ -92,7 +91,7 @@ function viewProjectGroup(
   return { key, ...viewSums(group), project, name: names.get(project ?? '') };
 }
 
-/** Returns the row of a group. That of a session or a turn also has what tells it from others. */
+/** Builds a group's row, adding identifying details for a session or turn. */
 async function viewGroup(
   history: HistoryReader,
   group: UsageGroup,

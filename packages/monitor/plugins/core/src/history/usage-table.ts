@@ -4,18 +4,15 @@ import type { TurnUsage } from '@aepkit/history';
 
 import type { EstimateCost } from './prices.js';
 
-/** Maximum number of models without a price that a table names. */
+/** Maximum number of unpriced or guessed models to list. */
 const MAX_UNPRICED = 100;
 
-/** A row of a table of usage. */
 export interface UsageGroup {
   readonly key: string | number | null;
   readonly all: UsageAdder;
   /** Sums for each model. Usage with neither tokens nor a cost is left out. */
   readonly models: Map<string | null, UsageAdder>;
-  /**
-   * The first usage in this row. In a table by session or by turn, it names that session or turn.
-   */
+  /** The group's first usage, which identifies its session or turn. */
   readonly example: TurnUsage;
 }
 
@@ -26,9 +23,7 @@ interface Cost {
   readonly pricedLike?: string;
 }
 
-/** Options for {@link usageTable}. */
 interface TableOptions {
-  /** Returns the key of the row in which a usage counts. */
   readonly groupKey: (usage: TurnUsage) => UsageGroup['key'];
   readonly estimateCost: EstimateCost;
   /** Whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows. */
@@ -140,7 +135,7 @@ export function noCost(): CostSums {
   return sumCosts([]);
 }
 
-/** Returns the result of {@link findCost} in the form that adds up. */
+/** Converts the result of {@link findCost} to a form that can be summed. */
 export function toCostSums(usage: TurnUsage, cost: Cost | undefined): CostSums {
   if (cost === undefined) return { ...noCost(), unpricedTokens: countTokens(usage) };
   const { usd, isEstimate, pricedLike } = cost;
@@ -148,7 +143,7 @@ export function toCostSums(usage: TurnUsage, cost: Cost | undefined): CostSums {
   return { usd, estimatedUsd: isEstimate ? usd : 0, guessedUsd, unpricedTokens: 0 };
 }
 
-/** `inputTokens` includes the tokens of the cache. */
+/** `inputTokens` already includes cached tokens. */
 function countTokens({ inputTokens, outputTokens }: Readonly<Tokens>): number {
   return inputTokens + outputTokens;
 }

@@ -7,16 +7,13 @@ import { type Day, findDay } from './days.js';
 type WaitSums = Pick<Insights['waiting'], 'requests' | 'waitedMs' | 'answered' | 'medianMs'>;
 type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
 
-/**
- * Returns the length of a wait. An open one ends at its deadline, because an agent that was killed
- * never reports the end.
- */
+/** An open wait is capped at its deadline, since a killed agent never reports the end. */
 function lengthOfWait({ askedAt, settledAt, expiresAt }: Span, now: number): number {
   const endedAt = settledAt ?? Math.min(now, expiresAt ?? now);
   return Math.max(0, endedAt - askedAt);
 }
 
-/** Returns the sum of some waits. If a session has several at the same time, that counts once. */
+/** Sums waits, counting overlaps within a session only once. */
 export function totalWaitMs(waits: readonly Span[], now: number): number {
   const countedUntil = new Map<number, number>();
   let total = 0;

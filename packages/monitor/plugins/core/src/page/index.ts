@@ -16,10 +16,7 @@ import {
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 
-/**
- * Text of agents can be hostile, so the page runs only its own scripts, and connects only to the
- * collector.
- */
+/** Agent text can be hostile, so the page only runs its own scripts and talks to the collector. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -48,8 +45,8 @@ const HEADERS = {
 };
 
 /**
- * Paths at which the page starts, with their files. It chooses its view by the path. A proxy can
- * put the page below any path, so each file leads to the root with a relative `<base>`.
+ * The page's entry paths and their HTML files. A proxy can mount the page under any path, so each
+ * file points to the root with a relative `<base>`.
  */
 const VIEWS = {
   '/': 'index.html',
@@ -61,9 +58,8 @@ const VIEWS = {
   '/settings': 'index.html',
   '/s/:key': 'nested.html',
 };
-/** A name has no second dot and no other folder, so no request can leave the folder of the page. */
+/** Allows only one dot and known folders, which prevents path traversal. */
 const FILE_NAME = /^(?:demo\/)?(?:assets\/)?[\w-]+\.\w+$/;
-/** The routes for {@link serveDemo}. */
 export const DEMO_PATHS: readonly string[] = ['/demo/', '/demo/assets/:name'];
 const WORKER = 'service-worker.js';
 const METHODS = ['GET', 'HEAD'];
@@ -95,7 +91,7 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
         serveFile(c, folder, `assets/${c.req.param('name') ?? ''}`),
       );
       for (const path of DEMO_PATHS) host.route(path, METHODS, 'open', (c) => serveDemo(c, folder));
-      // A worker counts for the folder of its script, so this one cannot be in `assets`.
+      // A service worker's scope is its script's folder, so it can't live in `assets`.
       host.route(`/${WORKER}`, METHODS, 'open', (c) => serveFile(c, folder, WORKER));
       workers.allow(`/${WORKER}`);
       return {
@@ -107,16 +103,16 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
   });
 }
 
-/** Returns a file of the demo, which is in the page's folder. Throws RouteError `not-found`. */
+/** Returns a file of the demo, which is in the page's folder. Throws `not-found`. */
 export function serveDemo(c: Context, folder: string): Promise<Response> {
   const asset = c.req.param('name');
   return serveFile(c, folder, asset === undefined ? 'demo/index.html' : `demo/assets/${asset}`);
 }
 
 /**
- * Another user may listen on the same port of another loopback address. `localhost` can lead there,
- * so the page could send its requests to that user. A redirect from `localhost` to our IP address
- * prevents that. With HTTPS, the certificate does.
+ * Redirects `localhost` to our IP address. Another user could be listening on the same port at a
+ * different loopback address, and `localhost` could send the page's requests there. With HTTPS, the
+ * certificate already prevents that.
  */
 function redirectToAddress(c: Context, own: URL | undefined): Response | undefined {
   const url = new URL(c.req.url);
@@ -126,7 +122,7 @@ function redirectToAddress(c: Context, own: URL | undefined): Response | undefin
 }
 
 /**
- * Returns a file of the page. Throws RouteError `not-found`.
+ * Returns a file of the page. Throws `not-found`.
  *
  * @param command the command that runs `aep`, for an HTML file
  */
@@ -142,7 +138,7 @@ async function serveFile(
     throw new RouteError(404, 'not-found', 'nothing is served under this path');
   }
 
-  // The build has compressed the larger files.
+  // Larger files are precompressed by the build.
   const accepted = c.req.header('accept-encoding')?.split(/, */) ?? [];
   const encoding = ['br', 'gzip'].find(
     (each) => command === 'aep' && accepted.includes(each) && existsSync(`${path}.${each}`),
@@ -158,7 +154,7 @@ async function serveFile(
   return new Response(bytes, { headers });
 }
 
-/** The script of the page reads `data-aep` of the root element. */
+/** The page reads the command from the root element's `data-aep` attribute. */
 function withCommand(page: Buffer, command: string): Buffer<ArrayBuffer> {
   const value = command.replaceAll('&', '&amp;').replaceAll('"', '&quot;');
   return Buffer.from(page.toString().replace('<html', () => `<html data-aep="${value}"`));

@@ -1,10 +1,10 @@
-// The time by which sessions age. It follows the system clock in small steps and stands still
-// across a jump, which can be a holiday as well as a wrong date. So it may delete late, but never
-// much too early. It is kept in the history, where all collectors of a database share it.
+// The clock that sessions age by. It follows the system clock in small steps, but stands still
+// across a jump, which could be either a vacation or a wrong date. Sessions may therefore be
+// deleted late, but never much too early. It's stored in the history, so replicas share it.
 import type { History } from '@aepkit/history';
 
 const DAY_MS = 86_400_000;
-/** A longer time between two readings is a jump. */
+/** A longer gap between readings counts as a jump. */
 const MAX_STEP_MS = 7 * DAY_MS;
 
 /** The system time at the last reading. */
@@ -14,7 +14,7 @@ const TRUSTED_AT = 'clock trusted at';
 /** The trusted time at the last jump. */
 const JUMPED_AT = 'clock jumped at';
 
-/** Times in milliseconds since 1970. */
+/** Times in Unix milliseconds. */
 export interface Reading {
   readonly now: number;
   /** At most `now`. */
@@ -22,7 +22,7 @@ export interface Reading {
   readonly hasJumped: boolean;
 }
 
-/** Returns the best evidence of when a history was last used, if it has no reading yet. */
+/** Returns the last clock reading, falling back to the latest arrival. */
 export async function findLastUse(history: History): Promise<number> {
   const seenAt = await history.checkpoint(SEEN_AT);
   if (seenAt !== undefined) return seenAt;
@@ -39,7 +39,7 @@ interface ReadOptions {
   readonly isConfirmed: boolean;
 }
 
-/** Advances the trusted time. Call it regularly, and one call at a time. */
+/** Advances the trusted time. Call it regularly, but never concurrently. */
 export async function readClock(
   history: History,
   { keepMs, lastUse, isConfirmed }: ReadOptions,

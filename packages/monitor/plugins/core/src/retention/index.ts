@@ -16,20 +16,13 @@ const NOTICE_ID = 'clock-jumped';
 
 /** Lets a plugin protect Events that it has not sent yet. */
 export interface Retention {
-  /**
-   * Keeps each session that has an Event after the offset that `readOffset` returns. Call it in
-   * `setup`.
-   */
+  /** Protects sessions with Events after the offset that `readOffset` returns. Call in `setup`. */
   keepAfter(readOffset: () => Promise<number>): void;
 }
 
-/** See {@link Retention}. */
 export const RETENTION = defineService<Retention>('@aepkit/plugin-core/retention');
 
-/**
- * Deletes old sessions once an hour, and adds `POST /api/prune`, which does it now. It keeps pinned
- * sessions.
- */
+/** Prunes old, unpinned sessions every hour, or on demand with `POST /api/prune`. */
 export const retentionPlugin = definePlugin({
   name: 'retention',
   settings: {
@@ -82,7 +75,7 @@ export const retentionPlugin = definePlugin({
     }
 
     async function prune(isConfirmed = false): Promise<Deleted> {
-      // On a full disk the clock can't be saved, and `keep-mb` is needed most.
+      // A full disk keeps the clock from being saved, but that's when `keep-mb` is needed most.
       const before = await inOrder(() => findCutoff(isConfirmed)).catch((error: unknown) => {
         if (megabytes === 0) throw error;
         return undefined;
@@ -126,16 +119,16 @@ export const retentionPlugin = definePlugin({
     });
 
     return {
-      // Not in `start`: a start that fails later must not have deleted anything.
+      // Wait for `ready`, so that a failed startup never deletes anything.
       ready() {
         tick();
-        // A crash can come between a deletion and this step, and a restore skips it.
+        // Catch up after a restore, or a crash right after a deletion.
         inOrder(() => forgetDeleted(history, state)).catch((error: unknown) => {
           log.warn({ err: error }, 'cannot remove deleted sessions from the state of plugins');
         });
         restartTimer();
       },
-      // A new limit deletes nothing for an hour, so that a typing error can be corrected.
+      // A new limit deletes nothing for an hour, which leaves time to fix a typo.
       reload(changed) {
         ({ 'keep-days': days, 'keep-mb': megabytes } = changed);
         restartTimer();

@@ -3,12 +3,12 @@ import { definePlugin, type EditableSetting, RouteError, SETTINGS } from '@aepki
 
 import { API } from '../api/index.js';
 
-/** Errors whose message is written for people. A plugin may have its own copy of their class. */
+/** User-facing errors. They're matched by name, since a plugin may bundle its own classes. */
 const SETTING_ERRORS = ['ConfigError', 'AccessConfigError', 'EndpointError'];
 
 /**
- * Adds `GET` and `PUT /api/settings`, for the settings with `editable: true` of all plugins. Only
- * the owner may use them: a setting can send the text of agents elsewhere, or turn replies on.
+ * Exposes every plugin's `editable` settings at `/api/settings`. It's owner-only, because a setting
+ * can forward agents' text elsewhere or enable replies.
  */
 export const settingsPlugin = definePlugin({
   name: 'settings',
@@ -50,6 +50,6 @@ function toRouteError(error: unknown): unknown {
   if (code === 'plugin-failed' || code.endsWith('-file')) {
     return new RouteError(409, 'setting-not-applied', message);
   }
-  // The checks take a change for a flag.
+  // Validation words its errors as if the setting were a flag.
   return new RouteError(400, 'invalid-setting', message.replace(/^--/, ''));
 }

@@ -1,4 +1,3 @@
-// Files and their diffs, as the API has them.
 import {
   type DiffForm,
   type DiffText,
@@ -12,9 +11,8 @@ import {
 import type { Diff, EditedFile } from '@aepkit/api';
 import { cutText } from '@aepkit/utils';
 
-/** Maximum length of a line of a diff. */
 const MAX_LINE_CHARS = 10_000;
-/** Text files have neither U+0000 nor many bytes that are not UTF-8. */
+/** A NUL or a cluster of invalid UTF-8 indicates a binary file. */
 const BINARY = /\0|\uFFFD.?\uFFFD.?\uFFFD/;
 
 const CAVEATS: Readonly<Partial<Record<DiffForm, Diff['caveat']>>> = {
@@ -26,7 +24,7 @@ const CAVEATS: Readonly<Partial<Record<DiffForm, Diff['caveat']>>> = {
   cut: 'incomplete',
 };
 
-/** Returns the files of some edits with their sums, in the order of their first edits. */
+/** Totals edits by file, in order of first edit. */
 export function sumByFile(edits: readonly Edit[], folder: string | null): EditedFile[] {
   const files = groupByFile(edits);
   // Edits that only create and delete a file still need a name.
@@ -35,7 +33,6 @@ export function sumByFile(edits: readonly Edit[], folder: string | null): Edited
   );
 }
 
-/** Returns a file with the sums of its edits. */
 export function sumFile(file: FileHistory<Edit>, folder: string | null): EditedFile {
   const { path, oldPath, change, edits } = file;
   const names = {
@@ -45,12 +42,11 @@ export function sumFile(file: FileHistory<Edit>, folder: string | null): EditedF
   return { path, ...names, change, ...sumLines(edits), edits: edits.length };
 }
 
-/** Returns the size of the lines of a diff. */
 export function countChars({ hunks }: Pick<Diff, 'hunks'>): number {
   return hunks.flatMap(({ lines }) => lines).reduce((sum, line) => sum + (line?.length ?? 0), 0);
 }
 
-/** The diffs share `maxLines`. With 0, there are none. */
+/** `maxLines` is shared across all the diffs. If it's 0, none are returned. */
 export function viewDiffs(diffs: readonly DiffText[], maxLines: number): Diff[] {
   let left = maxLines;
   return (maxLines === 0 ? [] : diffs).map((diff) => {
@@ -60,7 +56,6 @@ export function viewDiffs(diffs: readonly DiffText[], maxLines: number): Diff[] 
   });
 }
 
-/** Returns a diff as the API has it. */
 export function viewDiff(diff: DiffText, maxLines: number): Diff {
   const all = diff.hunks.map((hunk) => (diff.form.startsWith('replace') ? trimEnd(hunk) : hunk));
   const lines = all.flatMap((hunk) => hunk.lines);

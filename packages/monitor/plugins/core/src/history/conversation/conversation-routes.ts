@@ -14,12 +14,11 @@ import { toMarkdown } from './markdown.js';
 import { createSessionOpener, type OpenSession } from './sessions.js';
 import { readTodos } from './todo-lists.js';
 
-/** A window ends with the item at which its texts reach this many characters. */
+/** A window is cut short once its text reaches this size. */
 const MAX_WINDOW_CHARS = 8_000_000;
-/** A document has the start of each diff, so that a lockfile doesn't bury the rest. */
+/** Exports truncate each diff, so that a lockfile doesn't bury the rest. */
 const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
 
-/** Adds the routes for the conversation of a session, and for its changes. */
 export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
   const open = createSessionOpener(history);
   const readChanges = createChangesReader(history);
@@ -85,8 +84,7 @@ interface Target {
 }
 
 /**
- * Returns the index of a target. Undefined if it names nothing. Throws RouteError `unknown-item`,
- * `unknown-turn` or `unknown-call`.
+ * Returns the target's index, or undefined if no target was given. Throws a 404 if it's missing.
  */
 function findEntry(
   session: OpenSession,
@@ -102,7 +100,7 @@ function findEntry(
   if (turn !== undefined) return find((entry) => entry.turn === turn, unknownTurn);
   if (call !== undefined) {
     const row = rows.calls.get(call);
-    // A change of the to-do list has no entry.
+    // To-do list updates have no entry of their own.
     if (row !== undefined && changesTodos(row)) return findEntry(session, { time: row.startedAt });
     return find((entry) => hasCall(entry, call), unknownCall);
   }
@@ -119,7 +117,7 @@ function hasCall(entry: Entry, call: number): boolean {
   return entry.calls[0].number === call || listCalls(entry).some(({ number }) => number === call);
 }
 
-/** Returns the id of the Event that has the text of an entry. */
+/** Returns the id of the Event that holds an entry's text. */
 function findEvent(entry: Entry): string | null | undefined {
   if ('calls' in entry) return entry.work?.report?.event;
   if (entry.kind === 'commit') return undefined;

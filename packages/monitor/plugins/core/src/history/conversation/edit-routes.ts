@@ -23,11 +23,11 @@ import { findTurn } from './entries.js';
 import type { SessionRows } from './session-rows.js';
 import type { OpenSession, SessionOpener } from './sessions.js';
 
-/** A response ends with the edit at which its lines reach this many characters. */
+/** A response is cut short once its diffs reach this size. */
 const MAX_RESPONSE_CHARS = 4_000_000;
-/** A response has the latest commits and pull requests, up to this many together. */
+/** The limit for commits and pull requests combined. The latest are kept. */
 const MAX_COMMITS = 1000;
-/** Number of files whose net counts stay in memory. */
+/** Number of files whose net line counts are cached. */
 const MAX_KNOWN_FILES = 20_000;
 
 /** A row with the turn of its call. */
@@ -46,7 +46,7 @@ interface ChangesQuery {
 
 type ChangesReader = (session: OpenSession, query: ChangesQuery) => Promise<ChangedFiles>;
 
-/** Creates the function that returns the net changes of a session. It has its own cache. */
+/** Creates a caching reader for a session's net changes. */
 export function createChangesReader(history: HistoryReader): ChangesReader {
   const known: KnownFiles = new BoundedMap(MAX_KNOWN_FILES);
 
@@ -67,7 +67,7 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
       known,
     );
     const files = changed.filter(isWanted);
-    // For a caller without the right to content, the order would say something about the names.
+    // Without content access, the sort order would leak information about the names.
     if (textState === 'shown') {
       files.sort((a, b) => ((a.file.name ?? '') < (b.file.name ?? '') ? -1 : 1));
     }
@@ -101,7 +101,6 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
   };
 }
 
-/** Adds the routes for the files that a session has changed. */
 export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: ChangesReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
     if (input.path !== undefined) requireContentRight(caller);
@@ -145,7 +144,7 @@ function listCommands(rows: SessionRows): InTurn<{ time: number; isCompleted: bo
   );
 }
 
-/** Returns rows with their turns, by time. */
+/** Adds each row's turn, and sorts by time. */
 function withTurns<Row extends { readonly call: number; readonly time: number }>(
   { calls, turns }: SessionRows,
   rows: readonly Row[],
@@ -158,7 +157,7 @@ function withTurns<Row extends { readonly call: number; readonly time: number }>
     .sort((a, b) => a.time - b.time || a.call - b.call);
 }
 
-/** An Event names the place, because a row's number changes when the session is read again. */
+/** Edits are identified by Event id, because a rebuild can renumber rows. */
 function countUpTo(edits: readonly DoneEdit[], last: string | undefined): number | undefined {
   if (last === undefined) return undefined;
   const index = edits.findLastIndex(({ event }) => event === last);
@@ -176,7 +175,7 @@ interface NetFile {
   readonly history: FileHistory<DoneEdit>;
 }
 
-/** Changes without their diffs, by the digest of a file's edits. Null if those cancel out. */
+/** Net changes without diffs, keyed by a digest of the file's edits. Null if they cancel out. */
 type KnownFiles = BoundedMap<(Omit<NetChange, 'diffs'> & { diffs: [] }) | null>;
 
 /** The page asks again after every Event, so only files with new edits are read and combined. */

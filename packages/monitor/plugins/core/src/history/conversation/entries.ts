@@ -1,4 +1,4 @@
-// Folds the rows of a session into entries: the items of its conversation, still without texts.
+// Groups a session's rows into entries, which are conversation items without their text.
 import { findToolAction, isTakenBack } from '@aepkit/activity';
 import type { StoredRow } from '@aepkit/history';
 
@@ -23,12 +23,12 @@ interface Place {
 export interface CallsEntry extends Place {
   readonly kind: 'calls' | 'edits' | 'call' | 'plan' | 'question' | 'subagent';
   readonly calls: [CallRow, ...CallRow[]];
-  /** The permission prompt or the form of its only call. */
+  /** The permission prompt or form. An entry with a request has only one call. */
   readonly request: RequestRow | undefined;
   readonly work: SubagentWork | undefined;
 }
 
-/** An item of a conversation, as the rows that it consists of. */
+/** A conversation item, represented by its underlying rows. */
 export type Entry =
   | CallsEntry
   | (Place & { readonly kind: 'start' | 'taken-back' | 'end'; readonly row: TurnRow })
@@ -41,7 +41,7 @@ type Moment = { readonly time: number; readonly turn: number | null } & (
   { readonly message: MessageRow } | { readonly call: CallRow } | { readonly request: RequestRow }
 );
 
-/** What the entries of all turns need to know about calls, by their numbers. */
+/** Session-wide lookups, keyed by call number. */
 interface CallInfo {
   readonly subagents: Subagents;
   readonly requests: ReadonlyMap<number | null, RequestRow>;
@@ -49,7 +49,7 @@ interface CallInfo {
   readonly commits: ReadonlyMap<number, readonly CommitRow[]>;
 }
 
-/** Returns the entries of a session, in the order in which people read them. */
+/** Returns a session's entries in reading order. */
 export function buildEntries(rows: SessionRows): readonly Entry[] {
   const asked = rows.requests.filter(({ outcome }) => outcome !== 'auto');
   const info: CallInfo = {
@@ -63,7 +63,7 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
   return [undefined, ...rows.turns].flatMap((turn) => {
     const folder = new TurnFolder(turn, info);
     if (turn && isTakenBack(rows.activity, turn.startedAt)) folder.markTakenBack(turn);
-    // The sort is stable. So at the same time, a text comes before its call.
+    // The sort is stable, so a message stays ahead of a call with the same timestamp.
     const moments = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
     for (const moment of moments) folder.add(moment);
     return folder.finish();
@@ -72,14 +72,14 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
 
 function listMoments({ messages, calls, requests }: SessionRows, info: CallInfo): Moment[] {
   const { byId } = info.subagents;
-  // The start of a call moves past its wait for a person. Its place in the conversation does not.
+  // A call's `startedAt` excludes its wait for approval, but it belongs where it was requested.
   const findTime = ({ number, startedAt }: CallRow): number =>
     Math.min(startedAt, info.requests.get(number)?.askedAt ?? startedAt);
   const isInSubagent = ({ subagent }: CallRow | MessageRow): boolean => byId.has(subagent ?? '');
   const said = [...messages.values()].filter(
     (message) => message.kind !== 'delegation' && !isInSubagent(message),
   );
-  // A question with a call is shown with that call.
+  // A request that has a call is shown with that call.
   const answered = requests.filter(({ call, answer }) => call === null && answer !== null);
   return [
     ...said.map((message) => ({ time: message.time, turn: message.turn, message })),
@@ -90,7 +90,7 @@ function listMoments({ messages, calls, requests }: SessionRows, info: CallInfo)
   ];
 }
 
-/** Returns the number of the turn of a row: its own, or else that of the last turn before it. */
+/** Returns a row's turn number, falling back to the last turn that started before it. */
 export function findTurn(
   turns: readonly TurnRow[],
   { turn, time }: Pick<Moment, 'turn' | 'time'>,
@@ -139,7 +139,7 @@ class TurnFolder {
   }
 
   #addMessage(row: MessageRow): void {
-    // The proposed end of a turn and its real end have the same answer.
+    // A turn's proposed end and its actual end repeat the same message.
     if (row.kind === 'text' && row.fingerprint === this.#lastText) return;
     if (row.kind === 'text') this.#lastText = row.fingerprint;
     if (row.kind === 'prompt') this.#lastText = null;
@@ -149,7 +149,7 @@ class TurnFolder {
   #addCall(call: CallRow): void {
     if (call.subagent === null) this.#lastText = null;
     const request = this.#info.requests.get(call.number);
-    // The to-do list has its own place.
+    // The to-do list is shown separately.
     if (changesTodos(call) && request === undefined) return;
 
     const kind = this.#chooseKind(call, request);
@@ -189,12 +189,11 @@ class TurnFolder {
   }
 }
 
-/** Whether a call has changed the to-do list. */
 export function changesTodos({ tool, outcome }: CallRow): boolean {
   return outcome === 'completed' && findToolAction(tool) === 'todo';
 }
 
-/** Edits share a line, and so do reads, searches, and the same failure again. */
+/** Consecutive edits share a line, as do reads, searches and repeats of the same failure. */
 function canJoin({ kind, calls: [first] }: CallsEntry, call: CallRow): boolean {
   if (kind === 'edits') return true;
   if (kind === 'calls') return findToolAction(first.tool) === findToolAction(call.tool);
@@ -208,13 +207,12 @@ function canJoin({ kind, calls: [first] }: CallsEntry, call: CallRow): boolean {
   );
 }
 
-/** Returns the entry that ends a turn. */
 export function toEnd(row: TurnRow): Entry {
   const { number, startedAt, endedAt } = row;
   return { kind: 'end', row, id: `end-${number}`, time: endedAt ?? startedAt, turn: number };
 }
 
-/** Gives a `fold` to the steps of a long row, except for those that a reader must not miss. */
+/** Folds long runs of steps, except for those that a reader must not miss. */
 function foldSteps(entries: readonly Entry[]): void {
   let steps = 0;
   let stretch: Entry[] = [];
@@ -244,7 +242,7 @@ function standsOut(entry: Entry): boolean {
   return entry.calls.some(({ outcome, tests }) => outcome !== 'completed' || tests !== null);
 }
 
-/** Returns the calls in an entry. For a subagent, these are its own. */
+/** Returns an entry's calls or, for a subagent, the calls that the subagent made. */
 export function listCalls(entry: Entry): readonly CallRow[] {
   return 'calls' in entry ? (entry.work?.calls ?? entry.calls) : [];
 }

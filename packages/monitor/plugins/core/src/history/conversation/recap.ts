@@ -14,11 +14,11 @@ import { readTodos } from './todo-lists.js';
 /** Entries to read at each end of a conversation. */
 const MAX_ENTRIES = 50;
 const MAX_TURNS = 3;
-/** A secret that begins in the part that's used may end much later. */
+/** Generous, so that redaction sees the whole of a secret that starts in the part that's used. */
 const MAX_TEXT_CHARS = 20_000;
 const MAX_FILES = 1000;
 
-/** A prompt of the person, or a message of the agent. */
+/** A user prompt or an agent message. */
 interface RecapMessage {
   readonly kind: 'prompt' | 'text';
   readonly text: string;
@@ -37,7 +37,7 @@ export interface Recap {
 
 type Spoken = Pick<ConversationItem, 'id' | 'time' | 'turn'> & RecapMessage;
 
-/** Reads a {@link Recap}. Rejects with RouteError `key-needed` or `unknown-session`. */
+/** @throws {@link RouteError} `key-needed` without content access, or `unknown-session`. */
 export async function readRecap(
   history: HistoryReader,
   sessionId: number,
@@ -79,7 +79,7 @@ function isText(entry: Entry | undefined): boolean {
   return entry?.kind === 'message' && entry.row.kind === 'text';
 }
 
-/** A turn that the agent's own program has started has a notice, which is nobody's prompt. */
+/** Skips notices, which take the place of a prompt in turns that the agent started itself. */
 async function readSpoken(session: OpenSession, entries: readonly Entry[]): Promise<Spoken[]> {
   const items = await Array.fromAsync(readItems(session, entries, MAX_TEXT_CHARS));
   return items.flatMap((item) =>

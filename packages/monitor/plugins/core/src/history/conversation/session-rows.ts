@@ -1,5 +1,5 @@
-// The rows of a whole session, with the columns that decide the shape of its conversation. They
-// stay in memory, so a request for a live session reads only what has changed.
+// Loads the rows that determine a conversation's structure. They're cached, so refreshing a live
+// session only reads what has changed.
 import { CHANGE_COLUMNS, type SessionActivity } from '@aepkit/activity';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
@@ -21,11 +21,11 @@ export type CallRow = Pick<StoredRow<'calls'>, (typeof CALL_COLUMNS)[number]>;
 /** A turn, without its texts. */
 export type TurnRow = Pick<StoredRow<'turns'>, (typeof TURN_COLUMNS)[number]>;
 
-/** The rows of a session when it had this `activity`. Maps are by `number`, in that order. */
+/** A session's rows as of `activity`. Maps are keyed and ordered by `number`. */
 export interface SessionRows {
   readonly sessionId: number;
   readonly activity: SessionActivity;
-  /** By their start. An import can add a turn before those with lower numbers. */
+  /** Sorted by start time, which can differ from number order after an import. */
   readonly turns: readonly TurnRow[];
   readonly requests: readonly StoredRow<'requests'>[];
   readonly calls: ReadonlyMap<number, CallRow>;
@@ -36,9 +36,7 @@ export interface SessionRows {
 
 type Session = Pick<SessionRows, 'sessionId' | 'activity'>;
 
-/**
- * Returns the rows of a session. Those in `earlier` that cannot have changed are not read again.
- */
+/** Reads a session's rows, reusing those in `earlier` that can't have changed. */
 export async function readSessionRows(
   history: HistoryReader,
   { sessionId, activity }: Session,
@@ -94,7 +92,7 @@ interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Ta
   readonly known: ReadonlyMap<number, Row<Table, Column>> | undefined;
   /** Numbers of known rows that may have changed. */
   readonly open: readonly number[];
-  /** Number of the last row to return. The activity does not say which later ones are open. */
+  /** The last row number to return. The activity can't tell whether later rows are still open. */
   readonly last: number;
 }
 
@@ -108,7 +106,7 @@ async function readOn<Table extends GrowingTable, Column extends keyof StoredRow
   while (open.includes(closed)) closed -= 1;
   const again = await readNumbered(history, table, query, rows.size === 0 ? [] : [closed, ...open]);
 
-  // An Event that arrives out of order gives the rows new numbers. Then a closed row differs.
+  // An out-of-order Event renumbers the rows, which shows up as a change to a closed row.
   if (JSON.stringify(again.get(closed)) !== JSON.stringify(rows.get(closed))) rows.clear();
   for (const [number, row] of again) {
     if (rows.has(number)) rows.set(number, row);

@@ -1,4 +1,4 @@
-// Finds the call that has started each subagent, so that the work of a subagent is one line.
+// Links each subagent to the call that started it, so its work can be shown as one line.
 import { findToolAction } from '@aepkit/activity';
 import type { StoredRow } from '@aepkit/history';
 
@@ -6,24 +6,22 @@ import type { CallRow, SessionRows } from './session-rows.js';
 
 type MessageRow = StoredRow<'messages'>;
 
-/** What the subagent of a call has done. */
 export interface SubagentWork {
   readonly calls: CallRow[];
   /** Its latest report, unless that is the result of the call. */
   report?: MessageRow;
 }
 
-/** The subagents of a session. */
 export interface Subagents {
-  /** By the number of the call that has started the subagent. */
+  /** Keyed by the number of the call that started the subagent. */
   readonly byCall: ReadonlyMap<number, SubagentWork>;
-  /** By the id of the subagent. A subagent whose start is unknown is missing. */
+  /** Keyed by subagent id. Subagents whose starting call is unknown are omitted. */
   readonly byId: ReadonlyMap<string, SubagentWork>;
 }
 
 /**
- * Returns the subagents of a session. The result of a call names its subagent. Without a result, or
- * if it was not stored, a new subagent belongs to the latest call that has none.
+ * A call's result normally names its subagent. If there's no stored result, a new subagent is
+ * assigned to the latest call that doesn't have one yet.
  */
 export function findSubagents({ calls, messages }: SessionRows): Subagents {
   const named = findNamedSubagents(messages.values());
@@ -36,7 +34,7 @@ export function findSubagents({ calls, messages }: SessionRows): Subagents {
     owner?.calls.push(call);
     if (!startsSubagent(call)) continue;
 
-    // The subagent of a subagent counts for the outer one.
+    // Nested subagents count toward the outer one.
     const work = owner ?? { calls: [] };
     if (owner === undefined) byCall.set(call.number, work);
     const id = named.get(call.number);
@@ -50,7 +48,7 @@ export function findSubagents({ calls, messages }: SessionRows): Subagents {
   return { byCall, byId };
 }
 
-/** Returns the ids of subagents, by the number of the call whose result names them. */
+/** Maps call numbers to the subagent ids named in their results. */
 function findNamedSubagents(messages: Iterable<MessageRow>): ReadonlyMap<number | null, string> {
   const named = new Map<number | null, string>();
   for (const { kind, call, subagent } of messages) {

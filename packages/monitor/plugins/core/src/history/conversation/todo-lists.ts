@@ -1,21 +1,20 @@
-// Rebuilds the to-do list of an agent from the calls that have changed it.
+// Reconstructs an agent's to-do list from the calls that changed it.
 import { applyTodoChange, findTodoChange, type Todo, type TodoChange } from '@aepkit/activity';
 
 import { changesTodos } from './entries.js';
 import type { OpenSession } from './sessions.js';
 
-/** Maximum number of changes that count for a list. Steps from earlier ones are missing. */
+/** Maximum number of changes to replay. Items from earlier changes are lost. */
 const MAX_CHANGES = 1000;
 
-/** Returns the latest list. */
 export async function readTodos(session: OpenSession): Promise<readonly Todo[]> {
-  // The changes in memory are content.
+  // The cached changes are content, and the cache is shared between callers.
   if (session.textState !== 'shown') return [];
 
   const calls = [...session.rows.calls.values()]
     .filter((call) => call.subagent === null && changesTodos(call))
     .sort((a, b) => a.startedAt - b.startedAt);
-  // Go back to the last whole list.
+  // Walk back to the last change that replaced the whole list.
   const changes: TodoChange[] = [];
   for (const { number } of calls.slice(-MAX_CHANGES).toReversed()) {
     const change = await readChange(session, number);
@@ -27,7 +26,7 @@ export async function readTodos(session: OpenSession): Promise<readonly Todo[]> 
 
 async function readChange(session: OpenSession, number: number): Promise<TodoChange | undefined> {
   const { todoChanges, rows } = session;
-  // A call can get another number, so its time is part of its name.
+  // A rebuild can renumber calls, so the cache key includes the start time.
   const name = `${number} ${rows.calls.get(number)?.startedAt}`;
   if (todoChanges.has(name)) return todoChanges.get(name);
 

@@ -10,7 +10,7 @@ interface Miss extends Pick<TurnUsage, 'sessionId' | 'idleMs'> {
   readonly extraUsd: number | undefined;
 }
 
-/** Adds up what replies cost extra because the prompt cache had expired. */
+/** Totals the extra cost of replies that were sent after the prompt cache expired. */
 export class CacheMisses {
   readonly #misses: Miss[] = [];
   readonly #estimateCost: EstimateCost;

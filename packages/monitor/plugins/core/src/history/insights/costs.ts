@@ -99,7 +99,7 @@ export class Costs {
   #viewTable(tallies: Iterable<readonly [key: string, tally: Tally]>): Insights['cost']['byModel'] {
     const report = this.#report;
     const sorted = [...tallies].sort(([, a], [, b]) => compare(a, b));
-    // The others are known by the first of them, so their link doesn't depend on the limit.
+    // The "others" row is identified by its first member, so its link doesn't depend on the limit.
     const othersKeys = sorted.map(([key]) => `from ${key}`);
     const sought = othersKeys.findIndex((key) => report.isSought('cost', key));
     const end = sought < 0 ? report.limit : sought;

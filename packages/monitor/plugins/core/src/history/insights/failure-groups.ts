@@ -5,9 +5,9 @@ import type { FailureFinding } from '@aepkit/api';
 import { VARIABLE } from './error-patterns.js';
 import { entryOf, median, type Pace } from './groups.js';
 
-/** A failed call that could be a habit. */
+/** A failed call that may be part of a recurring problem. */
 export interface Failure extends Omit<FailureFinding['calls'][number], 'sessionTitle'> {
-  /** Slips count only if they keep happening to the same file. */
+  /** A routine miss by one of the agent's own tools. It only counts if it recurs on one file. */
   readonly isSlip: boolean;
   readonly project: string | null;
   readonly action: FailureFinding['action'];
@@ -20,7 +20,7 @@ export interface Failure extends Omit<FailureFinding['calls'][number], 'sessionT
 
 /** Failures with one cause. */
 export interface FailureGroup {
-  /** One for each of the groups that were merged into it, the largest first. */
+  /** One key per merged group, largest first. */
   readonly keys: readonly string[];
   readonly failures: readonly Failure[];
   /** Whether they were grouped by their error, and not by their file or command. */
@@ -29,20 +29,20 @@ export interface FailureGroup {
 
 const MIN_FAILURES = 3;
 const MIN_SESSIONS = 2;
-/** Among this many files, one stands out if it fails three times as often as the typical one. */
+/** With this many files or more, a file must fail three times as often as the median to count. */
 const MANY_FILES = 5;
 const STANDOUT_FACTOR = 3;
-/** A word is a name, such as that of a branch, once it has this many values in the same error. */
+/** A word with this many variants in the same error is treated as a name, such as a branch. */
 const MIN_VARIANTS = 3;
 /** Shorter errors have too little in common once a word is left out. */
 const MIN_FIXED_WORDS = 2;
 /** A variant with a larger share is a cause of its own. */
 const OWN_CAUSE_SHARE = 1 / 3;
-/** An error counts as always the same from this share on. */
+/** An error line that makes up this share of its group is treated as constant. */
 const CONSTANT_SHARE = 0.8;
 
 /**
- * Returns the recurring causes, the most frequent first.
+ * Returns the recurring causes, most frequent first.
  *
  * @param failsMostly whether a command fails in at least half of its runs
  */
@@ -66,7 +66,7 @@ export async function groupFailures(
   return [...files, ...errors, ...commands].sort(bySize);
 }
 
-/** Returns the most frequent value and its share. Of equally frequent ones, the last wins. */
+/** Returns the most frequent value and its share. Ties go to the last one. */
 export function mostCommon<Value>(values: readonly Value[]): { value?: Value; share: number } {
   const counts = new Map<Value, number>();
   let best: { value?: Value; count: number } = { count: 0 };
@@ -117,7 +117,7 @@ async function mergeVariants(groups: readonly FailureGroup[], pace: Pace): Promi
   return [...unmerged, ...merged];
 }
 
-/** Returns the error of a group once for each of its words, with that word left out. */
+/** Returns one template per word of a group's error, with that word replaced by a wildcard. */
 function listTemplates({ failures: [first] }: FailureGroup): string[] {
   if (first === undefined) return [];
   const words = first.pattern.split(' ');
@@ -131,8 +131,8 @@ function listTemplates({ failures: [first] }: FailureGroup): string[] {
 }
 
 /**
- * Merges the same error of different commands. Errors that never vary stay apart if they differ:
- * one command may always miss port 5432, and another 6379.
+ * Merges the same error across commands. Constant errors that differ stay separate, since one
+ * command may always fail on port 5432 and another on 6379.
  */
 function mergeAcrossNames(groups: readonly FailureGroup[]): FailureGroup[] {
   const described = groups.map((group) => {

@@ -8,7 +8,7 @@ import { type Failure, type FailureGroup, groupFailures, mostCommon } from './fa
 import { isOrdinary, isSlip } from './ordinary-work.js';
 import type { Place, Report } from './report.js';
 
-/** Logs begin with one, which would push the error out of a narrow column. */
+/** A leading log timestamp, which would push the error out of a narrow column. */
 const TIMESTAMP = /^\[?\d[\dTZ:.,/+ -]{6,34}[\dZ]\]? (?=\S)/;
 const LISTED_CALLS = 20;
 
@@ -17,7 +17,7 @@ export class RecurringFailures {
   readonly #report: Report;
   #failedCalls = 0;
   readonly #failures: Failure[] = [];
-  /** By command: its failures, minus its other runs. */
+  /** For each command, its failures minus its other runs. */
   readonly #balance = new Map<string, number>();
 
   constructor(report: Report) {

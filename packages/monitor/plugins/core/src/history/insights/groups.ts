@@ -1,7 +1,5 @@
-// What the sections of the insights have in common.
 import { setImmediate } from 'node:timers/promises';
 
-/** Returns the value of a key, after adding it if it's missing. */
 export function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
   let value = map.get(key);
   if (value === undefined) {

@@ -34,9 +34,11 @@ const DIAGNOSTIC = new RegExp(
     String.raw`^error: (?:expected|unused|unexpected closing|cannot find (?:macro|derive|attribute)) `,
   ].join('|'),
 );
-/** A hook that keeps rejecting commits shows a check that the agent should have been told of. */
+/**
+ * A Git hook that keeps rejecting commits points to a check that the agent should be told about.
+ */
 const RUNS_HOOKS = /\bgit (?:commit|push)\b/;
-/** A look at a file that turns out not to be there. */
+/** The agent checked for a file that turned out not to exist. */
 const PROBE =
   /(?:^|[\s:/])(?:ls|cat|head|tail|stat|wc|nl|sed|find|e?grep|rg|du|cd):.*(?:no such file|can't cd|(?:is|not) a directory)|: no matches found: |^fatal: path '.*' (?:does not exist|exists on disk)/i;
 /** The agent has broken a rule of its own tools, whatever the file or the command. */
@@ -66,7 +68,7 @@ function isAboutCode(command: string, line: string): boolean {
   return DIAGNOSTIC.test(line) && !ENVIRONMENT.test(line) && !RUNS_HOOKS.test(command);
 }
 
-/** Whether one of the agent's own tools has missed, as with an edit whose text isn't there. */
+/** Whether a built-in tool simply missed, such as an edit whose search text wasn't found. */
 export function isSlip({ tool, errorLine }: NotableCall): boolean {
   const isOwnTool = !['command', 'web', 'other'].includes(findToolAction(tool));
   return isOwnTool && !ENVIRONMENT.test(errorLine ?? '');

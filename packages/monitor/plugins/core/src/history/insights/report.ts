@@ -6,10 +6,9 @@ import type { Pace } from './groups.js';
 export const SECTION_LETTERS = { failure: 'f', command: 'c', cost: 'u', cache: 'm', wait: 'w' };
 type Section = keyof typeof SECTION_LETTERS;
 
-/** Where a session works, and its title. */
 export type Place = Pick<Entry, 'project' | 'worktree' | 'title'>;
 
-/** What every section of the insights works with. */
+/** The context that all sections share. */
 export interface Report {
   /** Maximum number of rows in a section. */
   readonly limit: number;
@@ -20,15 +19,15 @@ export interface Report {
   readonly previous: { readonly since: number; readonly until: number } | null;
   readonly pace: Pace;
   /**
-   * Returns the id of a finding, and records its sessions. The first key gives the id, but the
-   * others lead to it too, so that a link survives a change in which of them is the largest.
+   * Records a finding's sessions and returns its id. The id comes from the first key, but the other
+   * keys resolve to it too, so links survive when a different group becomes the largest.
    */
   link(
     section: Section,
     keys: readonly string[],
     sessionIds: ReadonlySet<number>,
   ): { readonly finding: string; readonly sessions: number };
-  /** Whether the report only serves to list the sessions of the finding with this key. */
+  /** Whether this report is only being run to list the sessions behind this finding. */
   isSought(section: Section, key: string): boolean;
   placeOf(sessionId: number): Place;
   nameProject(project: string | null): {

@@ -3,9 +3,9 @@ import { listOpenFiles, QUIET_AFTER_MS, type SessionActivity } from '@aepkit/act
 import type { Session } from '@aepkit/api';
 import { withTilde } from '@aepkit/config/folders';
 
-/** The files that a live session has changed, and wasn't seen to commit. */
+/** Files that a live session has changed and, as far as we know, not committed. */
 export interface OpenFiles {
-  /** The same for sessions that share their files. */
+  /** Identifies the file system, so only sessions that share one are compared. */
   readonly machine: string;
   /** When the session last changed each file, by its absolute path. */
   readonly times: ReadonlyMap<string, number>;

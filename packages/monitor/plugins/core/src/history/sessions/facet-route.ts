@@ -9,14 +9,12 @@ import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { passing, type Tests, toTests } from './filter.js';
 import { findProjectNames } from './rows.js';
 
-/** All time zones differ by a multiple of this, so it never spans two days. */
 const QUARTER_MS = 900_000;
 
 type Facet = Facets['agent'][number];
 type Group = readonly [value: string, entries: readonly Entry[]];
 type Values = (entry: Entry) => readonly string[] | string | null;
 
-/** Adds `GET /api/facets`. */
 export function facetRoute(
   api: AddRoute,
   history: CatalogReader,

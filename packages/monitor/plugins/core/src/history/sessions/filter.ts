@@ -11,10 +11,10 @@ import type { CatalogReader, Entry } from './catalog.js';
 
 type Test = (entry: Entry) => boolean;
 
-/** A test for each part of a filter. `person` has none: it limits the history itself. */
+/** A predicate per filter parameter, except `person`, which restricts the history itself. */
 export type Tests = Partial<Record<keyof SessionFilter, Test>>;
 
-/** Returns the sessions that pass a filter. Rejects with RouteError `key-needed`. */
+/** Returns the sessions that pass a filter. Rejects with `key-needed`. */
 export async function selectSessions(
   history: CatalogReader,
   filter: SessionFilter,
@@ -25,8 +25,8 @@ export async function selectSessions(
 }
 
 /**
- * Returns `sessionIds` for a query of the store, which has its own conditions for time. Undefined:
- * all sessions. Rejects with RouteError `key-needed`.
+ * Resolves a filter to `sessionIds` for a store query, or undefined for all sessions. `since` and
+ * `until` are left to the store. Rejects with a `key-needed` RouteError, like `toPredicates`.
  */
 export async function selectSessionIds(
   history: CatalogReader,
@@ -38,7 +38,6 @@ export async function selectSessionIds(
   return passing(await history.catalog.entries(), tests).map(({ sessionId }) => sessionId);
 }
 
-/** Returns the entries that pass all tests. */
 export function passing(entries: readonly Entry[], tests: Tests): readonly Entry[] {
   return Object.values(tests).reduce((rest, test) => rest.filter(test), entries);
 }
@@ -88,7 +87,7 @@ function isProjectName(project: string, name: string): boolean {
   return !/^(?:[~\\/]|[a-z]:[\\/])/i.test(name) && isProjectNamed(project, name);
 }
 
-/** Comparing paths is slow, and most sessions share theirs. So each is compared only once. */
+/** Memoized, since comparing paths is slow and most sessions share theirs. */
 function testPaths(
   given: readonly string[],
   matches: (path: string, wanted: string) => boolean,

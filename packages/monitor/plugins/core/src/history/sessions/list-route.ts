@@ -11,7 +11,7 @@ import { selectSessions } from './filter.js';
 import { after, formatCursor, parseCursor, sortBy } from './order.js';
 import { parseWords, readRows } from './rows.js';
 
-/** Only this much of a title decides its place, which keeps cursors short. */
+/** Titles are sorted by this many characters, which keeps cursors short. */
 const SORTED_CHARS = 40;
 
 /** The smallest value comes first. */
@@ -27,7 +27,6 @@ const SORT_VALUES: Readonly<
   title: ({ title }) => title.slice(0, SORTED_CHARS).normalize('NFKD').toLowerCase(),
 };
 
-/** Adds `GET /api/sessions`. */
 export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   const countRebuilding = createRebuildCounter(history);
   api(ROUTES['GET /api/sessions'], async (input, caller) => {
@@ -104,7 +103,7 @@ async function keepCurrent(
   return entries.filter(({ sessionId }) => current.has(sessionId));
 }
 
-/** Returns a test that only the first few sessions of each project pass. */
+/** Returns a stateful predicate that accepts the first `max` sessions of each project. */
 function limitPerProject(max: number): (entry: Entry) => boolean {
   const counts = new Map<string | null, number>();
   return ({ project }) => {

@@ -1,21 +1,21 @@
-// Collects the hits of a search by session, and says which are the best.
+// Groups search hits by session, and ranks them.
 import type { SearchResult } from '@aepkit/api';
 import type { HistoryReader, SearchHit, SearchQuery } from '@aepkit/history';
 
 import type { Entry } from './catalog.js';
 
-/** The search of a session stops after this many hits. */
+/** Stop searching a session after this many hits. */
 export const MAX_SESSION_HITS = 100;
 const PAGE_HITS = 500;
 const SHOWN_HITS = 3;
 
-/** An agent's search of the history has the words in its call, and copies of hits in its output. */
+/** Ignore agents' own history searches, which repeat both the query and its hits. */
 const OWN_TOOL = /aepkit.+(?:search_history|list_sessions|read_session|read_changes|get_insights)$/;
 const OWN_COMMAND = /(?:^|[\s;&|(])aep (?:search|sessions|show|insights)\b/;
 
 type Match = Omit<SearchResult['hits'][number], 'matches'>;
 
-/** Hits by session id, the newest first. */
+/** Hits by session id, newest first. */
 export type Matches = ReadonlyMap<number, readonly Match[]>;
 
 /** What people and agents say tells more about a session than what its tools print. */
@@ -31,8 +31,8 @@ const WEIGHTS: Readonly<Record<Match['place'], number>> = {
 };
 
 /**
- * Searches sessions, which come the latest first. After `maxHits`, it gives up those that are older
- * than all with a hit, and finishes the others. Returns the sessions that it has searched.
+ * Searches sessions, given newest first. After `maxHits`, it drops those older than the oldest
+ * session with a hit, and finishes the rest. Returns the sessions that it searched.
  */
 export async function scan(
   history: HistoryReader,
@@ -98,7 +98,7 @@ export function scoreMatches(matches: Matches, { sessionId }: Entry): number {
   return score;
 }
 
-/** Returns the hits to show: different texts, from as many places as possible, in their order. */
+/** Picks distinct hits from as many different places as possible, in chronological order. */
 export function pickHits(all: readonly Match[]): Match[] {
   const distinct = [...new Map(all.map((hit) => [hit.text, hit])).values()];
   const best = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);

@@ -3,10 +3,9 @@
 import { invalidParameter } from '@aepkit/api/server';
 import { tryParseJson } from '@aepkit/utils';
 
-/** Compared part by part, the smallest first. It ends with a session id, so it's unique. */
+/** Compared part by part, smallest first. It ends with a session id, so it's unique. */
 export type SortKey = readonly (number | string)[];
 
-/** An item with its place in a list. */
 export interface Sorted<Item> {
   readonly item: Item;
   readonly key: SortKey;
@@ -22,7 +21,6 @@ export function compareKeys(a: SortKey, b: SortKey): number {
   return 0;
 }
 
-/** Returns items in the order of their keys. */
 export function sortBy<Item>(
   items: readonly Item[],
   toKey: (item: Item) => SortKey,
@@ -42,7 +40,7 @@ export function formatCursor(order: string, keys: readonly SortKey[]): string {
   return Buffer.from(JSON.stringify([order, ...keys])).toString('base64url');
 }
 
-/** Returns the keys in a cursor. Throws RouteError `invalid-parameter`. */
+/** Returns the keys in a cursor. Throws `invalid-parameter`. */
 export function parseCursor(order: string, cursor: string | undefined): readonly SortKey[] {
   if (cursor === undefined) return [];
   const parsed = tryParseJson(Buffer.from(cursor, 'base64url').toString());

@@ -5,7 +5,6 @@ import type { CatalogReader } from './catalog.js';
 import type { FindColors } from './project-colors.js';
 import { findProjectNames } from './rows.js';
 
-/** Adds `GET /api/projects`. */
 export function projectRoute(api: AddRoute, history: CatalogReader, findColors: FindColors): void {
   api(ROUTES['GET /api/projects'], async (_parameters, caller) => {
     if (!mayReadContent(caller)) return { projects: [] };

@@ -48,7 +48,6 @@ export async function viewRows(
   });
 }
 
-/** Returns the ids of the sessions whose row has a conflict. */
 export async function findInConflict({ catalog }: CatalogReader): Promise<number[]> {
   const writers = findWriters(await catalog.entries(), Date.now());
   return writers.map(({ sessionId }) => sessionId).filter((id) => findConflict(id, writers));
@@ -67,7 +66,7 @@ export async function readRows(
   return await viewRows(history, summaries, caller);
 }
 
-/** Parses the words of a search. Throws RouteError `invalid-parameter`. */
+/** Parses the words of a search. Throws `invalid-parameter`. */
 export function parseWords(text: string): SearchWords {
   try {
     return new SearchWords(text);
