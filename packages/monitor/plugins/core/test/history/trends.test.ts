@@ -245,7 +245,7 @@ it('the waits since a person looked count requests only until they expire, and s
   expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
 });
 
-it.each(['usage', 'waits'])(
+it.each(['usage', 'insights'])(
   'the period of /api/%s for one session begins on the first day of that session',
   async (route) => {
     const [{ sessionId }] = (await get('sessions?prefix=shop')).body.sessions as unknown as [
