@@ -1,6 +1,6 @@
 import type { Client } from '@aepkit/client/resume';
 
-/** The settings that the checks need. Pass all of them to `startCollector`. */
+/** The settings that the checks need. For `startRelay`, pass `data` as `store`. */
 export interface CollectorSettings {
   readonly port: number;
   readonly data: string;
@@ -11,7 +11,7 @@ export interface CollectorSettings {
   readonly buffer: number;
 }
 
-/** What the checks need from `startCollector`'s result. */
+/** What the checks need from the running relay or collector. */
 export interface RunningCollector {
   readonly url: string;
   reload(): Promise<void>;

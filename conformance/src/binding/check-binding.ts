@@ -13,7 +13,7 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 const MAX_DETAIL_CHARS = 2000;
 
 /**
- * Starts a collector in a temporary folder, runs every check through the binding's client, and
+ * Starts an endpoint in a temporary folder, runs every check through the binding's client, and
  * yields the results. Errors from `start` are rethrown.
  *
  * @throws {@link ConformanceError} `not-advertised` if discovery doesn't list the binding
@@ -21,8 +21,10 @@ const MAX_DETAIL_CHARS = 2000;
  * @example
  * const results = checkBinding({
  *   name: 'mqtt',
- *   start: (settings, port) => startCollector({ ...settings, plugins: [mqtt], 'mqtt-port': port }),
+ *   start: ({ data, ...settings }, port) =>
+ *     startRelay({ ...settings, store: data, plugins: [mqtt], 'mqtt-port': port }),
  *   connect,
+ *   skip: { 'own-sessions': 'a relay needs PostgreSQL to look up sessions by sender' },
  * });
  * for await (const { name, result, detail } of results) console.log(name, result, detail ?? '');
  */

@@ -1,5 +1,5 @@
+import { startCollector } from '@aepkit/collector';
 import { checkBinding } from '@aepkit/conformance/binding';
-import { startRelay } from '@aepkit/relay';
 import { reservePort } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -7,13 +7,13 @@ import { connect } from '../src/client/index.js';
 import mqtt from '../src/index.js';
 
 it('the MQTT binding passes every check of the kit', async () => {
-  // Some checks restart the relay on the same addresses.
+  // Some checks restart the collector on the same addresses.
   const [port, mqttPort] = [await reservePort(), await reservePort()];
   const results = await Array.fromAsync(
     checkBinding({
       name: 'mqtt',
-      start: ({ data, ...settings }) =>
-        startRelay({ ...settings, store: data, port, plugins: [mqtt], 'mqtt-port': mqttPort }),
+      start: (settings) =>
+        startCollector({ ...settings, port, plugins: [mqtt], 'mqtt-port': mqttPort }),
       connect,
     }),
   );
