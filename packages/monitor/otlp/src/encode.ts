@@ -21,7 +21,7 @@ export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8A
   return encodeMessage('Traces', { resourceSpans }, encoding);
 }
 
-/** Returns the body of `POST /v1/logs` (AEP-0005 digest §3e). JSON is on one line. */
+/** Returns the body of `POST /v1/logs` (AEP-0005 summary §3e). JSON is on one line. */
 export function encodeLogs(
   records: readonly LogRecord[],
   encoding: Encoding,

@@ -1,4 +1,4 @@
-// OTLP wraps each value in an object that names its type (AEP-0005 digest §3e).
+// OTLP wraps each value in an object that names its type (AEP-0005 summary §3e).
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
