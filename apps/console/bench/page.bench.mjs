@@ -193,7 +193,7 @@ if (isEmpty) {
     await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
   }
   // The search index is the last to catch up.
-  while ((await get(`find?text=part-${LONG - 1}`)).hits?.[0] === undefined) {
+  while ((await get(`search?text=part-${LONG - 1}`)).results?.[0] === undefined) {
     await pause(size(5000, 50));
   }
   if (kept !== undefined) {

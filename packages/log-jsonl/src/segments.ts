@@ -80,7 +80,8 @@ export class Segments {
     if (segment.bytes === 0) this.all.push(segment);
     for (const { json } of lines) segment.bytes += Buffer.byteLength(json) + 1;
     while (this.all.length > 1 && this.bytes > maxBytes) {
-      await rm(this.all.shift()?.path ?? '', { force: true }).catch(onError);
+      const oldest = this.all.shift();
+      if (oldest !== undefined) await rm(oldest.path, { force: true }).catch(onError);
     }
   }
 

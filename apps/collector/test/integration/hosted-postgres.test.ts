@@ -129,7 +129,7 @@ describe(
         [urlOf('aepkit', 'missing'), 'Create it with createdb'],
         [urlOf('aepkit', 'latin'), '--encoding UTF8'],
         [urlOf('crowded', 'own'), 'max_connections'],
-        [urlOf('aepkit', 'own', { port: await reservePort() }), 'correct host and port'],
+        [urlOf('aepkit', 'own', { port: await reservePort() }), 'correct the host and port'],
       ] as const) {
         const message = await tryStore(store);
         expect(message).toContain(remedy);

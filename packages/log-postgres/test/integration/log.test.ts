@@ -391,7 +391,7 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     }
     await db.read(`CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
       CREATE TRIGGER fail BEFORE INSERT ON aepkit.commits EXECUTE FUNCTION fail()`);
-    expect(await post()).toMatch(/^503 .*the disk of the database is full/);
+    expect(await post()).toMatch(/^503 .*the database disk is full/);
     await db.read('DROP FUNCTION fail CASCADE');
     expect(await post()).toMatch(/^202/);
 

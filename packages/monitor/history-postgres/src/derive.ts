@@ -60,6 +60,19 @@ interface ArrivedEvent {
   readonly arrivedAt: number | null;
 }
 
+const EVENT_COLUMNS = 'pos, session, kind, epoch, seq, time, json, arrived_at AS "arrivedAt"';
+
+interface EventRow {
+  readonly pos: number;
+  readonly session: number;
+  readonly kind: number;
+  readonly epoch: number;
+  readonly seq: number;
+  readonly time: number;
+  readonly json: string;
+  readonly arrivedAt: number | null;
+}
+
 interface ActivityRow {
   readonly session: number;
   readonly source: string;
@@ -110,7 +123,7 @@ export async function derive(query: Query, head: Head, counter: ChangeCounter): 
   );
   if (state === undefined) return;
   const step = new Step(query);
-  await step.readAgain(state.derived);
+  await step.rebuild(state.derived);
   // Bound the step by offset, since a LIMIT could make PostgreSQL sort all later Events.
   const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
   const derived = await step.read(state.derived, Math.max(state.derived, upTo));
@@ -132,16 +145,9 @@ class Step {
 
   /** Reads the next Events of the log, and returns the offset that it has reached. */
   async read(after: number, upTo: number): Promise<number> {
-    const sql = `SELECT pos, session, kind, time, json, arrived_at AS "arrivedAt" FROM aepkit.events WHERE pos > $1 AND pos <= $2
+    const sql = `SELECT ${EVENT_COLUMNS} FROM aepkit.events WHERE pos > $1 AND pos <= $2
       AND NOT EXISTS (SELECT FROM aepkit.deleted WHERE session = events.session) ORDER BY pos`;
-    const rows = await this.#query<{
-      pos: number;
-      session: number;
-      kind: number;
-      time: number;
-      json: string;
-      arrivedAt: number | null;
-    }>(limitBytes(sql), after, upTo);
+    const rows = await this.#query<EventRow>(limitBytes(sql), after, upTo);
     const unloaded = rows.filter(
       ({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session),
     );
@@ -176,20 +182,15 @@ class Step {
   }
 
   /** Advances the rebuild of the newest sessions that are `behind`, in position order. */
-  async readAgain(upTo: number): Promise<void> {
+  async rebuild(upTo: number): Promise<void> {
     await this.#load(`behind ORDER BY last_time DESC LIMIT ${STEP_SESSIONS}`);
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
       // WITH TIES keeps Events that share a position on one page. If the byte limit still splits
       // them, the activity misses the later ones.
-      const sql = `SELECT epoch, seq, json, arrived_at AS "arrivedAt" FROM aepkit.events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
+      const sql = `SELECT ${EVENT_COLUMNS} FROM aepkit.events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
         ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
-      const rows = await this.#query<{
-        epoch: number;
-        seq: number;
-        json: string;
-        arrivedAt: number | null;
-      }>(limitBytes(sql), session, epoch, seq, upTo);
+      const rows = await this.#query<EventRow>(limitBytes(sql), session, epoch, seq, upTo);
       const events = rows.map(({ json, ...position }) => ({
         ...position,
         event: JSON.parse(json) as AepEvent,

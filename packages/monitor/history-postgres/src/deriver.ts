@@ -11,7 +11,7 @@ import { RULES } from './schema.js';
 /** Interval for finishing deletions whose process has died. */
 const ERASE_MS = 600_000;
 /** While commits keep arriving, pause this many times as long as a step took, up to `POLL_MS`. */
-const COMMIT_SHARE = 3;
+const PAUSE_FACTOR = 3;
 
 const STATE =
   'SELECT revision, CASE WHEN EXISTS (SELECT FROM aepkit.activities WHERE behind) THEN -1 ELSE derived END AS derived FROM aepkit.state LIMIT 1';
@@ -97,7 +97,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     const start = performance.now();
     await this.announce(derive(this.#db.log, head, this.#counter));
     if (shared.head.pos > head.pos) {
-      const pauseMs = Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start));
+      const pauseMs = Math.min(POLL_MS, PAUSE_FACTOR * (performance.now() - start));
       await delay(systemTimers, pauseMs, signal);
     }
   }

@@ -50,7 +50,7 @@ interface Candidate {
   readonly sender: string;
 }
 
-interface Sought {
+interface ParsedQuery {
   readonly wanted: SearchQuery;
   readonly words: SearchPlan['words'];
 }
@@ -81,7 +81,7 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
 /** Returns the newest candidates with `end <= recency < before`. */
 function readCandidates(
   query: Query,
-  { wanted, words }: Sought,
+  { wanted, words }: ParsedQuery,
   { before, end }: { readonly before: number; readonly end: number },
 ): Promise<Candidate[]> {
   const parts = toPathParts(wanted)?.map((part) => part.replaceAll('\0', '\ufffd'));
@@ -106,7 +106,7 @@ function readCandidates(
 /** Returns the candidates that match, each with its turn and call. */
 async function findHits(
   query: Query,
-  { wanted, words }: Sought,
+  { wanted, words }: ParsedQuery,
   candidates: readonly Candidate[],
 ): Promise<{ hit: SearchHit; recency: number }[]> {
   const matching = candidates.flatMap((candidate) => {

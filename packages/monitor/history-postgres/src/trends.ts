@@ -51,22 +51,6 @@ export function notableCalls(query: Query, period: PeriodQuery): AsyncIterable<N
   return bySession(query, NOTABLE_CALLS, period);
 }
 
-function selectSessions({
-  since,
-  until,
-  sessionIds,
-  senders,
-  sessionId,
-}: PeriodQuery): Record<string, unknown> {
-  return {
-    'last_time >= ?': since,
-    'first_time < ?': until,
-    'session = ANY (?)': sessionIds,
-    'sender = ANY (?)': senders,
-    'session = ?': sessionId,
-  };
-}
-
 /** Runs a query over a period's sessions in batches, adding the session's details to each row. */
 async function* bySession<Row extends SessionOfPeriod>(
   query: Query,
@@ -77,7 +61,14 @@ async function* bySession<Row extends SessionOfPeriod>(
   const until = sqlInteger(period.until);
   let after: number | undefined = 0;
   while (after !== undefined) {
-    const where = conditions({ ...selectSessions(period), 'session > ?': after });
+    const where = conditions({
+      'last_time >= ?': since,
+      'first_time < ?': until,
+      'session = ANY (?)': period.sessionIds,
+      'sender = ANY (?)': period.senders,
+      'session = ?': period.sessionId,
+      'session > ?': after,
+    });
     const next = `SELECT session AS "sessionId", agent, folder, project, branch FROM aepkit.sessions JOIN aepkit.activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
     const sessions = new Map(

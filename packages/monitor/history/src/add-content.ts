@@ -5,7 +5,7 @@ import { captureRank, parseStored } from '@aepkit/envelope/internal';
 import { SEQUENCED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
-import { deriveAgain } from './derive.js';
+import { rederive } from './derive.js';
 
 const FIND = `SELECT offset, recency, session, json FROM events
   WHERE id = ? AND source = (SELECT source FROM sources WHERE uri = ?) AND kind = ${SEQUENCED}
@@ -32,6 +32,6 @@ export function addContent(db: Database, copies: readonly string[]): number {
     db.run('UPDATE sessions SET bytes = bytes + ? WHERE session = ?', addedBytes, stored.session);
     changed.push({ ...stored, json });
   }
-  deriveAgain(db, changed);
+  rederive(db, changed);
   return changed.length;
 }

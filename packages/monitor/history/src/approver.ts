@@ -28,13 +28,15 @@ export function findApprover(
     event: JSON.parse(json) as AepEvent,
     sender,
   }));
-  const command = events.find(({ event }) => event.id === report.cause && gives(event, request));
+  const command = events.find(
+    ({ event }) => event.id === report.cause && carriesAnswer(event, request),
+  );
   const reported = events.find(({ event }) => event.id === report.id && event.type === report.type);
   return (command ?? reported)?.sender ?? null;
 }
 
 /** Returns whether an Event is a command that carries the request's recorded answer. */
-function gives({ type, subject, data }: AepEvent, request: Readonly<Request>): boolean {
+function carriesAnswer({ type, subject, data }: AepEvent, request: Readonly<Request>): boolean {
   if (type !== 'control.attention.respond' || subject !== request.event) return false;
   const option = own(data?.answer, 'option');
   return option === undefined || request.answer === null || option === request.answer;

@@ -4,11 +4,11 @@ import { backup } from 'node:sqlite';
 import { type Database, withDatabase } from './database.js';
 import { damagedError, HistoryError, toHistoryError, withFileErrors } from './errors.js';
 import {
-  createDraft,
+  createTempFile,
   fileSize,
-  freeName,
+  unusedPath,
   hasContent,
-  locateFile,
+  ensureFile,
   lockFile,
   readSchemaVersion,
   syncFile,
@@ -30,23 +30,23 @@ const ALL_PAGES = 2_000_000_000;
  * restoreHistory('data/history.db', 'backup.db');
  */
 export async function backupHistory(path: string, copy: string): Promise<void> {
-  const draft = `${copy}.new`;
+  const temp = `${copy}.new`;
   try {
     if (existsSync(copy)) {
-      throw new HistoryError('unavailable', `${copy} exists already. Choose another name`);
+      throw new HistoryError('unavailable', `${copy} already exists. Choose another name`);
     }
-    createDraft(copy);
+    createTempFile(copy);
     const db = openStored(path);
-    await backup(db, draft, { rate: ALL_PAGES }).finally(() => db.close());
-    withDatabase(draft, (copied) => {
+    await backup(db, temp, { rate: ALL_PAGES }).finally(() => db.close());
+    withDatabase(temp, (copied) => {
       // Without a write-ahead log, reading the copy creates no files beside it.
       copied.exec('PRAGMA journal_mode = DELETE');
       checkHistory(copied, path);
     });
-    syncFile(draft);
-    renameSync(draft, copy);
+    syncFile(temp);
+    renameSync(temp, copy);
   } catch (error) {
-    rmSync(draft, { force: true });
+    rmSync(temp, { force: true });
     throw toHistoryError(error, path);
   }
 }
@@ -66,23 +66,23 @@ export function restoreHistory(path: string, copy: string): string | undefined {
   withFileErrors(copy, () =>
     withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }),
   );
-  return replaceHistory(locateFile(path), (draft) => {
-    copyFileSync(copy, draft);
+  return replaceHistory(ensureFile(path), (temp) => {
+    copyFileSync(copy, temp);
     // `copyFileSync` also copied the backup's permissions.
-    chmodSync(draft, 0o600);
+    chmodSync(temp, 0o600);
   });
 }
 
 /** Replaces a history with a newly written file, and returns the old file's new path. */
-export function replaceHistory(path: string, write: (draft: string) => void): string | undefined {
+export function replaceHistory(path: string, write: (temp: string) => void): string | undefined {
   const unlock = lockFile(path);
-  const kept = fileSize(path) > 0 ? freeName(`${path}.replaced.bak`) : undefined;
+  const kept = fileSize(path) > 0 ? unusedPath(`${path}.replaced.bak`) : undefined;
   try {
-    writeAtomically(path, (draft) => {
-      write(draft);
+    writeAtomically(path, (temp) => {
+      write(temp);
       if (kept === undefined) return;
       // Sync first, so the old file stays in place if the new one doesn't fit on the disk.
-      syncFile(draft);
+      syncFile(temp);
       // Move the old write-ahead log first. If it stayed, SQLite would apply it to the new file.
       if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${kept}-wal`);
       rmSync(`${path}-shm`, { force: true });

@@ -62,11 +62,11 @@ export function filterUnchanged(
 
 /** Deletes a batch of a sender's loose Events, and returns the count. */
 export function deleteLooseEvents(db: Database, { sender, lastOffset }: Unit): number {
-  const some = `FROM events WHERE sender = ? AND offset <= ? AND ${LOOSE} ORDER BY offset LIMIT ${STEP_EVENTS}`;
+  const batch = `FROM events WHERE sender = ? AND offset <= ? AND ${LOOSE} ORDER BY offset LIMIT ${STEP_EVENTS}`;
   return db.transaction('write', () => {
     // Offsets must never be reused.
     db.run('UPDATE state SET lastOffset = ?', readState(db).offset);
-    return deleteSome(db, some, sender, lastOffset);
+    return deleteSelected(db, batch, sender, lastOffset);
   });
 }
 
@@ -179,15 +179,19 @@ function* deleteUnusedSources(db: Database): Generator<void, void, void> {
 
 /** Deletes a batch of a session's Events, and returns the count. */
 function deleteEvents(db: Database, session: number): number {
-  const some = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
-  return deleteSome(db, some, session);
+  const batch = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
+  return deleteSelected(db, batch, session);
 }
 
 /** Deletes the Events that a `FROM …` clause selects, and returns the count. */
-function deleteSome(db: Database, some: string, ...values: readonly (string | number)[]): number {
+function deleteSelected(
+  db: Database,
+  batch: string,
+  ...values: readonly (string | number)[]
+): number {
   // The search index uses `events.recency` as its rowid.
-  db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${some})`, ...values);
-  const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${some})`, ...values);
+  db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${batch})`, ...values);
+  const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${batch})`, ...values);
   db.run('UPDATE state SET deletedEvents = deletedEvents + ?', count);
   return count;
 }

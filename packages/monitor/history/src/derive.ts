@@ -57,10 +57,10 @@ const PADDING = '  ';
 
 /** Values of `activities.behind`. */
 const CURRENT = 0;
-const START_AGAIN = 1;
-const READING_AGAIN = 2;
+const NEEDS_REBUILD = 1;
+const REBUILDING = 2;
 
-const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
+const NEXT_REBUILD = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 
 /** Returns the newest session that an upgrade has yet to rebuild, if `part` includes it. */
 function nextOutdated(db: Database, part: Derived): number | undefined {
@@ -96,7 +96,7 @@ export function isDerived(db: Database, { part, upTo }: DeriveGoal): boolean {
 }
 
 function hasReadLog(db: Database, state: State, upTo: number): boolean {
-  return state.activities >= upTo && db.value(NEXT_BEHIND) === undefined;
+  return state.activities >= upTo && db.value(NEXT_REBUILD) === undefined;
 }
 
 /** `arrivedAt` is null for Events stored before arrival times were recorded. */
@@ -132,7 +132,7 @@ export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number)
     do {
       hasWorked =
         step.readLog(upTo) ||
-        step.readAgain() ||
+        step.rebuild() ||
         (part === 'search' && step.indexTexts(upTo)) ||
         step.startOutdated(part);
     } while (hasWorked && performance.now() < until);
@@ -152,7 +152,7 @@ interface StoredActivity {
 }
 
 /**
- * One transaction's work. `readLog`, `readAgain` and `indexTexts` each process one page of Events,
+ * One transaction's work. `readLog`, `rebuild` and `indexTexts` each process one page of Events,
  * and return false if there was nothing to do.
  */
 class Step {
@@ -183,10 +183,10 @@ class Step {
       const event = JSON.parse(json) as AepEvent;
       const stored = this.#load(session) ?? {
         activity: emptyActivity(event.source, event.session ?? ''),
-        behind: this.#takeOutdated(session) ? START_AGAIN : CURRENT,
+        behind: this.#takeOutdated(session) ? NEEDS_REBUILD : CURRENT,
       };
       this.#sessions.set(session, stored);
-      if (!isNext(stored.activity, event)) stored.behind = START_AGAIN;
+      if (!isNext(stored.activity, event)) stored.behind = NEEDS_REBUILD;
       else if (stored.behind === CURRENT) this.#add(session, stored.activity, { event, arrivedAt });
     }
     // Readers of the log follow the revision too, and some Events belong to no session.
@@ -195,7 +195,7 @@ class Step {
     this.#writeRows();
   }
 
-  /** Hands the next outdated session to `readAgain`. */
+  /** Hands the next outdated session to `rebuild`. */
   startOutdated(part: Derived): boolean {
     const session = nextOutdated(this.#db, part);
     if (session === undefined) return false;
@@ -204,20 +204,20 @@ class Step {
     const json = this.#db.value<string>(sql, session);
     if (json === undefined) return true;
     const { source, session: name = '' } = JSON.parse(json) as AepEvent;
-    this.#sessions.set(session, { activity: emptyActivity(source, name), behind: START_AGAIN });
+    this.#sessions.set(session, { activity: emptyActivity(source, name), behind: NEEDS_REBUILD });
     return true;
   }
 
   /** Advances the rebuild of one session, reading its Events in position order. */
-  readAgain(): boolean {
+  rebuild(): boolean {
     // The query must see the sessions that `readLog` just marked. Don't save otherwise, since each
     // save makes FTS5 write a new segment that it has to merge later.
     if (this.#sessions.size > 0) this.save();
-    const session = this.#db.value(NEXT_BEHIND);
+    const session = this.#db.value(NEXT_REBUILD);
     if (session === undefined) return false;
     const stored = this.#load(session);
     if (stored === undefined) return false;
-    if (stored.behind === START_AGAIN) {
+    if (stored.behind === NEEDS_REBUILD) {
       clearDerived(this.#db, session);
       stored.activity = emptyActivity(stored.activity.source, stored.activity.session);
     }
@@ -239,7 +239,7 @@ class Step {
     }
     this.#sessions.set(session, {
       ...stored,
-      behind: rows.length === PAGE_EVENTS ? READING_AGAIN : CURRENT,
+      behind: rows.length === PAGE_EVENTS ? REBUILDING : CURRENT,
     });
     return true;
   }
@@ -377,7 +377,7 @@ interface ChangedEvent {
 }
 
 /** Reindexes Events and schedules a rebuild of their sessions. Must run in a transaction. */
-export function deriveAgain(db: Database, events: readonly ChangedEvent[]): void {
+export function rederive(db: Database, events: readonly ChangedEvent[]): void {
   const indexedUpTo = readState(db).texts;
   const texts: IndexedText[] = [];
   for (const { recency, json } of events.filter(({ offset }) => offset <= indexedUpTo)) {
@@ -387,7 +387,7 @@ export function deriveAgain(db: Database, events: readonly ChangedEvent[]): void
   }
   insertTexts(db, texts);
   for (const session of new Set(events.map((event) => event.session))) {
-    db.run(`UPDATE activities SET behind = ${START_AGAIN} WHERE session = ?`, session);
+    db.run(`UPDATE activities SET behind = ${NEEDS_REBUILD} WHERE session = ?`, session);
   }
 }
 

@@ -38,13 +38,13 @@ export type Problem =
   | 'damaged';
 
 export const ADVICE: Readonly<Record<Problem, string>> = {
-  busy: 'another program uses the file. Close it and try again',
+  busy: 'another program is using the file. Close it and try again',
   'disk-full': 'the disk is full, or the file has reached its maximum size. Free some space',
-  'disk-failed': 'the disk does not work. Use a folder on another disk',
+  'disk-failed': 'the disk reported an I/O error. Use a folder on another disk',
   'not-writable': 'the file cannot be written. Check the permissions of the file and its folder',
   // Happens on network drives and some container mounts.
   'no-shared-memory':
-    'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named volume of a container',
+    'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named container volume',
   'no-locks': 'the file system cannot lock files. Use a folder on a local disk',
   'no-memory': 'there is not enough memory. Raise the limit of the program or its container',
   'no-descriptors': 'too many files are open. Raise the limit with ulimit -n',

@@ -21,7 +21,7 @@ import type { Batch, EventRow, Group, Origin, Outcome } from './writer.js';
  * busy. Below that, the extra commit costs more than it saves, because every commit writes a page
  * per session.
  */
-const AHEAD_EVENTS = 750;
+const PIPELINE_EVENTS = 750;
 const GROUPS_IN_FLIGHT = 2;
 
 /** Groups whatever arrives during a commit into the next one, without ever delaying a batch. */
@@ -59,7 +59,7 @@ export class GroupCommit {
 
   #isGroupDue(): boolean {
     if (this.#inFlight === 0) return this.#waiting.events > 0;
-    return this.#inFlight < GROUPS_IN_FLIGHT && this.#waiting.events >= AHEAD_EVENTS;
+    return this.#inFlight < GROUPS_IN_FLIGHT && this.#waiting.events >= PIPELINE_EVENTS;
   }
 
   #sendGroups(): void {

@@ -57,7 +57,7 @@ export function openMemoryHistory(): MemoryHistory {
         // No file holds the text, so there's none to scrub.
         const deleted = db.transaction('write', () => startDeletion(db, sessionIds, 'retention'));
         Array.from(finishDeletion(db, PATH, () => []));
-        writer.forgetSessions();
+        writer.clearCache();
         return deleted;
       }),
   };

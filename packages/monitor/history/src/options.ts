@@ -1,7 +1,7 @@
 import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { checkLimit, resolveLimits } from '@aepkit/utils';
 
-const LEAST_MAX_BYTES = 1024 ** 2;
+const MIN_MAX_BYTES = 1024 ** 2;
 
 export interface HistoryOptions {
   /** The database file. If missing, it and its folder are created with owner-only permissions. */
@@ -57,6 +57,6 @@ export function resolveOptions(options: HistoryOptions): ResolvedOptions {
     ...resolveLimits(options, REPLAY_LIMITS),
     path,
     synchronous,
-    maxBytes: checkLimit('maxBytes', maxBytes, LEAST_MAX_BYTES),
+    maxBytes: checkLimit('maxBytes', maxBytes, MIN_MAX_BYTES),
   };
 }

@@ -45,7 +45,7 @@ const MAGIC = 'SQLite format 3\0';
 /**
  * Creates the file and its folder if needed, with owner-only permissions. Returns the real path.
  */
-export function locateFile(path: string): string {
+export function ensureFile(path: string): string {
   return withFileErrors(path, () => {
     makeFolder(dirname(resolve(path)));
     ensureWritable(path);
@@ -103,13 +103,13 @@ export function prepareFile(
   migrations: readonly Migration[] = MIGRATIONS,
 ): string | undefined {
   if (!hasContent(path)) {
-    writeAtomically(path, (draft) => withDatabase(draft, (db) => migrate(db, 0)));
+    writeAtomically(path, (temp) => withDatabase(temp, (db) => migrate(db, 0)));
     return undefined;
   }
   const found = withDatabase(path, (db) => readSchemaVersion(db, path), { readOnly: true });
   if (found === latestVersion(migrations)) return undefined;
-  const backup = freeName(`${path}.v${found}.bak`);
-  writeAtomically(backup, (draft) => withDatabase(path, (db) => db.run('VACUUM INTO ?', draft)));
+  const backup = unusedPath(`${path}.v${found}.bak`);
+  writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
   try {
     withDatabase(path, (db) => migrate(db, found, migrations));
   } catch (error) {
@@ -193,14 +193,14 @@ export function listCopies(path: string): readonly string[] {
 }
 
 /** Writes an owner-only file. If the process dies midway, `path` is unchanged. */
-export function writeAtomically(path: string, write: (draft: string) => void): void {
-  const draft = createDraft(path);
+export function writeAtomically(path: string, write: (temp: string) => void): void {
+  const temp = createTempFile(path);
   try {
-    write(draft);
-    syncFile(draft);
-    renameSync(draft, path);
+    write(temp);
+    syncFile(temp);
+    renameSync(temp, path);
   } finally {
-    rmSync(draft, { force: true });
+    rmSync(temp, { force: true });
   }
 }
 
@@ -210,11 +210,11 @@ export function fileSize(path: string): number {
 }
 
 /** Creates an empty, owner-only file next to `path`, to be renamed once it's complete. */
-export function createDraft(path: string): string {
-  const draft = `${path}.new`;
-  rmSync(draft, { force: true });
-  closeSync(openSync(draft, 'wx', 0o600));
-  return draft;
+export function createTempFile(path: string): string {
+  const temp = `${path}.new`;
+  rmSync(temp, { force: true });
+  closeSync(openSync(temp, 'wx', 0o600));
+  return temp;
 }
 
 /** Flushes a file to disk, which neither `VACUUM INTO` nor `copyFileSync` guarantees. */
@@ -225,7 +225,7 @@ export function syncFile(path: string): void {
 }
 
 /** Appends a number if the path is taken. */
-export function freeName(wanted: string): string {
+export function unusedPath(wanted: string): string {
   let path = wanted;
   for (let count = 2; existsSync(path); count += 1) path = `${wanted}-${count}`;
   return path;

@@ -13,7 +13,7 @@ import { deletedPosition } from './positions.js';
 import {
   fileSize,
   hasContent,
-  locateFile,
+  ensureFile,
   lockFile,
   prepareFile,
   readSchemaVersion,
@@ -54,9 +54,9 @@ export function readHistory(path: string): ReadOnlyHistory {
   return {
     ...createQueries(reader),
     async caughtUp(part = 'search') {
-      const { offset } = reader.once(() => readState(db));
+      const { offset } = reader.readSync(() => readState(db));
       const goal = { part, upTo: offset };
-      if (!reader.once(() => isDerived(db, goal))) await derive(path, goal, () => db.isOpen);
+      if (!reader.readSync(() => isDerived(db, goal))) await derive(path, goal, () => db.isOpen);
     },
     close: () => db.close(),
   };
@@ -77,18 +77,18 @@ async function derive(path: string, goal: DeriveGoal, isWanted: () => boolean): 
 export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
   const { db } = reader;
   return {
-    offset: () => reader.once(() => readState(db).offset),
-    revision: () => reader.once(() => readState(db).revision),
+    offset: () => reader.readSync(() => readState(db).offset),
+    revision: () => reader.readSync(() => readState(db).revision),
     checkpoint: (name) =>
-      reader.ask(() => db.value('SELECT value FROM checkpoints WHERE name = ?', name)),
-    sessions: (query) => reader.ask(() => sessions(db, query)),
-    senders: () => reader.ask(() => senders(db)),
-    changes: (after, limit) => reader.ask(() => changes(db, after, limit)),
-    rows: (table, query) => reader.ask(() => rows(db, table, query)),
-    deletedPosition: (session) => reader.ask(() => deletedPosition(db, session)),
-    event: (source, id) => reader.ask(() => event(db, source, id)),
-    has: (source, id) => reader.ask(() => event(db, source, id) !== undefined),
-    gaps: (session) => reader.ask(() => gaps(db, session)),
+      reader.read(() => db.value('SELECT value FROM checkpoints WHERE name = ?', name)),
+    sessions: (query) => reader.read(() => sessions(db, query)),
+    senders: () => reader.read(() => senders(db)),
+    changes: (after, limit) => reader.read(() => changes(db, after, limit)),
+    rows: (table, query) => reader.read(() => rows(db, table, query)),
+    deletedPosition: (session) => reader.read(() => deletedPosition(db, session)),
+    event: (source, id) => reader.read(() => event(db, source, id)),
+    has: (source, id) => reader.read(() => event(db, source, id) !== undefined),
+    gaps: (session) => reader.read(() => gaps(db, session)),
     events: (query) => reader.items(events(db, query), ({ json }) => json.length),
     usage: (query) => reader.items(usage(db, query)),
     waits: (query) => reader.items(waits(db, query)),
@@ -101,7 +101,7 @@ function openUpgraded(path: string): Database {
   const db = openStored(path);
   if (readSchemaVersion(db, path) === SCHEMA_VERSION) return db;
   db.close();
-  const file = locateFile(path);
+  const file = ensureFile(path);
   const unlock = lockFile(file);
   try {
     prepareFile(file);

@@ -1,4 +1,4 @@
-import { setImmediate as nextTick } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 
 import type { Database } from './database.js';
 import { closedError, type HistoryError, isSqliteError, toHistoryError } from './errors.js';
@@ -31,7 +31,7 @@ export class Reader {
   }
 
   /** Runs a short read in a transaction, converting SQLite errors to HistoryErrors. */
-  once<T>(read: () => T): T {
+  readSync<T>(read: () => T): T {
     if (!this.db.isOpen) throw closedError(this.#path);
     try {
       return this.db.transaction('read', read);
@@ -44,8 +44,8 @@ export class Reader {
   }
 
   /** Like {@link readSync}, but rejects instead of throwing. */
-  ask<T>(read: () => T): Promise<T> {
-    return new Promise((resolve) => resolve(this.once(read)));
+  read<T>(read: () => T): Promise<T> {
+    return new Promise((resolve) => resolve(this.readSync(read)));
   }
 
   /** Yields a read's items in chunks. `STEP_CHARS` only applies if `countChars` is given. */
@@ -54,10 +54,10 @@ export class Reader {
     countChars?: (item: Item) => number,
   ): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
-      const { items, end } = this.once(() => step(read, countChars));
+      const { items, end } = this.readSync(() => step(read, countChars));
       if (items.length > 0) yield items;
       // Yield after the last step too, so a series of short reads can't starve other work.
-      await nextTick();
+      await setImmediate();
       if (end !== undefined) return end.value;
     }
   }

@@ -25,14 +25,14 @@ import { NO_SOURCE } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
 
 /** One source's part of a session. */
-interface Owner {
+interface SessionSource {
   readonly session: number;
   readonly source: string;
   readonly events: number;
   readonly startKnown: 0 | 1;
 }
 
-const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
+const SOURCES = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
 
@@ -79,10 +79,10 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
   for (const session of positions?.keys() ?? (yield* namesToReplay(db, bounds))) {
     const after = positions?.get(session);
     const isWanted = bounds.wanted?.has(session) !== false;
-    const owners = isWanted ? db.all<Owner>(OWNERS, session, bounds.upTo) : [];
-    const merge = yield* openSession(db, { session, owners, after }, bounds);
+    const sources = isWanted ? db.all<SessionSource>(SOURCES, session, bounds.upTo) : [];
+    const merge = yield* openSession(db, { session, sources, after }, bounds);
     yield* takeEvents(merge, session, bounds);
-    const isUnknown = isWanted && owners.length === 0 && after !== undefined;
+    const isUnknown = isWanted && sources.length === 0 && after !== undefined;
     yield isUnknown
       ? endOfUnknown(session, after, deletedPosition(db, session))
       : { type: 'session-end', session };
@@ -112,7 +112,7 @@ function hasPrefix(type: string, prefixes: ReplayBounds['typePrefixes']): boolea
 /** A session to replay, and the consumer's position in it. */
 interface WantedSession {
   readonly session: string;
-  readonly owners: readonly Owner[];
+  readonly sources: readonly SessionSource[];
   readonly after: SeqPosition | undefined;
 }
 
@@ -122,19 +122,19 @@ interface WantedSession {
  */
 function* openSession(
   db: Database,
-  { session, owners, after }: WantedSession,
+  { session, sources, after }: WantedSession,
   { buffer, upTo }: ReplayBounds,
 ): Read<Replayed, Merge> {
   const read = (run: ReplayRun): Iterator<SortedRow> =>
-    readRun(db, run, { runs: owners.length, upTo });
+    readRun(db, run, { runs: sources.length, upTo });
   const merge = new Merge();
   const foreign: ReplayRun[] = [];
   let hasGap = false;
-  for (const owner of owners) {
-    const window = findWindow(db, owner, { after, buffer, upTo });
+  for (const part of sources) {
+    const window = findWindow(db, part, { after, buffer, upTo });
     const [sequenced, anchored] = planRuns(window, after);
     hasGap ||= after !== undefined && isExhausted(window, after);
-    merge.add(read(sequenced), owner.source);
+    merge.add(read(sequenced), part.source);
     foreign.push(anchored);
     yield;
   }
@@ -156,7 +156,7 @@ function* openSession(
  */
 function findWindow(
   db: Database,
-  { session, events, startKnown }: Owner,
+  { session, events, startKnown }: SessionSource,
   { after, buffer, upTo }: Pick<WantedSession, 'after'> & Pick<ReplayBounds, 'buffer' | 'upTo'>,
 ): ReplayWindow {
   const sequenced = { sessionId: session, kind: SEQUENCED, floor: after, upTo };

@@ -6,7 +6,7 @@ import { replaceHistory } from './backup.js';
 import { type Database, withDatabase } from './database.js';
 import { findProblem, HistoryError } from './errors.js';
 import { migrate } from './migrations.js';
-import { hasContent, locateFile, readSchemaVersion } from './prepare-file.js';
+import { hasContent, ensureFile, readSchemaVersion } from './prepare-file.js';
 import { NO_SOURCE } from './schema.js';
 
 export interface Rescued {
@@ -42,7 +42,7 @@ const RESTORE_SESSIONS = `
     SELECT session, json ->> '$.session', iif(kind = ${SEQUENCED}, source, ${NO_SOURCE}), json ->> '$.agent', min(offset), 0, sender
     FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session`;
 
-const SUMMARISE_SESSIONS = `
+const SUMMARIZE_SESSIONS = `
   UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0, bytes = 0;
   UPDATE sessions SET events = total, first_time = earliest, last_time = min(latest, ifnull(arrived + ${MAX_CLOCK_SKEW_MS}, latest)), last_offset = newest,
     last_type = (SELECT type FROM events WHERE offset = newest), ended = ends, bytes = size,
@@ -63,15 +63,15 @@ const SUMMARISE_SESSIONS = `
  * readable.
  */
 export function rescueHistory(path: string): Rescued {
-  const file = locateFile(path);
+  const file = ensureFile(path);
   let found = { events: 0, lost: 0 };
-  const damaged = replaceHistory(file, (draft) => {
+  const damaged = replaceHistory(file, (temp) => {
     if (!hasContent(file)) {
       throw new HistoryError('not-a-history', `${file} is empty. Check its path`);
     }
     // Check before ATTACH, which opens the file for writing.
     withDatabase(file, (db) => readSchemaVersion(db, file), { readOnly: true });
-    withDatabase(draft, (db) => {
+    withDatabase(temp, (db) => {
       migrate(db, 0);
       db.run('ATTACH ? AS damaged', file);
       found = copyReadable(db, file);
@@ -85,17 +85,17 @@ function copyReadable(
   path: string,
 ): { readonly events: number; readonly lost: number } {
   // A query that hits a damaged page counts as 0.
-  const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
+  const readNumber = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
   // If the end of a table is damaged, `+` makes SQLite read an index instead.
   const lastRowId = (table: string): number =>
-    ask(`SELECT max(rowid) FROM damaged.${table}`) ||
-    ask(`SELECT max(+rowid) FROM damaged.${table}`);
+    readNumber(`SELECT max(rowid) FROM damaged.${table}`) ||
+    readNumber(`SELECT max(+rowid) FROM damaged.${table}`);
 
   tryCopy(db, 'INSERT OR REPLACE INTO main.checkpoints SELECT * FROM damaged.checkpoints');
-  const last = Math.max(lastRowId('events'), ...LAST_OFFSETS.map(ask));
+  const last = Math.max(lastRowId('events'), ...LAST_OFFSETS.map(readNumber));
   copyRows(db, 'events', last);
   for (const table of ['sources', 'sessions', 'deleted']) copyRows(db, table, lastRowId(table));
-  const events = ask('SELECT count(*) FROM events');
+  const events = readNumber('SELECT count(*) FROM events');
   if (events === 0) {
     throw new HistoryError(
       'corrupt',
@@ -104,7 +104,7 @@ function copyReadable(
   }
 
   // Offsets are assigned without gaps.
-  const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
+  const lost = Math.max(0, last - events - readNumber('SELECT deletedEvents FROM damaged.state'));
   // Carry over any unfinished deletion (`erase`), and `revision`, which readers resume from.
   tryCopy(
     db,
@@ -114,7 +114,7 @@ function copyReadable(
   if (lost > 0) db.exec("DELETE FROM main.checkpoints WHERE name GLOB 'received from *'");
 
   db.exec(RESTORE_SESSIONS);
-  db.exec(SUMMARISE_SESSIONS);
+  db.exec(SUMMARIZE_SESSIONS);
   // Count lost Events as deleted, since `stats` subtracts that number from the last offset.
   db.run('UPDATE state SET lastOffset = ?, deletedEvents = ?', last, last - events);
   return { events, lost };

@@ -11,44 +11,67 @@ import { fileSize } from './prepare-file.js';
 import { truncateWal } from './wal-checkpoint.js';
 
 const STEP_PAGES = 1024;
-/** Header size of a B-tree page, by its first byte. */
-const HEADER_BYTES: Readonly<Record<number, number>> = { 2: 12, 5: 12, 10: 8, 13: 8 };
-/** Other pages begin with a page number. From this one on, its first byte could be one of those. */
-const AMBIGUOUS_PAGE = 2 ** 25;
-/** SQLite reserves this page for locks, and Windows refuses to read it. */
+
+/** B-tree page header sizes, keyed by the page type in the first byte. */
+const PAGE_HEADER_BYTES: Readonly<Record<number, number>> = {
+  0x02: 12, // interior index
+  0x05: 12, // interior table
+  0x0a: 8, // leaf index
+  0x0d: 8, // leaf table
+};
+const CELL_COUNT_OFFSET = 3;
+const CONTENT_START_OFFSET = 5;
+const CELL_POINTER_BYTES = 2;
+
+/**
+ * Overflow and freelist pages start with a big-endian page number. From this number on, its first
+ * byte could be mistaken for a B-tree page type.
+ */
+const FIRST_AMBIGUOUS_PAGE = 0x02_00_00_00;
+/** SQLite reserves the page at 1 GiB for locks, and Windows refuses to read it. */
 const LOCK_PAGE = 2 ** 30 / PAGE_BYTES + 1;
+
 const WAL_HEADER_BYTES = 32;
-const WAL_FRAME_BYTES = 24 + PAGE_BYTES;
+const WAL_FRAME_HEADER_BYTES = 24;
+const PAGE_NUMBER_BYTES = 4;
 const ZEROS = Buffer.alloc(PAGE_BYTES);
 
-/** Returns the steps that remove stale text from a database and its write-ahead log. */
+/** Removes stale text from a database and its WAL, yielding between steps so commits can run. */
 export type Scrub = () => Iterable<void>;
 
-/** The file stays open until the thread ends, because closing it would release SQLite's locks. */
 export function createScrub(db: Database, path: string): Scrub {
-  let opened: number | undefined;
+  // Stays open until the thread exits, because closing it would release SQLite's locks.
+  let descriptor: number | undefined;
+  const countPages = (): number => db.value('PRAGMA page_count') ?? 0;
+
   return function* scrub() {
-    opened ??= openSync(path, 'r+');
-    const file = opened;
-    for (let first = 1; first <= (db.value('PRAGMA page_count') ?? 0); first += STEP_PAGES) {
+    descriptor ??= openSync(path, 'r+');
+    const file = descriptor;
+    for (let first = 1; first <= countPages(); first += STEP_PAGES) {
+      // Checked on every step, since the file can grow in between.
       if (!hasKnownLayout(db)) {
-        db.exec('PRAGMA temp_store = FILE; VACUUM; PRAGMA temp_store = MEMORY');
-        yield* withEmptyWal(db, path, () => undefined);
+        yield* vacuum(db, path);
         return;
       }
-      const next = Array.from({ length: STEP_PAGES }, (_, index) => first + index);
-      // A commit between two steps can renumber a page, and so move it to the part that is done.
-      yield* withEmptyWal(db, path, (changed) => scrubPages(file, [...next, ...changed]));
-      // Otherwise a commit would write the stale text back from the cache.
+      const pages = Array.from({ length: STEP_PAGES }, (_, index) => first + index);
+      // A commit between steps can move a page into the range that's already been scrubbed.
+      yield* withEmptyWal(db, path, (changed) => scrubPages(file, [...pages, ...changed]));
+      // Drop the page cache, or a later commit would write the stale text back.
       db.exec('PRAGMA shrink_memory');
       yield;
     }
   };
 }
 
-/** False for a file of 256 GiB, or one that another program has converted. */
+/** The blocking fallback for files that can't be edited in place. */
+function* vacuum(db: Database, path: string): Generator<void, void, void> {
+  db.exec('PRAGMA temp_store = FILE; VACUUM; PRAGMA temp_store = MEMORY');
+  yield* withEmptyWal(db, path, () => undefined);
+}
+
+/** False if the file has reached 256 GiB, or if another program has changed its page format. */
 function hasKnownLayout(db: Database): boolean {
-  const sql = `SELECT page_size = ${PAGE_BYTES} AND auto_vacuum = 0 AND page_count < ${AMBIGUOUS_PAGE}
+  const sql = `SELECT page_size = ${PAGE_BYTES} AND auto_vacuum = 0 AND page_count < ${FIRST_AMBIGUOUS_PAGE}
     FROM pragma_page_size, pragma_auto_vacuum, pragma_page_count`;
   return db.value(sql) === 1;
 }
@@ -78,33 +101,51 @@ function* withEmptyWal(
   } while (performance.now() < deadline);
   throw new HistoryError(
     'unavailable',
-    `${path}: the sessions are deleted, but their text is still in the file, because another program reads it. Close that program. The next start removes the text`,
+    `${path}: the sessions are deleted, but their text is still in the file, because another program is reading it. Close that program, and the text will be removed on the next start`,
   );
 }
 
+/** Yields the page number that each WAL frame starts with. */
 function* listWalPages(path: string): Iterable<number> {
   const file = openSync(path, 'r');
-  const number = Buffer.alloc(4);
+  const pageNumber = Buffer.alloc(PAGE_NUMBER_BYTES);
   try {
-    for (let at = WAL_HEADER_BYTES; readSync(file, number, 0, 4, at) === 4; at += WAL_FRAME_BYTES) {
-      yield number.readUInt32BE();
+    let position = WAL_HEADER_BYTES;
+    while (readSync(file, pageNumber, { position }) === PAGE_NUMBER_BYTES) {
+      yield pageNumber.readUInt32BE();
+      position += WAL_FRAME_HEADER_BYTES + PAGE_BYTES;
     }
   } finally {
     closeSync(file);
   }
 }
 
-function scrubPages(file: number, numbers: readonly number[]): void {
+function scrubPages(file: number, pageNumbers: readonly number[]): void {
   const page = Buffer.alloc(PAGE_BYTES);
-  for (const number of numbers.filter((each) => each > 0 && each !== LOCK_PAGE)) {
+  for (const number of pageNumbers) {
+    // Pages count from 1, but an unwritten WAL frame reads as 0.
+    if (number === 0 || number === LOCK_PAGE) continue;
     const position = (number - 1) * PAGE_BYTES;
-    if (readSync(file, page, 0, PAGE_BYTES, position) < PAGE_BYTES) continue;
-    const header = HEADER_BYTES[page.readUInt8(0)];
-    if (header === undefined) continue;
-    const start = header + 2 * page.readUInt16BE(3);
-    const unallocated = page.subarray(start, page.readUInt16BE(5));
-    const zeros = ZEROS.subarray(0, unallocated.length);
-    if (!unallocated.equals(zeros)) writeSync(file, zeros, 0, zeros.length, position + start);
+    if (readSync(file, page, { position }) < PAGE_BYTES) continue;
+
+    const range = findUnallocated(page);
+    if (range === undefined) continue;
+    const bytes = page.subarray(range.start, range.end);
+    const zeros = ZEROS.subarray(0, bytes.length);
+    if (!bytes.equals(zeros)) writeSync(file, zeros, 0, zeros.length, position + range.start);
   }
   fdatasyncSync(file);
+}
+
+/**
+ * Returns the gap between a B-tree page's cell pointers and its cells, or undefined for any other
+ * page. That includes page 1, which starts with the file header and only holds the schema.
+ */
+function findUnallocated(page: Buffer): { start: number; end: number } | undefined {
+  const headerBytes = PAGE_HEADER_BYTES[page.readUInt8(0)];
+  if (headerBytes === undefined) return undefined;
+  return {
+    start: headerBytes + CELL_POINTER_BYTES * page.readUInt16BE(CELL_COUNT_OFFSET),
+    end: page.readUInt16BE(CONTENT_START_OFFSET),
+  };
 }

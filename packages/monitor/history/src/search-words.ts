@@ -31,7 +31,7 @@ export class SearchWords {
   /** @throws RangeError if the text has no words or is too long. */
   constructor(text: string) {
     if (text.length > MAX_CHARS) {
-      throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
+      throw new RangeError(`the search text can have at most ${MAX_CHARS} characters`);
     }
     const normalized = text.replace(/[\s\0]+/g, ' ').normalize();
     const words = Array.from(normalized.matchAll(PHRASE_OR_WORD), ([word, phrase]) =>
@@ -49,7 +49,7 @@ export class SearchWords {
    *
    * @param firstFrom returns the first indexed trigram at or after `from`
    */
-  match(firstFrom: (from: string) => string | undefined): string | undefined {
+  toFtsQuery(firstFrom: (from: string) => string | undefined): string | undefined {
     const trigrams = new Set(this.words.flatMap(toTrigrams));
     const short = this.words
       .filter((word) => toTrigrams(word).length === 0)
@@ -62,7 +62,7 @@ export class SearchWords {
   }
 
   /** Returns whether a text has all the words. */
-  areIn(text: string): boolean {
+  matches(text: string): boolean {
     const folded = fold(text);
     return this.words.every((word) => folded.includes(word));
   }
@@ -74,7 +74,7 @@ export class SearchWords {
 
   /** Returns an excerpt around the first match, if the text contains all the words. */
   find(text: string): Excerpt | undefined {
-    if (!this.areIn(text)) return undefined;
+    if (!this.matches(text)) return undefined;
     const from = Math.max(0, (this.locate(text)[0]?.[0] ?? 0) - CHARS_BEFORE);
     const to = from + EXCERPT_CHARS;
     // The cut may have split a character at either end.

@@ -1,6 +1,6 @@
 // The writer thread's entry point, started by `WriterClient`. Other files may only import its
 // types. Between commits, it rebuilds activities and fills the search index (see `derive.ts`).
-import { setImmediate as nextTick, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 
 import { ignoreErrors, serial, Wakeup } from '@aepkit/utils';
@@ -53,7 +53,7 @@ export interface WriterTasks {
   delete(sessions: readonly number[]): Promise<Deleted>;
   findExpired(retention: Retention, now: number): Promise<readonly Unit[]>;
   /** Deletes units, unless they've since been pinned or have an Event after `keepAfter`. */
-  pruneSome(units: readonly Unit[], keepAfter: number): Promise<Deleted>;
+  pruneUnits(units: readonly Unit[], keepAfter: number): Promise<Deleted>;
   /** Frees the space that deleted Events still take up in other tables. */
   shrink(): Promise<void>;
   move(move: Move): number;
@@ -66,6 +66,11 @@ const options = workerData as ResolvedOptions;
 
 serveTasks(openTasks, (error) => toFailure(error, options.path));
 
+async function repeatUntilDone(step: () => Promise<boolean>): Promise<void> {
+  let isDone = false;
+  while (!isDone) isDone = await step();
+}
+
 function sendFailure(error: unknown): void {
   sendNotice(toFailure(error, options.path) satisfies WriterNotice);
 }
@@ -76,8 +81,8 @@ function sendFailure(error: unknown): void {
  * wait for the rest of the current step plus all of the next.
  */
 async function yieldToCalls(): Promise<void> {
-  await nextTick();
-  await nextTick();
+  await setImmediate();
+  await setImmediate();
 }
 
 /** Opens the history for writing, and resumes any interrupted derivation or deletion. */
@@ -127,18 +132,6 @@ function openTasks(): WriterTasks {
     }
   }
 
-  async function deriveRecent(upTo: number): Promise<void> {
-    let isDone = false;
-    while (!isDone) isDone = await deriveStep({ part: 'recent', upTo }, URGENT_STEP_MS);
-  }
-
-  /** Takes turns with `deriveInBackground`, so that a commit never waits for a step of each. */
-  async function deriveRest(goal: DeriveGoal): Promise<void> {
-    const step = (): Promise<boolean> => deriveStep(goal, URGENT_STEP_MS);
-    let isDone = false;
-    while (!isDone) isDone = await deriving(step);
-  }
-
   async function deleteSessions(
     sessions: readonly number[],
     reason: DeleteReason,
@@ -146,9 +139,9 @@ function openTasks(): WriterTasks {
     const total = { sessions: 0, events: 0 };
     const rest = [...sessions];
     do {
-      const some = rest.splice(0, STEP_UNITS);
-      writer.forgetSessions();
-      const step = change(() => db.transaction('write', () => startDeletion(db, some, reason)));
+      const batch = rest.splice(0, STEP_UNITS);
+      writer.clearCache();
+      const step = change(() => db.transaction('write', () => startDeletion(db, batch, reason)));
       total.sessions += step.sessions;
       total.events += step.events;
       await yieldToCalls();
@@ -157,34 +150,37 @@ function openTasks(): WriterTasks {
     return total;
   }
 
-  async function pruneSome(units: readonly Unit[], keepAfter: number): Promise<Deleted> {
+  async function pruneUnits(units: readonly Unit[], keepAfter: number): Promise<Deleted> {
     const sessionIds = units.flatMap(({ sessionId }) => sessionId ?? []);
     const deleted = await deleteSessions(filterUnchanged(db, sessionIds, keepAfter), 'retention');
     let { events } = deleted;
-    for (const unit of units.filter(({ sessionId }) => sessionId === null)) {
-      for (
-        let count = deleteLooseEvents(db, unit);
-        count > 0;
-        count = deleteLooseEvents(db, unit)
-      ) {
-        events += count;
-        checkpointSoon();
-        await yieldToCalls();
-      }
+    for (const unit of units) {
+      if (unit.sessionId === null) events += await pruneLooseEvents(unit);
     }
     return { ...deleted, events };
+  }
+
+  async function pruneLooseEvents(unit: Unit): Promise<number> {
+    let total = 0;
+    for (;;) {
+      const count = deleteLooseEvents(db, unit);
+      if (count === 0) return total;
+      total += count;
+      checkpointSoon();
+      await yieldToCalls();
+    }
   }
 
   /** Any step can delete sources, which the writer may still have in its cache. */
   async function runSteps(steps: Iterable<void>): Promise<void> {
     try {
       for (const _ of steps) {
-        writer.forgetSessions();
+        writer.clearCache();
         checkpointSoon();
         await yieldToCalls();
       }
     } finally {
-      writer.forgetSessions();
+      writer.clearCache();
     }
   }
 
@@ -206,20 +202,23 @@ function openTasks(): WriterTasks {
       return change(() => db.transaction('write', () => addContent(db, copies)));
     },
     async caughtUp({ part, upTo }) {
+      const step = (wanted: DeriveGoal['part']) =>
+        deriveStep({ part: wanted, upTo }, URGENT_STEP_MS);
       // Hold off `deriveInBackground`, which would read Events after `upTo`. Any that are out of
       // order would restart their session's rebuild.
-      await deriving(() => deriveRecent(upTo));
-      if (part !== 'recent') await deriveRest({ part, upTo });
+      await deriving(() => repeatUntilDone(() => step('recent')));
+      // For the rest, take turns with it, so a commit never waits for a step of each.
+      if (part !== 'recent') await repeatUntilDone(() => deriving(() => step(part)));
     },
     delete: (sessions) => deleting(() => deleteSessions(sessions, 'request')),
     findExpired: (retention, now) => deleting(() => findExpired(db, retention, now)),
-    pruneSome: (units, keepAfter) => deleting(() => pruneSome(units, keepAfter)),
+    pruneUnits: (units, keepAfter) => deleting(() => pruneUnits(units, keepAfter)),
     async shrink() {
       await deleting(() => runSteps(deleteUnusedNames(db)));
       while (mergeIndex(db)) await yieldToCalls();
     },
     move(move) {
-      writer.forgetSessions();
+      writer.clearCache();
       return change(() => db.transaction('write', () => moveSessions(db, move)));
     },
     mark: (session, marks) =>

@@ -83,7 +83,7 @@ const INSERT = `INSERT INTO events (offset, source, id, session, kind, late, epo
  * 9e99 stands in for infinity while a new session has no times. `last_time` is capped, since a
  * future timestamp would keep the session at the top of every list.
  */
-const SUMMARISE = `UPDATE sessions SET events = ?, first_time = min(ifnull(first_time, 9e99), ?), last_time = min(max(ifnull(last_time, -9e99), ?), ?),
+const SUMMARIZE = `UPDATE sessions SET events = ?, first_time = min(ifnull(first_time, 9e99), ?), last_time = min(max(ifnull(last_time, -9e99), ?), ?),
   last_offset = ?, last_type = ?, ended = max(ended, ?), bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
 
 /**
@@ -118,13 +118,13 @@ export class Writer {
    */
   commit(group: Group): Outcome {
     const before = this.offset;
-    if (this.#sessions.isFull) this.forgetSessions();
+    if (this.#sessions.isFull) this.clearCache();
     try {
       const batches = this.#db.transaction('write', () => this.#store(group));
       return { batches, offset: this.offset };
     } catch (error) {
       this.offset = before;
-      this.forgetSessions();
+      this.clearCache();
       const batches =
         group.length === 1
           ? [toFailure(error, this.#options.path)]
@@ -134,7 +134,7 @@ export class Writer {
   }
 
   /** Clears the cache. Call it after deleting or moving sessions or sources. */
-  forgetSessions(): void {
+  clearCache(): void {
     this.#sessions = new SessionCache(this.#db);
   }
 
@@ -147,7 +147,7 @@ export class Writer {
     for (const [{ id, events }, added] of this.#added) {
       const { firstTime, lastTime, offset, type, ended, bytes, arrivedAt } = added;
       this.#db.run(
-        SUMMARISE,
+        SUMMARIZE,
         events,
         firstTime,
         lastTime,

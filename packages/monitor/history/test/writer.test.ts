@@ -124,7 +124,7 @@ describe('an id', () => {
 
 it('the writer empties its cache when it is full of long names, and still knows its sessions', async () => {
   await using store = await fixture({ buffer: 2 });
-  const forget = vi.spyOn(store.writer, 'forgetSessions');
+  const forget = vi.spyOn(store.writer, 'clearCache');
   const known = at(3);
   store.commit([known, at(4)]);
   // Duplicates fill the cache, but not the disk.

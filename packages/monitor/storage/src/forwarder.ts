@@ -7,7 +7,7 @@ import { backoffMs } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
 
 /** How long to wait for more Events before sending a batch. */
-const GATHER_MS = 100;
+const LINGER_MS = 100;
 const DRAIN_POLL_MS = 20;
 const BACKOFF = { minMs: 500, maxMs: 60_000 };
 /** Caps `Retry-After`. An idle forwarder also calls `agree` at this interval. */
@@ -122,7 +122,7 @@ export class Forwarder {
         if (this.waiting > 0) continue;
         await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
         mustResume = this.#read >= history.offset();
-        await delay(systemTimers, GATHER_MS, signal);
+        await delay(systemTimers, LINGER_MS, signal);
       } catch (error) {
         mustResume = true;
         await delay(systemTimers, this.#recordFailure(error), signal);

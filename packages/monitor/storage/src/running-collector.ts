@@ -13,10 +13,10 @@ import { readProcessStat } from '@aepkit/utils/proc';
 
 import { ownerTokenFile } from './data-folder.js';
 
-const MAX_ANSWER_MS = 5000;
+const REQUEST_TIMEOUT_MS = 5000;
 /** How long to wait for a collector to start or stop. */
-const MAX_CHANGE_MS = 30_000;
-const CHECK_MS = 50;
+const START_STOP_TIMEOUT_MS = 30_000;
+const POLL_INTERVAL_MS = 50;
 
 /**
  * Imported only when needed: `@aepkit/endpoint` is slow to load, and even `aep --help` loads this
@@ -57,7 +57,7 @@ export async function findCollector(
   // The token file is written at startup, so its mtime is the collector's start time.
   const isRebuilt =
     builtFile !== undefined &&
-    (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
+    (await modifiedAt(builtFile)) > (await modifiedAt(ownerTokenFile(data)));
   return { ...owner, version, isOutdated: order === 0 ? isRebuilt : order < 0 };
 }
 
@@ -81,7 +81,7 @@ export async function stopCollector(data: string): Promise<boolean> {
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError(
     'data-unusable',
-    `a collector still uses ${data}, and does not end. Stop it first: ${killCommand(pid)}`,
+    `a collector is still using ${data}, and did not exit. Stop it first: ${killCommand(pid)}`,
   );
 }
 
@@ -119,16 +119,16 @@ function signal(pid: number, name: 'SIGTERM' | 0): boolean {
 }
 
 async function until(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
-  const end = Date.now() + MAX_CHANGE_MS;
+  const end = Date.now() + START_STOP_TIMEOUT_MS;
   while (Date.now() < end) {
     if (await isDone()) return true;
-    await sleep(CHECK_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
   return false;
 }
 
 /** Returns NaN for a missing file, so that each comparison is false. */
-function changedAt(file: string): Promise<number> {
+function modifiedAt(file: string): Promise<number> {
   return stat(file).then(
     ({ mtimeMs }) => mtimeMs,
     () => NaN,
@@ -157,7 +157,11 @@ async function acceptsToken({ url, token }: OwnerToken): Promise<boolean> {
 }
 
 function request(url: URL, init: RequestInit = {}): Promise<Response> {
-  return fetch(url, { ...init, signal: AbortSignal.timeout(MAX_ANSWER_MS), redirect: 'error' });
+  return fetch(url, {
+    ...init,
+    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+    redirect: 'error',
+  });
 }
 
 async function fetchVersion(url: string): Promise<string | undefined> {

@@ -30,15 +30,15 @@ const settings = {
     default: 1_000_000,
     min: 1,
     unit: 'Events',
-    help: 'How much of each session a client can catch up on after a break.',
+    help: 'How many Events per session a client can replay after reconnecting.',
   }),
   synchronous: choice({
     values: ['normal', 'full'],
     default: 'normal',
-    help: 'Crash that stored Events survive: of the program (`normal`), or of the machine (`full`).',
+    help: 'Durability: `normal` survives a process crash, and `full` a power failure.',
   }),
   'store-password-file': string({
-    help: 'File with the password of that database. Without it, the variable `PGPASSWORD` counts.',
+    help: 'File that contains the database password. Falls back to `PGPASSWORD`.',
   }),
 };
 
@@ -169,10 +169,7 @@ async function openDatabase(url: string, values: StoreValues, log: Log) {
     buffer: values.buffer,
     sessions: REPLAYED_SESSIONS,
     onError: (error) =>
-      log.error(
-        { err: error },
-        'the database does not work. The collector tries again each second',
-      ),
+      log.error({ err: error }, 'the database is unavailable; retrying every second'),
     onWarning: (message) => log.warn({}, message),
   });
 }

@@ -22,14 +22,14 @@ const SECRET = prefiltered(Type.String());
 
 export const BROWSER_KEY_ROUTES = routeTable(
   defineRoute('GET /api/browser-keys', {
-    summary: 'browsers that were let in',
+    summary: 'paired browsers',
     scope: 'owner',
     response: Type.Object({ browserKeys: Type.Array(BROWSER_KEY_INFO) }),
   }),
 
   defineRoute('POST /api/browser-keys/codes', {
     summary:
-      '`path` of the page with a code that lets one browser in. ' +
+      '`path` of the page with a one-time pairing code. ' +
       'Needs the owner token, or a configured token',
     scope: 'observe',
     response: Type.Object({ path: SECRET, expiresAt: NUMBER }),
@@ -37,7 +37,7 @@ export const BROWSER_KEY_ROUTES = routeTable(
 
   defineRoute('POST /api/browser-keys/phone-codes', {
     summary:
-      '`address` at the `public-url` with a code that lets one phone in, for ten minutes. ' +
+      '`address` at the `public-url` with a one-time code that pairs a phone within ten minutes. ' +
       'The browser of the owner may ask for it, too',
     scope: 'observe',
     response: Type.Object({ address: SECRET, expiresAt: NUMBER }),
@@ -45,7 +45,7 @@ export const BROWSER_KEY_ROUTES = routeTable(
 
   defineRoute('POST /api/browser-keys', {
     summary:
-      'lets a browser in that has a code from `/api/browser-keys/codes`. ' +
+      'pairs a browser, using a code from `/api/browser-keys/codes`. ' +
       'Its public key is for ECDSA on P-256, as SPKI in base64',
     scope: 'open',
     body: Type.Object({ code: Type.String(), publicKey: Type.String(), name: Type.String() }),
@@ -70,7 +70,7 @@ export const BROWSER_KEY_ROUTES = routeTable(
   }),
 
   defineRoute('DELETE /api/browser-keys/{id}', {
-    summary: 'takes the rights of a browser away',
+    summary: 'revokes a browser key',
     scope: 'owner',
     parameters: { id: ID },
     response: EMPTY,

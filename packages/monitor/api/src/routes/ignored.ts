@@ -16,7 +16,7 @@ const IGNORED_TOTAL = Type.Object({
 
 export const IGNORED_ROUTES = routeTable(
   defineRoute('GET /api/ignored', {
-    summary: 'what this collector has lately ignored or rejected, from whom, and why',
+    summary: 'what this collector recently ignored or rejected, from whom, and why',
     scope: 'observe',
     response: Type.Object({ ignored: Type.Array(IGNORED_TOTAL) }),
   }),

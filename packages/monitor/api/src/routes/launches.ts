@@ -3,7 +3,7 @@ import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { type Data, EMPTY, METADATA, nullable, NUMBER, NUMBER_OR_NULL } from '../schema.js';
-import { SESSION_ID, string } from './parameters.js';
+import { IDEMPOTENCY_KEY, SESSION_ID, string } from './parameters.js';
 
 const LAUNCH_OBSTACLE = Type.Object({
   code: Type.Enum([
@@ -87,7 +87,6 @@ const SESSION_LAUNCH = Type.Object({
  */
 export type SessionLaunch = Data<typeof SESSION_LAUNCH>;
 
-const ID = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
 /** Room for the longest prompt, even if every character is escaped. */
 const MAX_BODY_BYTES = 131_072;
 
@@ -111,7 +110,7 @@ export const LAUNCH_ROUTES = routeTable(
     scope: 'control',
     body: Type.Object(
       {
-        id: ID,
+        id: IDEMPOTENCY_KEY,
         agent: Type.String(),
         worktree: Type.String(),
         prompt: Type.String(),
@@ -149,7 +148,7 @@ export const LAUNCH_ROUTES = routeTable(
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     body: Type.Object(
-      { id: ID, prompt: Type.Optional(Type.String()) },
+      { id: IDEMPOTENCY_KEY, prompt: Type.Optional(Type.String()) },
       { additionalProperties: false },
     ),
     maxBodyBytes: MAX_BODY_BYTES,

@@ -30,7 +30,7 @@ function time(minimum: number) {
 
 export const MARK_ROUTES = routeTable(
   defineRoute('GET /api/seen', {
-    summary: 'turns and waits since a person looked',
+    summary: 'turns and waits since the user last viewed the page',
     scope: 'observe',
     parameters: { person: PERSON },
     response: SEEN,

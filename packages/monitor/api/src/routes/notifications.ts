@@ -6,9 +6,9 @@ import { string } from './parameters.js';
 
 export const NOTIFICATION_ROUTES = routeTable(
   defineRoute('POST /api/notifications/test', {
-    summary: 'sends a notification in each way that the settings turn on',
+    summary: 'sends a notification on every enabled channel',
     scope: 'owner',
-    parameters: { channel: string('only this way, such as `slack` or `push`') },
+    parameters: { channel: string('only this channel, such as `slack` or `push`') },
     response: Type.Object({
       results: Type.Array(
         Type.Object({ channel: METADATA, device: Type.Optional(Type.String()), error: CONTENT }),

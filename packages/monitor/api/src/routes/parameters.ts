@@ -32,6 +32,8 @@ export const FILTER = string('filter in attr-match, such as `{"type":"tool.*"}`'
 
 export const SESSION_ID = integer('`sessionId` of the session');
 
+export const IDEMPOTENCY_KEY = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
+
 export const PERSON = string('only sessions of this person or sender: see `/api/senders`');
 
 /** The values of a set of parameters, all optional. */

@@ -21,7 +21,7 @@ export const PHONE_ROUTES = routeTable(
   }),
 
   defineRoute('DELETE /api/tailscale', {
-    summary: 'takes `PUT` back',
+    summary: 'undoes `PUT`',
     scope: 'owner',
     response: TAILSCALE,
   }),
@@ -44,7 +44,7 @@ export const PHONE_ROUTES = routeTable(
   }),
 
   defineRoute('DELETE /api/push', {
-    summary: 'sends no more notifications to the calling browser',
+    summary: 'stops sending notifications to the calling browser',
     scope: 'control',
     response: EMPTY,
   }),

@@ -3,7 +3,7 @@ import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, type Data, METADATA, nullable, NUMBER } from '../schema.js';
-import { SESSION_ID, string } from './parameters.js';
+import { IDEMPOTENCY_KEY, SESSION_ID, string } from './parameters.js';
 
 const KIND = Type.Enum(['prompt', 'note']);
 
@@ -60,8 +60,6 @@ const REPLY_STATE = Type.Object({
  */
 export type ReplyState = Data<typeof REPLY_STATE>;
 
-const ID = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
-
 export const REPLY_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/replies', {
     summary: 'how a reply would reach the agent now, and the latest reply',
@@ -77,17 +75,17 @@ export const REPLY_ROUTES = routeTable(
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     body: Type.Object({
-      id: ID,
+      id: IDEMPOTENCY_KEY,
       text: Type.String(),
       kind: KIND,
       turn: NUMBER,
-      after: nullable(ID),
+      after: nullable(IDEMPOTENCY_KEY),
     }),
     response: REPLY,
   }),
 
   defineRoute('DELETE /api/sessions/{sessionId}/replies/{id}', {
-    summary: 'takes a reply back, and returns its text. 409 `changed` if it is sent',
+    summary: 'withdraws a reply and returns its text. 409 `changed` if it was already sent',
     scope: 'control',
     parameters: { sessionId: SESSION_ID, id: string('`id` of the reply') },
     response: Type.Object({ text: CONTENT }),

@@ -116,7 +116,7 @@ const CHANGED_AGENT = Type.Object({ agent: AGENT_SETUP, backup: Type.Optional(Ty
 export const SETUP_ROUTES = routeTable(
   defineRoute('GET /api/agents', {
     summary:
-      'the agents that aepkit knows: their names for people, what aepkit cannot see of them, ' +
+      'the agents that aepkit knows: their display names, what aepkit cannot observe, ' +
       'and the state of their hook calls',
     scope: 'observe',
     response: Type.Object({ agents: Type.Array(KNOWN_AGENT), lost: Type.Optional(LOST_CALLS) }),
@@ -135,7 +135,7 @@ export const SETUP_ROUTES = routeTable(
   }),
 
   defineRoute('POST /api/setup/command', {
-    summary: 'copies aepkit to a place that lasts, and puts `aep` on the PATH',
+    summary: 'installs aepkit permanently, and puts `aep` on the PATH',
     scope: 'owner',
     response: COMMAND_SETUP,
   }),
@@ -198,11 +198,7 @@ export const SETUP_ROUTES = routeTable(
     response: CHANGED_AGENT,
   }),
 
-  defineRoute('GET /api/setup/agents/{agent}/hide', {
-    ...PREVIEW,
-    summary: 'shows how `POST` changes the file',
-    parameters: AGENT,
-  }),
+  defineRoute('GET /api/setup/agents/{agent}/hide', PREVIEW),
 
   defineRoute('POST /api/setup/agents/{agent}/hide', {
     summary: 'adds rules that keep an agent from reading the data and the settings of aepkit',

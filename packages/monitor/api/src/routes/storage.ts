@@ -42,7 +42,7 @@ export const STORAGE_ROUTES = routeTable(
   }),
 
   defineRoute('POST /api/prune', {
-    summary: 'deletes old sessions now, as the settings `keep-days` and `keep-mb` say',
+    summary: 'deletes old sessions now, according to `keep-days` and `keep-mb`',
     scope: 'owner',
     parameters: {
       trustClock: Type.Boolean({ description: 'confirms the date after it has jumped' }),

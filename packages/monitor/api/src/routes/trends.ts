@@ -52,7 +52,7 @@ export type UsageRow = Data<typeof USAGE_ROW>;
 const USAGE_GROUP = Type.Enum(
   ['day', 'model', 'agent', 'project', 'branch', 'folder', 'session', 'turn'],
   {
-    description: 'group that has a row',
+    description: 'what to group rows by',
   },
 );
 

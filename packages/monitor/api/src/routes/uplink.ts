@@ -21,7 +21,7 @@ export type UplinkState = Data<typeof UPLINK_STATE>;
 
 export const UPLINK_ROUTES = routeTable(
   defineRoute('GET /api/uplink', {
-    summary: 'where this collector sends its history, how many Events wait, and why',
+    summary: 'where this collector sends its history, how many Events are pending, and why',
     scope: 'observe',
     parameters: {
       check: Type.Enum(['now'], {

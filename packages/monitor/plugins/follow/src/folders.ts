@@ -27,7 +27,7 @@ export async function* checkFolders(folders: readonly string[]): AsyncGenerator<
       yield {
         level: 'warning',
         text: `the collector cannot follow ${folder}, because that is not a folder`,
-        remedy: 'Create the folder, or correct the setting follow.',
+        remedy: 'Create the folder, or correct the follow setting.',
       };
     } else if (process.platform !== 'win32' && (stats.mode & OTHERS_WRITE) !== 0) {
       yield {

@@ -9,7 +9,7 @@ export const followPlugin = definePlugin({
   name: 'follow',
   settings: {
     follow: list({
-      help: 'Folders with logs of Events (JSONL), as absolute paths. The collector stores their lines as they are written.',
+      help: 'Absolute paths of folders with JSONL Event logs. The collector ingests new lines as they are written.',
     }),
   },
   check(values) {
@@ -30,7 +30,7 @@ export const followPlugin = definePlugin({
 
     host.metric({
       name: 'aep_follow_skipped_lines_total',
-      help: 'Lines of followed logs that were not Events, or that the hub rejected.',
+      help: 'Lines in followed logs that were invalid or rejected.',
       read: () => followers.reduce((sum, { skipped }) => sum + skipped, 0),
     });
     return {

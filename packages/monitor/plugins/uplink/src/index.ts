@@ -79,7 +79,7 @@ export const uplinkPlugin = definePlugin({
       level: 'problem',
       text: `cannot send to ${uplink.url}: ${uplink.error} (${left})`,
       remedy:
-        'Check that the central collector runs, and the settings uplink and uplink-token-file. Events wait until then.',
+        'Make sure that the central collector is running, and check the uplink and uplink-token-file settings. Events are queued until then.',
     };
   },
 });

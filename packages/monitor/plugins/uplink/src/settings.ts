@@ -8,20 +8,20 @@ import { bearer, endpointUrl } from '@aepkit/utils/http';
 
 export const settings = {
   uplink: string({
-    help: 'URL of the collector of your team, such as `https://aep.example`. This collector sends its whole history there.',
+    help: 'URL of a central team collector, such as `https://aep.example`. This collector sends its whole history there.',
   }),
   'uplink-token-file': string({
-    help: 'File with the token for the uplink. The token needs the scope `emit`.',
+    help: 'File that contains the uplink token, which needs the `emit` scope.',
   }),
   'uplink-token': string({
     secret: true,
     flag: false,
-    help: 'Token for the uplink, in place of a file. It has no flag, because other users can see command lines.',
+    help: 'The uplink token itself, as an alternative to a file. It has no flag, because other users can see command lines.',
   }),
   'uplink-capture': choice({
     values: ['none', 'metadata', 'redacted', 'full'],
     default: 'metadata',
-    help: 'The most that the uplink sends of each Event. `metadata` is names and numbers, `redacted` is text without secrets.',
+    help: 'The highest capture level that the uplink sends. `metadata` is names and numbers, `redacted` is text without secrets.',
   }),
   'uplink-answers': boolean({
     default: false,

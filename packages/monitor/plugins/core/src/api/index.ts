@@ -56,9 +56,9 @@ export const apiPlugin = definePlugin({
         for (const listener of listeners) await listener({ contract, input, result, caller });
         return result;
       };
-      const inTurn: typeof handler = (input, caller, c) =>
+      const queued: typeof handler = (input, caller, c) =>
         reads.run(caller, async () => await handler(input, caller, c));
-      const handle = createRouteHandler(contract, contract.method === 'GET' ? inTurn : reported);
+      const handle = createRouteHandler(contract, contract.method === 'GET' ? queued : reported);
       host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };

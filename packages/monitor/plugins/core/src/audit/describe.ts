@@ -1,6 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import type { Launch, Routes } from '@aepkit/api';
 import type { Input, Output } from '@aepkit/api/client';
+import { formatCount } from '@aepkit/utils';
 
 import type { ApiCall } from '../api/index.js';
 
@@ -11,8 +12,9 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/browser-keys/phone-codes': () => 'Created a link to pair a phone',
   'POST /api/browser-keys': ({ body }, { id }) => `Added the browser key of ${body.name} (${id})`,
   'DELETE /api/browser-keys/{id}': ({ id }) => `Removed the browser key ${id}`,
-  'POST /api/delete': (_input, { sessions }) => `Deleted ${countSessions(sessions)}`,
-  'POST /api/prune': (_input, { sessions }) => `Deleted ${countSessions(sessions)} by age or size`,
+  'POST /api/delete': (_input, { sessions }) => `Deleted ${formatCount(sessions, 'session')}`,
+  'POST /api/prune': (_input, { sessions }) =>
+    `Deleted ${formatCount(sessions, 'session')} by age or size`,
   'DELETE /api/notices/{id}': ({ id }) => `Dismissed the notice ${id}`,
   'PUT /api/settings': ({ body }, { settings }) => {
     const changes = Object.entries(body).map(([key, value]) => {
@@ -44,13 +46,11 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/sessions/{sessionId}/end': ({ sessionId }) => `Ended session ${sessionId}`,
   'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
-    `Moved ${countSessions(sessions)} from ${body.from} to ${body.to}`,
+    `Moved ${formatCount(sessions, 'session')} from ${body.from} to ${body.to}`,
   'POST /api/import': () => 'Started importing history',
   'DELETE /api/import': () => 'Stopped importing history',
   'POST /api/notifications/test': () => 'Sent a test notification',
 };
-
-const countSessions = (count: number): string => `${count} session${count === 1 ? '' : 's'}`;
 
 /** Describes a call for the audit log, or returns undefined if it shouldn't be logged. */
 export function describeCall({ contract, input, result }: ApiCall): string | undefined {

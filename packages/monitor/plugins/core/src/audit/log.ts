@@ -39,13 +39,8 @@ export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
 /**
  * Appends a timestamped entry. File system errors, such as a missing folder, are passed through.
  */
-export async function appendAudit(
-  data: string,
-  { outcome, by, text, isGuest = false, isStart = false }: NewAuditEntry,
-): Promise<void> {
-  const ofCaller = isGuest ? LOGS.guests : LOGS.owner;
-  const done = isStart ? LOGS.starts : ofCaller;
-  const log = outcome === 'done' ? done : LOGS.rejected;
+export async function appendAudit(data: string, entry: NewAuditEntry): Promise<void> {
+  const log = chooseLog(entry);
   const file = join(data, log.file);
   const stats = await orMissing(stat(file));
   if (stats !== undefined && stats.size >= MAX_FILE_BYTES) {
@@ -54,7 +49,13 @@ export async function appendAudit(
     await renameWithRetries(file, `${file}.old`);
     await appendFile(file, kept.map(toLine).join(''), APPEND);
   }
-  await appendFile(file, toLine({ at: Date.now(), by, text }), APPEND);
+  await appendFile(file, toLine({ ...entry, at: Date.now() }), APPEND);
+}
+
+function chooseLog({ outcome, isGuest = false, isStart = false }: NewAuditEntry): AuditLog {
+  if (outcome === 'rejected') return LOGS.rejected;
+  if (isStart) return LOGS.starts;
+  return isGuest ? LOGS.guests : LOGS.owner;
 }
 
 function toLine({ at, by, text }: Omit<AuditEntry, 'outcome'>): string {

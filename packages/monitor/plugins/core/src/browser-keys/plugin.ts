@@ -273,7 +273,7 @@ function ownerRoutes(
     throw new RouteError(
       404,
       'unknown-key',
-      'no browser has this key. aep access list browsers lists them',
+      'no browser has this key. To list them, run: aep access list browsers',
     );
   });
 }

@@ -24,7 +24,7 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
  * Serves a GET request for sessions, search or usage straight from a data folder, as its collector
  * would. It takes no lock, so a collector can start in the meantime.
  *
- * @param ownPrices the `prices` setting
+ * @param customPrices the `prices` setting
  * @throws {@link EndpointError} `data-unusable` if the history can't be opened.
  * @example
  * const response = await askData('./history', '/api/sessions?limit=5');
@@ -32,13 +32,13 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
 export async function askData(
   folder: string,
   path: string,
-  ownPrices: readonly string[] = [],
+  customPrices: readonly string[] = [],
 ): Promise<Response> {
   // The tokens are only needed for people's names.
   const tokens = await listTokens(tokenFile(folder)).catch(() => []);
   const readPeople = () => new Map(tokens.map(({ name, person }) => [name, person]));
   const store = openData(folder);
-  const prices = createPrices(ownPrices);
+  const prices = createPrices(customPrices);
   const history: CatalogReader = {
     ...store,
     catalog: new SessionCatalog(store, prices, ADAPTERS),

@@ -147,7 +147,9 @@ function checkCommands(events: readonly WireEvent[], sender: Principal): void {
 
   const index = events.findIndex(({ event }) => isCommand(event.type));
   if (index >= 0) {
-    throw new HubError('command-refused', 'a recorded command needs the scope control', { index });
+    throw new HubError('command-refused', 'importing a command requires the control scope', {
+      index,
+    });
   }
 }
 

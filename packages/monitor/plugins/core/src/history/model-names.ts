@@ -2,7 +2,7 @@
 // weeks before any price list has it.
 
 /** The price library's ids for vendors whose model names include a version. */
-export const MAKERS = ['anthropic', 'openai', 'google', 'x-ai', 'moonshotai', 'deepseek', 'zai'];
+export const VENDORS = ['anthropic', 'openai', 'google', 'x-ai', 'moonshotai', 'deepseek', 'zai'];
 
 /** A model series, which gateways may prefix with their own words. */
 const SERIES = /(?:claude|gpt|gemini|grok|kimi|deepseek|glm)-.*/;

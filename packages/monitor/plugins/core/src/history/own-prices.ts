@@ -1,7 +1,7 @@
 // The `prices` setting, for unlisted models and negotiated rates.
 import { list, type Setting } from '@aepkit/config';
 
-export interface OwnPrice {
+export interface CustomPrice {
   /** A lowercase model name, optionally ending in a `*` wildcard. */
   readonly model: string;
   /** Use this other model's list prices. */
@@ -19,7 +19,7 @@ const KINDS = new Map([
 ]);
 
 const entries = list({
-  help: 'Your prices in US dollars for a million tokens, such as "acme-large input=3 output=15 cache-read=0.3", or "my-deployment like=gpt-5.4". They replace list prices.',
+  help: 'Custom prices in US dollars per million tokens, such as "acme-large input=3 output=15 cache-read=0.3", or "my-deployment like=gpt-5.4". They override list prices.',
 });
 
 export const PRICE_SETTINGS: { readonly prices: Setting<readonly string[]> } = {
@@ -28,12 +28,12 @@ export const PRICE_SETTINGS: { readonly prices: Setting<readonly string[]> } = {
     expected: 'a list of entries such as "acme-large input=3 output=15" or "acme like=gpt-5.4"',
     isValid: (value) =>
       entries.isValid(value) &&
-      (value as string[]).every((entry) => parseOwnPrice(entry) !== undefined),
+      (value as string[]).every((entry) => parseCustomPrice(entry) !== undefined),
   },
 };
 
 /** An entry needs either both `input` and `output`, or just `like`. Returns undefined otherwise. */
-export function parseOwnPrice(entry: string): OwnPrice | undefined {
+export function parseCustomPrice(entry: string): CustomPrice | undefined {
   const [model = '', ...words] = entry.trim().toLowerCase().split(/\s+/);
   const like = /^like=(\S+)$/.exec(words.join(' '))?.[1];
   if (like !== undefined) return { model, like, prices: {} };
@@ -49,7 +49,10 @@ export function parseOwnPrice(entry: string): OwnPrice | undefined {
 }
 
 /** Returns the first entry that matches a model. */
-export function findOwnPrice(own: readonly OwnPrice[], name: string): OwnPrice | undefined {
+export function findCustomPrice(
+  own: readonly CustomPrice[],
+  name: string,
+): CustomPrice | undefined {
   const wanted = name.toLowerCase();
   return own.find(({ model }) =>
     model.endsWith('*') ? wanted.startsWith(model.slice(0, -1)) : wanted === model,

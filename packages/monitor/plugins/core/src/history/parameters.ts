@@ -17,15 +17,10 @@ export function readFilter(text: string | undefined): Filter | undefined {
   }
 }
 
-function expandFolders(paths: readonly string[] | undefined): readonly string[] | undefined {
-  return paths?.flatMap((path) =>
-    isInFolder(path, '~') ? [path, homedir() + path.slice(1)] : path,
-  );
-}
-
 /** Returns a path's `~` and absolute forms, since a session can store either. */
-export function toChangedPaths(path: string): readonly string[] | undefined {
-  return expandFolders([withTilde(path.replace(/^\.[\\/]/, ''))]);
+export function toChangedPaths(path: string): readonly string[] {
+  const short = withTilde(path.replace(/^\.[\\/]/, ''));
+  return isInFolder(short, '~') ? [short, homedir() + short.slice(1)] : [short];
 }
 
 /** Abbreviates the home folder to `~`. Sessions captured at `full` store absolute paths. */

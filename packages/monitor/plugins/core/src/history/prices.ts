@@ -1,8 +1,9 @@
 import { BoundedMap } from '@aepkit/utils';
 import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
-import { findRelative, findSpellings, findTierInName, MAKERS } from './model-names.js';
-import { findOwnPrice, parseOwnPrice } from './own-prices.js';
+import { DAY_MS } from './days.js';
+import { findRelative, findSpellings, findTierInName, VENDORS } from './model-names.js';
+import { findCustomPrice, parseCustomPrice } from './own-prices.js';
 
 /** Token usage for one model. Compatible with `Usage` from `@aepkit/activity`. */
 interface TokenUsage {
@@ -33,14 +34,13 @@ interface Estimate {
 /** Returns undefined if neither the model nor a relative has a price. */
 export type EstimateCost = (usage: TokenUsage) => Estimate | undefined;
 
-const DAY_MS = 86_400_000;
 /**
  * Some models cost less at certain times of day. These times start and end on the hour or half
  * hour.
  */
 const HALF_HOUR_MS = 1_800_000;
 /** Maximum number of cached prices. Each is for one model in one period. */
-const MAX_REMEMBERED = 10_000;
+const MAX_CACHED = 10_000;
 /** Longer names aren't looked up. Even a cloud resource name is only about 130 characters. */
 const MAX_NAME_CHARS = 300;
 /** The library has tier prices from this date on. Earlier requests get the same surcharge. */
@@ -75,12 +75,12 @@ async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
   const library = await import('@pydantic/genai-prices');
   const list = new PriceList(
     library.calcPrice,
-    MAKERS.flatMap((providerId) => library.findProvider({ providerId })?.models ?? []),
+    VENDORS.flatMap((providerId) => library.findProvider({ providerId })?.models ?? []),
   );
-  const ownPrices = entries.flatMap((entry) => parseOwnPrice(entry) ?? []);
+  const customPrices = entries.flatMap((entry) => parseCustomPrice(entry) ?? []);
   return (usage) => {
     if (usage.model === null) return undefined;
-    const own = findOwnPrice(ownPrices, usage.model);
+    const own = findCustomPrice(customPrices, usage.model);
     const model = own?.like ?? usage.model;
     const isListed = own === undefined || own.like !== undefined;
     const exact = isListed ? list.findPrices(model, usage.time) : own.prices;
@@ -100,9 +100,9 @@ async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
 /** Caches lookups in the price library, which is slow. */
 class PriceList {
   readonly #calcPrice: typeof calcPrice;
-  readonly #prices = new BoundedMap<PriceCalculation | null>(MAX_REMEMBERED);
-  readonly #factors = new BoundedMap<number>(MAX_REMEMBERED);
-  readonly #relatives = new BoundedMap<string | undefined>(MAX_REMEMBERED);
+  readonly #prices = new BoundedMap<PriceCalculation | null>(MAX_CACHED);
+  readonly #factors = new BoundedMap<number>(MAX_CACHED);
+  readonly #relatives = new BoundedMap<string | undefined>(MAX_CACHED);
   readonly #names: readonly string[];
 
   constructor(calculate: typeof calcPrice, models: readonly ModelInfo[]) {

@@ -12,7 +12,7 @@ import { BoundedMap, ownString } from '@aepkit/utils';
 
 import { decideRequest, type GivenDecision, MAX_PER_MILLISECOND } from './decisions.js';
 import { findFailureBefore } from './failure-before.js';
-import { SETTLED, viewEvent, viewRequest, viewSessions } from './views.js';
+import { findSession, SETTLED, viewEvent, viewRequest } from './views.js';
 
 /** Number of idempotency keys to remember. */
 const MAX_REMEMBERED = 1000;
@@ -120,7 +120,7 @@ async function viewSessionRequest(
   row: StoredRow<'requests'>,
   caller: Principal,
 ): Promise<SessionRequest> {
-  const [session] = await viewSessions(history, [row.sessionId], caller);
+  const session = await findSession(history, row.sessionId, caller);
   const stored = session && (await history.event(session.source, row.event));
   const event = stored && viewEvent(stored, caller).event;
   const permission = row.kind === 'permission' ? findPermission(event) : undefined;

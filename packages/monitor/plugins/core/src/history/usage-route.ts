@@ -9,8 +9,8 @@ import { findFirstTime, onBranches, resolvePeriod } from './period.js';
 import type { Prices } from './prices.js';
 import type { CatalogReader } from './sessions/catalog.js';
 import { findProjectNames } from './sessions/rows.js';
-import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
-import { requireContentRight, viewSessions } from './views.js';
+import { byCost, UsageAccumulator, type UsageGroup, usageTable } from './usage-table.js';
+import { findSession, requireContentAccess } from './views.js';
 
 /** A `since` of 0 means all time, whose days begin with the first session. */
 async function listDays(history: CatalogReader, calendar: Calendar, { since, until }: PeriodQuery) {
@@ -22,7 +22,7 @@ async function listDays(history: CatalogReader, calendar: Calendar, { since, unt
 export function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/usage'], async ({ by, limit, ...parameters }, caller) => {
     const isByProject = by === 'project' || by === 'branch';
-    if (isByProject || by === 'folder') requireContentRight(caller);
+    if (isByProject || by === 'folder') requireContentAccess(caller);
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
     const days = by === 'day' ? await listDays(history, calendar, period) : [];
 
@@ -76,7 +76,7 @@ function toGroupKey(
 
 /** Returns a group's totals, or zeros if there is no group. */
 function viewSums(group: UsageGroup | undefined): Omit<UsageRow, 'key'> {
-  const { sums } = group?.all ?? new UsageAdder();
+  const { sums } = group?.all ?? new UsageAccumulator();
   const models = Array.from(group?.models ?? [], ([key, model]) => ({ key, ...model.sums }));
   return { ...sums, models: models.sort(byCost) };
 }
@@ -100,7 +100,7 @@ async function viewGroup(
   if (by !== 'session' && by !== 'turn') return { key: group.key, ...viewSums(group) };
 
   const { sessionId, turn: number } = group.example;
-  const [session] = await viewSessions(history, [sessionId], caller);
+  const session = await findSession(history, sessionId, caller);
   const row = {
     key: sessionId,
     ...viewSums(group),

@@ -9,9 +9,9 @@ const MAX_UNPRICED = 100;
 
 export interface UsageGroup {
   readonly key: string | number | null;
-  readonly all: UsageAdder;
+  readonly all: UsageAccumulator;
   /** Sums for each model. Usage with neither tokens nor a cost is left out. */
-  readonly models: Map<string | null, UsageAdder>;
+  readonly models: Map<string | null, UsageAccumulator>;
   /** The group's first usage, which identifies its session or turn. */
   readonly example: TurnUsage;
 }
@@ -39,7 +39,7 @@ export async function usageTable(
   usages: AsyncIterable<TurnUsage>,
   { groupKey, estimateCost, withModels }: TableOptions,
 ) {
-  const total = new UsageAdder();
+  const total = new UsageAccumulator();
   const rows = new Map<UsageGroup['key'], UsageGroup>();
   const unpriced = new Map<string | null, number>();
   const guessed = new Map<string | null, string>();
@@ -47,7 +47,7 @@ export async function usageTable(
     const key = groupKey(usage);
     const row: UsageGroup = rows.get(key) ?? {
       key,
-      all: new UsageAdder(),
+      all: new UsageAccumulator(),
       models: new Map(),
       example: usage,
     };
@@ -62,7 +62,7 @@ export async function usageTable(
     if (cost?.pricedLike !== undefined) guessed.set(usage.model, cost.pricedLike);
 
     if (!withModels || (countTokens(usage) === 0 && cost === undefined)) continue;
-    const model = row.models.get(usage.model) ?? new UsageAdder();
+    const model = row.models.get(usage.model) ?? new UsageAccumulator();
     row.models.set(usage.model, model);
     model.add(usage, cost);
   }
@@ -96,7 +96,7 @@ export function byCost(a: UsageSums, b: UsageSums): number {
 }
 
 /** Adds up usage, and counts each turn once. Usages must come sorted by session and turn. */
-export class UsageAdder {
+export class UsageAccumulator {
   readonly sums: UsageSums = {
     inputTokens: 0,
     outputTokens: 0,

@@ -2,13 +2,14 @@
 import type { Insights } from '@aepkit/api';
 import type { HistoryReader, PeriodQuery, Wait } from '@aepkit/history';
 
+import { median } from './aggregate.js';
 import { type Day, findDay } from './days.js';
 
 type WaitSums = Pick<Insights['waiting'], 'requests' | 'waitedMs' | 'answered' | 'medianMs'>;
 type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
 
 /** An open wait is capped at its deadline, since a killed agent never reports the end. */
-function lengthOfWait({ askedAt, settledAt, expiresAt }: Span, now: number): number {
+function waitDurationMs({ askedAt, settledAt, expiresAt }: Span, now: number): number {
   const endedAt = settledAt ?? Math.min(now, expiresAt ?? now);
   return Math.max(0, endedAt - askedAt);
 }
@@ -19,7 +20,7 @@ export function totalWaitMs(waits: readonly Span[], now: number): number {
   let total = 0;
   for (const wait of waits.toSorted((a, b) => a.askedAt - b.askedAt)) {
     const from = Math.max(wait.askedAt, countedUntil.get(wait.sessionId) ?? 0);
-    const until = Math.max(from, wait.askedAt + lengthOfWait(wait, now));
+    const until = Math.max(from, wait.askedAt + waitDurationMs(wait, now));
     total += until - from;
     countedUntil.set(wait.sessionId, until);
   }
@@ -45,12 +46,11 @@ export async function readWaits(
 function sumWaits(waits: readonly Wait[], now: number): WaitSums {
   const answeredMs = waits
     .filter(({ outcome }) => outcome === 'answered')
-    .map((wait) => lengthOfWait(wait, now))
-    .sort((a, b) => a - b);
+    .map((wait) => waitDurationMs(wait, now));
   return {
     requests: waits.length,
     waitedMs: totalWaitMs(waits, now),
     answered: answeredMs.length,
-    medianMs: answeredMs[Math.floor((answeredMs.length - 1) / 2)] ?? null,
+    medianMs: median(answeredMs),
   };
 }

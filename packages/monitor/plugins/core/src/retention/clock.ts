@@ -3,7 +3,8 @@
 // deleted late, but never much too early. It's stored in the history, so replicas share it.
 import type { History } from '@aepkit/history';
 
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../history/days.js';
+
 /** A longer gap between readings counts as a jump. */
 const MAX_STEP_MS = 7 * DAY_MS;
 

@@ -6,10 +6,10 @@ import { HISTORY } from '@aepkit/storage';
 import { serial } from '@aepkit/utils';
 
 import { API } from '../api/index.js';
+import { DAY_MS } from '../history/days.js';
 import { forgetDeleted } from '../history/deletion-routes.js';
 import { findLastUse, readClock } from './clock.js';
 
-const DAY_MS = 86_400_000;
 const MB = 1024 ** 2;
 const INTERVAL_MS = 3_600_000;
 const NOTICE_ID = 'clock-jumped';
@@ -32,14 +32,14 @@ export const retentionPlugin = definePlugin({
       unit: 'days',
       live: true,
       editable: true,
-      help: 'Deletes a session this long after its last Event arrived. 0 keeps all sessions. Pinned sessions stay.',
+      help: 'Deletes a session this long after its last Event arrived. 0 means no limit. Pinned sessions are always kept.',
     }),
     'keep-mb': integer({
       default: 0,
       unit: 'MB',
       live: true,
       editable: true,
-      help: 'Deletes the oldest sessions of the largest sender when the history is larger. 0 keeps all sessions. Pinned sessions stay.',
+      help: 'Deletes the oldest sessions from the largest sender when the history exceeds this size. 0 means no limit. Pinned sessions are always kept.',
     }),
   },
   needs: { api: API, history: HISTORY },
@@ -55,7 +55,7 @@ export const retentionPlugin = definePlugin({
     const inOrder = serial();
 
     /** Returns the time before which sessions have expired. Undefined without a limit. */
-    async function findCutoff(isConfirmed = false): Promise<number | undefined> {
+    async function findCutoff({ isConfirmed = false } = {}): Promise<number | undefined> {
       const keepMs = days === 0 ? Infinity : days * DAY_MS;
       const { now, trusted, hasJumped } = await readClock(history, {
         keepMs,
@@ -74,9 +74,9 @@ export const retentionPlugin = definePlugin({
       return days === 0 ? undefined : trusted - keepMs;
     }
 
-    async function prune(isConfirmed = false): Promise<Deleted> {
+    async function prune({ isConfirmed = false } = {}): Promise<Deleted> {
       // A full disk keeps the clock from being saved, but that's when `keep-mb` is needed most.
-      const before = await inOrder(() => findCutoff(isConfirmed)).catch((error: unknown) => {
+      const before = await inOrder(() => findCutoff({ isConfirmed })).catch((error: unknown) => {
         if (megabytes === 0) throw error;
         return undefined;
       });
@@ -87,7 +87,7 @@ export const retentionPlugin = definePlugin({
         maxBytes: megabytes === 0 ? undefined : megabytes * MB,
       });
       if (deleted.events > 0) {
-        log.info({ ...deleted }, 'old sessions were deleted, as the settings say');
+        log.info({ ...deleted }, 'deleted old sessions under the retention settings');
         await forgetDeleted(history, state);
       }
       return deleted;
@@ -114,7 +114,7 @@ export const retentionPlugin = definePlugin({
       return { bytes: databaseBytes + walBytes, sessions, events };
     });
     api(ROUTES['POST /api/prune'], async ({ trustClock }) => {
-      if (hasLimit()) return await prune(trustClock);
+      if (hasLimit()) return await prune({ isConfirmed: trustClock === true });
       throw new RouteError(409, 'no-limit', 'no limit is set. Set `keep-days` or `keep-mb`');
     });
 

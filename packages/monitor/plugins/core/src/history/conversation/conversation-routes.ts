@@ -6,10 +6,10 @@ import { RouteError } from '@aepkit/utils/http';
 import type { CatalogReader } from '../sessions/catalog.js';
 import { viewRows } from '../sessions/rows.js';
 import { findTarget } from '../turn-rows.js';
-import { requireContentRight, unknownCall, unknownSession } from '../views.js';
+import { requireContentAccess, unknownCall, unknownSession } from '../views.js';
 import { createChangesReader, editRoutes } from './edit-routes.js';
 import { changesTodos, type Entry, listCalls } from './entries.js';
-import { readItems, viewOwnCall, viewTodos } from './items.js';
+import { readItems, viewSessionCall, viewTodos } from './items.js';
 import { toMarkdown } from './markdown.js';
 import { createSessionOpener, type OpenSession } from './sessions.js';
 import { readTodos } from './todo-lists.js';
@@ -55,11 +55,11 @@ export function conversationRoutes(api: AddRoute, history: CatalogReader): void 
     const numbers = all.slice(from, from + count).map(({ number }) => number);
     const rows = await session.readRows('calls', numbers);
     const calls = numbers.flatMap((number) => rows.get(number) ?? []);
-    return { total: all.length, calls: calls.map((call) => viewOwnCall(session, call)) };
+    return { total: all.length, calls: calls.map((call) => viewSessionCall(session, call)) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/markdown'], async ({ sessionId, turn }, caller) => {
-    requireContentRight(caller);
+    requireContentAccess(caller);
     const session = await open(sessionId, caller);
     const [about] = await viewRows(history, await history.sessions({ sessionId }), caller);
     if (about === undefined) throw unknownSession();

@@ -17,7 +17,7 @@ import { BoundedMap } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { readAll } from '../read-rows.js';
-import { requireContentRight } from '../views.js';
+import { requireContentAccess } from '../views.js';
 import { countChars, sumFile, viewDiff, viewDiffs } from './changed-files.js';
 import { findTurn } from './entries.js';
 import type { SessionRows } from './session-rows.js';
@@ -103,7 +103,7 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
 
 export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: ChangesReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
-    if (input.path !== undefined) requireContentRight(caller);
+    if (input.path !== undefined) requireContentAccess(caller);
     return readChanges(await open(input.sessionId, caller), input);
   });
 
@@ -237,7 +237,13 @@ async function readEdits(
     const { number, time, turn, call, path, movedFrom, linesAdded, linesRemoved } = row;
     const diff = viewDiff(await session.readDiffs(reader.read(row), 'lines'), maxLines);
     edits.push({
-      ...{ number, time, turn, call, path, linesAdded, linesRemoved },
+      number,
+      time,
+      turn,
+      call,
+      path,
+      linesAdded,
+      linesRemoved,
       name: shortenPaths(path, folder),
       oldName: movedFrom && shortenPaths(movedFrom, folder),
       change: movedFrom === null ? row.change : 'renamed',

@@ -61,12 +61,12 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
   const byTurn = Map.groupBy(listMoments(rows, info), (moment) => findTurn(rows.turns, moment));
 
   return [undefined, ...rows.turns].flatMap((turn) => {
-    const folder = new TurnFolder(turn, info);
-    if (turn && isTakenBack(rows.activity, turn.startedAt)) folder.markTakenBack(turn);
+    const builder = new TurnBuilder(turn, info);
+    if (turn && isTakenBack(rows.activity, turn.startedAt)) builder.markTakenBack(turn);
     // The sort is stable, so a message stays ahead of a call with the same timestamp.
     const moments = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
-    for (const moment of moments) folder.add(moment);
-    return folder.finish();
+    for (const moment of moments) builder.add(moment);
+    return builder.finish();
   });
 }
 
@@ -99,7 +99,7 @@ export function findTurn(
 }
 
 /** Collects the entries of one turn, or of what came before the first turn. */
-class TurnFolder {
+class TurnBuilder {
   readonly #turn: TurnRow | undefined;
   readonly #info: CallInfo;
   readonly #entries: Entry[] = [];

@@ -4,7 +4,7 @@ import type { SessionActivity, Todo } from '@aepkit/activity';
 import type { ChangedFiles, ConversationItem } from '@aepkit/api';
 import type { HistoryReader } from '@aepkit/history';
 
-import { requireContentRight } from '../views.js';
+import { requireContentAccess } from '../views.js';
 import { createChangesReader } from './edit-routes.js';
 import type { Entry } from './entries.js';
 import { readItems } from './items.js';
@@ -35,7 +35,7 @@ export interface Recap {
   readonly changes: Pick<ChangedFiles, 'files' | 'total' | 'mayMissShellEdits'>;
 }
 
-type Spoken = Pick<ConversationItem, 'id' | 'time' | 'turn'> & RecapMessage;
+type MessageItem = Pick<ConversationItem, 'id' | 'time' | 'turn'> & RecapMessage;
 
 /** @throws {@link RouteError} `key-needed` without content access, or `unknown-session`. */
 export async function readRecap(
@@ -43,7 +43,7 @@ export async function readRecap(
   sessionId: number,
   caller: Principal,
 ): Promise<Recap> {
-  requireContentRight(caller);
+  requireContentAccess(caller);
   const session = await createSessionOpener(history)(sessionId, caller);
   const { activity } = session.rows;
   const takenBack = session.entries.flatMap(({ kind, turn }) =>
@@ -57,7 +57,7 @@ export async function readRecap(
         (entry.kind === 'message' && ['prompt', 'text'].includes(entry.row.kind)),
     );
 
-  const opening = await readSpoken(session, entries.slice(0, MAX_ENTRIES));
+  const opening = await readMessages(session, entries.slice(0, MAX_ENTRIES));
   const prompts = opening.filter(({ kind }) => kind === 'prompt');
   const request = prompts.find(({ time }) => time === activity.firstPrompt?.time) ?? prompts[0];
 
@@ -69,7 +69,7 @@ export async function readRecap(
   return {
     activity,
     request: request?.text,
-    messages: await readSpoken(session, recent.slice(-MAX_ENTRIES)),
+    messages: await readMessages(session, recent.slice(-MAX_ENTRIES)),
     todos: await readTodos(session),
     changes: await createChangesReader(history)(session, { lines: 0, from: 0, count: MAX_FILES }),
   };
@@ -80,7 +80,10 @@ function isText(entry: Entry | undefined): boolean {
 }
 
 /** Skips notices, which take the place of a prompt in turns that the agent started itself. */
-async function readSpoken(session: OpenSession, entries: readonly Entry[]): Promise<Spoken[]> {
+async function readMessages(
+  session: OpenSession,
+  entries: readonly Entry[],
+): Promise<MessageItem[]> {
   const items = await Array.fromAsync(readItems(session, entries, MAX_TEXT_CHARS));
   return items.flatMap((item) =>
     (item.kind === 'prompt' || item.kind === 'text') && item.text !== null

@@ -52,25 +52,25 @@ export async function readSessionRows(
   const [turns, requests, calls, messages, edits, commits] = await Promise.all([
     readAll(history, 'turns', { sessionId, columns: TURN_COLUMNS }),
     readAll(history, 'requests', { sessionId }),
-    readOn(history, 'calls', {
+    readIncrementally(history, 'calls', {
       query: { sessionId, columns: CALL_COLUMNS },
       known: earlier?.calls,
       open: [...openCalls, ...unclearCalls, ...background],
       last: activity.calls,
     }),
-    readOn(history, 'messages', {
+    readIncrementally(history, 'messages', {
       query: { sessionId },
       known: earlier?.messages,
       open: [],
       last: activity.messages,
     }),
-    readOn(history, 'edits', {
+    readIncrementally(history, 'edits', {
       query: { sessionId },
       known: earlier?.edits,
       open: openEdits,
       last: activity.edits,
     }),
-    readOn(history, 'commits', {
+    readIncrementally(history, 'commits', {
       query: { sessionId },
       known: earlier?.commits,
       open: [],
@@ -96,7 +96,7 @@ interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Ta
   readonly last: number;
 }
 
-async function readOn<Table extends GrowingTable, Column extends keyof StoredRow<Table>>(
+async function readIncrementally<Table extends GrowingTable, Column extends keyof StoredRow<Table>>(
   history: HistoryReader,
   table: Table,
   { query, known, open, last }: Progress<Table, Column>,

@@ -1,8 +1,8 @@
 import type { Insights } from '@aepkit/api';
 import type { TurnUsage } from '@aepkit/history';
 
+import { median, sum } from '../aggregate.js';
 import type { EstimateCost } from '../prices.js';
-import { median, sum } from './groups.js';
 import type { Report } from './report.js';
 
 interface Miss extends Pick<TurnUsage, 'sessionId' | 'idleMs'> {

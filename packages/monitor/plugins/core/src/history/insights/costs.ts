@@ -2,10 +2,10 @@ import { addCost } from '@aepkit/activity';
 import type { Cost, CostFinding, Insights } from '@aepkit/api';
 import type { TurnUsage } from '@aepkit/history';
 
+import { getOrCreate } from '../aggregate.js';
 import { findDay } from '../days.js';
 import type { EstimateCost } from '../prices.js';
 import { findCost, noCost, toCostSums } from '../usage-table.js';
-import { entryOf } from './groups.js';
 import type { Report } from './report.js';
 
 type Subject = Pick<TurnUsage, 'project' | 'branch' | 'model'>;
@@ -18,7 +18,7 @@ interface Tally {
   readonly sessionIds: Set<number>;
 }
 
-const NOBODY: Subject = { project: null, branch: null, model: null };
+const NO_SUBJECT: Subject = { project: null, branch: null, model: null };
 
 /** Adds up the cost of a period and the one before it by day, project, model and branch. */
 export class Costs {
@@ -82,10 +82,10 @@ export class Costs {
     const project = this.#report.placeOf(sessionId).project;
     return [
       this.#total,
-      entryOf(this.#projects, `project ${project}`, () => this.#createTally({ project })),
-      entryOf(this.#models, `model ${model}`, () => this.#createTally({ model })),
+      getOrCreate(this.#projects, `project ${project}`, () => this.#createTally({ project })),
+      getOrCreate(this.#models, `model ${model}`, () => this.#createTally({ model })),
       // Git doesn't allow spaces in the name of a branch.
-      entryOf(this.#branches, `branch ${branch} ${project}`, () =>
+      getOrCreate(this.#branches, `branch ${branch} ${project}`, () =>
         this.#createTally({ project, branch }),
       ),
     ];
@@ -93,7 +93,7 @@ export class Costs {
 
   #createTally(subject: Partial<Subject>): Tally {
     const sums = { cost: noCost(), previous: noCost(), dailyUsd: [] };
-    return { subject: { ...NOBODY, ...subject }, ...sums, sessionIds: new Set() };
+    return { subject: { ...NO_SUBJECT, ...subject }, ...sums, sessionIds: new Set() };
   }
 
   #viewTable(tallies: Iterable<readonly [key: string, tally: Tally]>): Insights['cost']['byModel'] {
@@ -101,8 +101,8 @@ export class Costs {
     const sorted = [...tallies].sort(([, a], [, b]) => compare(a, b));
     // The "others" row is identified by its first member, so its link doesn't depend on the limit.
     const othersKeys = sorted.map(([key]) => `from ${key}`);
-    const sought = othersKeys.findIndex((key) => report.isSought('cost', key));
-    const end = sought < 0 ? report.limit : sought;
+    const target = othersKeys.findIndex((key) => report.isTarget('cost', key));
+    const end = target < 0 ? report.limit : target;
     const rows = sorted.slice(0, end).map(([key, tally]) => this.#viewRow(key, tally));
     const othersKey = othersKeys[end];
     if (othersKey === undefined) return { rows, others: null };

@@ -1,9 +1,10 @@
 // Groups failed calls by their cause. Each step takes what it can explain, and leaves the rest to
 // the next: one file, then one error, then one command.
 import type { FailureFinding } from '@aepkit/api';
+import { Slices } from '@aepkit/utils/slices';
 
+import { getOrCreate, median } from '../aggregate.js';
 import { VARIABLE } from './error-patterns.js';
-import { entryOf, median, type Pace } from './groups.js';
 
 /** A failed call that may be part of a recurring problem. */
 export interface Failure extends Omit<FailureFinding['calls'][number], 'sessionTitle'> {
@@ -49,16 +50,16 @@ const CONSTANT_SHARE = 0.8;
 export async function groupFailures(
   failures: readonly Failure[],
   failsMostly: (command: string) => boolean,
-  pace: Pace,
 ): Promise<FailureGroup[]> {
+  const slices = new Slices();
   const files = groupByFile(failures);
-  await pace();
+  await slices.next();
   const withError = without(failures, files).filter(
     ({ pattern, isSlip }) => pattern !== '' && !isSlip,
   );
-  const variants = await mergeVariants(groupBy(withError, errorKey), pace);
+  const variants = await mergeVariants(groupBy(withError, errorKey), slices);
   const errors = mergeAcrossNames(variants).filter(isRecurring);
-  await pace();
+  await slices.next();
   const unexplained = without(failures, [...files, ...errors]).filter(
     ({ action, name }) => action === 'command' && failsMostly(name),
   );
@@ -95,11 +96,15 @@ function groupByFile(failures: readonly Failure[]): FailureGroup[] {
 }
 
 /** Merges the errors of one command that differ in a single word. */
-async function mergeVariants(groups: readonly FailureGroup[], pace: Pace): Promise<FailureGroup[]> {
+async function mergeVariants(
+  groups: readonly FailureGroup[],
+  slices: Slices,
+): Promise<FailureGroup[]> {
   const templates = new Map<string, FailureGroup[]>();
   for (const group of groups) {
-    for (const template of listTemplates(group)) entryOf(templates, template, () => []).push(group);
-    await pace();
+    for (const template of listTemplates(group))
+      getOrCreate(templates, template, () => []).push(group);
+    await slices.next();
   }
 
   const unmerged = new Set(groups);

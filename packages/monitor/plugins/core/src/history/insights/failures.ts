@@ -38,7 +38,7 @@ export class RecurringFailures {
     const report = this.#report;
     const failsMostly = (command: string): boolean => (this.#balance.get(command) ?? 0) >= 0;
     const failures = this.#failures.sort((a, b) => a.time - b.time);
-    const groups = await groupFailures(failures, failsMostly, report.pace);
+    const groups = await groupFailures(failures, failsMostly);
     const rows = groups.slice(0, report.limit).map((group) => viewGroup(group, report));
     return { failedCalls: this.#failedCalls, groups: groups.length, rows };
   }

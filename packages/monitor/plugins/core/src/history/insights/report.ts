@@ -1,6 +1,5 @@
 import type { Day } from '../days.js';
 import type { Entry } from '../sessions/catalog.js';
-import type { Pace } from './groups.js';
 
 /** The first letter of a finding's id names its section, and so the scan that finds it again. */
 export const SECTION_LETTERS = { failure: 'f', command: 'c', cost: 'u', cache: 'm', wait: 'w' };
@@ -17,7 +16,6 @@ export interface Report {
   readonly days: readonly Day[];
   /** The period to compare with, if the history covers it. */
   readonly previous: { readonly since: number; readonly until: number } | null;
-  readonly pace: Pace;
   /**
    * Records a finding's sessions and returns its id. The id comes from the first key, but the other
    * keys resolve to it too, so links survive when a different group becomes the largest.
@@ -28,7 +26,7 @@ export interface Report {
     sessionIds: ReadonlySet<number>,
   ): { readonly finding: string; readonly sessions: number };
   /** Whether this report is only being run to list the sessions behind this finding. */
-  isSought(section: Section, key: string): boolean;
+  isTarget(section: Section, key: string): boolean;
   placeOf(sessionId: number): Place;
   nameProject(project: string | null): {
     readonly project: string | null;

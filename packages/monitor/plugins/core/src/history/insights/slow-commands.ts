@@ -2,7 +2,7 @@ import { isInstant } from '@aepkit/activity';
 import type { Insights } from '@aepkit/api';
 import type { NotableCall } from '@aepkit/history';
 
-import { entryOf, median } from './groups.js';
+import { getOrCreate, median } from '../aggregate.js';
 import type { Report } from './report.js';
 
 /** If an instant command took longer, that was a wait for permission that no Event recorded. */
@@ -26,7 +26,7 @@ export class SlowCommands {
   add({ command, ms, outcome, sessionId }: NotableCall): void {
     if (command === null || ms === null || outcome === 'denied') return;
     if (ms > MAX_INSTANT_MS && isInstant(command)) return;
-    const runs = entryOf(this.#runs, command, (): Runs => ({
+    const runs = getOrCreate(this.#runs, command, (): Runs => ({
       durations: [],
       sessionIds: new Set(),
     }));

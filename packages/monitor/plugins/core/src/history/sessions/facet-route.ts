@@ -1,14 +1,16 @@
 import { type Facets, ROUTES } from '@aepkit/api';
 import { type AddRoute, mayReadContent } from '@aepkit/api/server';
 
+import { getOrCreate } from '../aggregate.js';
 import { Calendar } from '../days.js';
-import { testFinding } from '../insights/index.js';
+import { findingPredicate } from '../insights/index.js';
 import type { People } from '../limited-history.js';
 import type { Prices } from '../prices.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
-import { passing, type Tests, toTests } from './filter.js';
+import { matchAll, type Predicates, toPredicates } from './filter.js';
 import { findProjectNames } from './rows.js';
 
+/** Every time zone offset is a multiple of 15 minutes, so such a window never spans two days. */
 const QUARTER_MS = 900_000;
 
 type Facet = Facets['agent'][number];
@@ -21,9 +23,9 @@ export function facetRoute(
   { prices, readPeople }: { readonly prices: Prices; readonly readPeople: () => People },
 ): void {
   api(ROUTES['GET /api/facets'], async ({ zone, ...filter }, caller) => {
-    const tests = {
-      ...toTests(filter, caller),
-      finding: await testFinding(history, prices, filter, caller),
+    const predicates = {
+      ...toPredicates(filter, caller),
+      finding: await findingPredicate(history, prices, filter, caller),
       listed: ({ isEmpty }: Entry) => !isEmpty,
     };
     const findDate = cacheDates(new Calendar(zone));
@@ -32,9 +34,9 @@ export function facetRoute(
     const costs = await history.catalog.costs(all);
 
     // A filter doesn't narrow its own values, or a person couldn't add a second one.
-    const group = (name: keyof Tests | 'day', values: Values): Group[] => {
-      const others = Object.entries(tests).filter(([each]) => each !== name);
-      return [...groupBy(passing(all, Object.fromEntries(others)), values)];
+    const group = (name: keyof Predicates | 'day', values: Values): Group[] => {
+      const others = Object.entries(predicates).filter(([each]) => each !== name);
+      return [...groupBy(matchAll(all, Object.fromEntries(others)), values)];
     };
     const toFacet = ([value, entries]: Group): Facet => ({
       value,
@@ -43,7 +45,7 @@ export function facetRoute(
       cost: totalCost(entries, costs),
       lastAt: entries.reduce((latest, { lastAt }) => Math.max(latest, lastAt), 0),
     });
-    const count = (name: keyof Tests, values: Values): Facet[] =>
+    const count = (name: keyof Predicates, values: Values): Facet[] =>
       group(name, values).map(toFacet).sort(byCount);
 
     const names = findProjectNames(all);
@@ -69,9 +71,7 @@ function groupBy(entries: readonly Entry[], findValues: Values): Map<string, Ent
   for (const entry of entries) {
     const values = findValues(entry) ?? [];
     for (const value of typeof values === 'string' ? [values] : values) {
-      const group = groups.get(value);
-      if (group === undefined) groups.set(value, [entry]);
-      else group.push(entry);
+      getOrCreate(groups, value, () => []).push(entry);
     }
   }
   return groups;

@@ -6,13 +6,13 @@ import type { SessionFilter } from '@aepkit/api';
 import { NO_PROJECT } from '@aepkit/api/client';
 import { isInFolder, isSamePath, withTilde } from '@aepkit/config/folders';
 
-import { requireContentRight } from '../views.js';
+import { requireContentAccess } from '../views.js';
 import type { CatalogReader, Entry } from './catalog.js';
 
-type Test = (entry: Entry) => boolean;
+type Predicate = (entry: Entry) => boolean;
 
 /** A predicate per filter parameter, except `person`, which restricts the history itself. */
-export type Tests = Partial<Record<keyof SessionFilter, Test>>;
+export type Predicates = Partial<Record<keyof SessionFilter, Predicate>>;
 
 /** Returns the sessions that pass a filter. Rejects with `key-needed`. */
 export async function selectSessions(
@@ -20,8 +20,8 @@ export async function selectSessions(
   filter: SessionFilter,
   caller: Principal,
 ): Promise<readonly Entry[]> {
-  const tests = toTests(filter, caller);
-  return passing(await history.catalog.entries(), tests);
+  const predicates = toPredicates(filter, caller);
+  return matchAll(await history.catalog.entries(), predicates);
 }
 
 /**
@@ -33,49 +33,49 @@ export async function selectSessionIds(
   filter: SessionFilter,
   caller: Principal,
 ): Promise<readonly number[] | undefined> {
-  const tests = toTests({ ...filter, since: undefined, until: undefined }, caller);
-  if (Object.keys(tests).length === 0) return undefined;
-  return passing(await history.catalog.entries(), tests).map(({ sessionId }) => sessionId);
+  const predicates = toPredicates({ ...filter, since: undefined, until: undefined }, caller);
+  if (Object.keys(predicates).length === 0) return undefined;
+  return matchAll(await history.catalog.entries(), predicates).map(({ sessionId }) => sessionId);
 }
 
-export function passing(entries: readonly Entry[], tests: Tests): readonly Entry[] {
-  return Object.values(tests).reduce((rest, test) => rest.filter(test), entries);
+export function matchAll(entries: readonly Entry[], predicates: Predicates): readonly Entry[] {
+  return Object.values(predicates).reduce((rest, test) => rest.filter(test), entries);
 }
 
 /** Throws RouteError `key-needed`: even the number of matches would reveal a path or a branch. */
-export function toTests(filter: SessionFilter, caller: Principal): Tests {
+export function toPredicates(filter: SessionFilter, caller: Principal): Predicates {
   const { project, folder, branch, agent, outcome, since, until } = filter;
-  if ((project ?? folder ?? branch ?? filter.scope) !== undefined) requireContentRight(caller);
+  if ((project ?? folder ?? branch ?? filter.scope) !== undefined) requireContentAccess(caller);
 
-  const tests: Tests = toScopeTests(filter);
+  const predicates: Predicates = toScopePredicates(filter);
   if (project !== undefined) {
-    const isWanted = testPaths(
+    const isWanted = pathPredicate(
       project,
       (path, wanted) => isSamePath(path, wanted) || isProjectName(path, wanted),
     );
-    tests.project = (entry) =>
+    predicates.project = (entry) =>
       entry.project === null ? project.includes(NO_PROJECT) : isWanted(entry.project);
   }
   if (folder !== undefined) {
     // Only where a session began counts. An agent could report that any session has moved here.
-    const isInside = testPaths(folder, isInFolder);
-    tests.folder = (entry) =>
+    const isInside = pathPredicate(folder, isInFolder);
+    predicates.folder = (entry) =>
       isInside(entry.project) || isInside(entry.earlierFolders?.[0] ?? entry.folder);
   }
   if (branch !== undefined) {
-    tests.branch = ({ branches }) => branches.some((name) => branch.includes(name));
+    predicates.branch = ({ branches }) => branches.some((name) => branch.includes(name));
   }
-  if (agent !== undefined) tests.agent = (entry) => agent.includes(entry.agent);
+  if (agent !== undefined) predicates.agent = (entry) => agent.includes(entry.agent);
   if (outcome !== undefined) {
-    tests.outcome = ({ state }) => state !== null && outcome.includes(state);
+    predicates.outcome = ({ state }) => state !== null && outcome.includes(state);
   }
-  if (filter.trusted === true) tests.trusted = ({ sender }) => isTrusted(sender);
-  if (since !== undefined) tests.since = ({ lastAt }) => lastAt >= since;
-  if (until !== undefined) tests.until = ({ startedAt }) => startedAt < until;
-  return tests;
+  if (filter.trusted === true) predicates.trusted = ({ sender }) => isTrusted(sender);
+  if (since !== undefined) predicates.since = ({ lastAt }) => lastAt >= since;
+  if (until !== undefined) predicates.until = ({ startedAt }) => startedAt < until;
+  return predicates;
 }
 
-function toScopeTests({ scope, scopeWorktree, scopeAlone }: SessionFilter): Tests {
+function toScopePredicates({ scope, scopeWorktree, scopeAlone }: SessionFilter): Predicates {
   if (scope === undefined) return {};
   const shorten = (paths: readonly string[] = []): string[] => [...new Set(paths.map(withTilde))];
   const project = { scope: shorten(scope), scopeWorktree: shorten(scopeWorktree), scopeAlone };
@@ -88,7 +88,7 @@ function isProjectName(project: string, name: string): boolean {
 }
 
 /** Memoized, since comparing paths is slow and most sessions share theirs. */
-function testPaths(
+function pathPredicate(
   given: readonly string[],
   matches: (path: string, wanted: string) => boolean,
 ): (path: string | null) => boolean {

@@ -3,9 +3,9 @@ import { findGroup, UNSEEN_RESULT_MS } from '@aepkit/activity';
 import { type Cost, ROUTES, type SessionListQuery, type SessionSort } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 
-import { testFinding } from '../insights/index.js';
+import { findingPredicate } from '../insights/index.js';
 import type { Prices } from '../prices.js';
-import { requireContentRight, viewSession } from '../views.js';
+import { requireContentAccess, viewSession } from '../views.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { selectSessions } from './filter.js';
 import { after, formatCursor, parseCursor, sortBy } from './order.js';
@@ -31,7 +31,7 @@ export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices)
   const countRebuilding = createRebuildCounter(history);
   api(ROUTES['GET /api/sessions'], async (input, caller) => {
     const { sort, pinnedFirst, perProject, skip = 0, limit } = input;
-    if (sort === 'title' || perProject !== undefined) requireContentRight(caller);
+    if (sort === 'title' || perProject !== undefined) requireContentAccess(caller);
     const [start = []] = parseCursor(sort, input.before);
 
     // Read the revision before the sessions. A client continues `/api/changes` from it, and so also
@@ -70,9 +70,9 @@ async function findEntries(
   prices: Prices,
 ): Promise<readonly Entry[]> {
   const { sessionId: ids, prefix = '', title } = query;
-  if (title !== undefined) requireContentRight(caller);
+  if (title !== undefined) requireContentAccess(caller);
   const words = title === undefined ? undefined : parseWords(title);
-  const isCounted = await testFinding(history, prices, query, caller);
+  const isCounted = await findingPredicate(history, prices, query, caller);
   const listsEmpty = query.withEmpty === true || ids !== undefined || prefix !== '';
   const entries = (await selectSessions(history, query, caller)).filter(
     (entry) =>
@@ -80,7 +80,7 @@ async function findEntries(
       entry.session.startsWith(prefix) &&
       ids?.includes(entry.sessionId) !== false &&
       isCounted(entry) &&
-      words?.areIn(entry.title) !== false,
+      words?.matches(entry.title) !== false,
   );
   return query.current === true ? await keepCurrent(history, entries, caller) : entries;
 }

@@ -1,0 +1,21 @@
+export function getOrCreate<Key, Value>(
+  map: Map<Key, Value>,
+  key: Key,
+  create: () => Value,
+): Value {
+  let value = map.get(key);
+  if (value === undefined) {
+    value = create();
+    map.set(key, value);
+  }
+  return value;
+}
+
+/** Returns the lower median, or null for no values. */
+export function median(values: readonly number[]): number | null {
+  return Float64Array.from(values).sort()[Math.floor((values.length - 1) / 2)] ?? null;
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
