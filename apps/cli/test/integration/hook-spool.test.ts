@@ -98,7 +98,7 @@ describe('hook calls without a collector', () => {
       expect(await aep.run(['collector', 'flush'], { env })).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(
-          /^aep: your collector does not run at .*Start it with: aep collector/,
+          /^aep: your collector is not running at .*Start it with: aep collector/,
         ) as string,
       });
       const collector = await collectorAt(aep, port, home.file('data'), ['--spool', 'off']);

@@ -71,7 +71,7 @@ describe(
         await aep.run(['collector', 'flush'], { env: { AEP_URL: stranger.url } }),
       ).toMatchObject({
         code: 1,
-        stderr: expect.stringContaining('does not prove that it is your collector') as string,
+        stderr: expect.stringContaining('failed to prove that it is your collector') as string,
       });
       expect(stranger.got).toEqual([expect.stringMatching(ASKED), expect.stringMatching(ASKED)]);
     });

@@ -106,7 +106,7 @@ describe('aep hook', () => {
           env: { ...env, AEP_CAPTURE: 'redacted' },
         })
       ).stderr,
-    ).toContain('the call waits in');
+    ).toContain('queued the call in');
     expect(await aep.run(['sessions'], { env })).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('needs Node.js 22.16') as string,
@@ -122,10 +122,10 @@ describe('aep hook', () => {
     expect([code, stdout, stderr]).toEqual([
       0,
       '',
-      expect.stringContaining('your collector does not run at 127.0.0.1:9'),
+      expect.stringContaining('your collector is not running at 127.0.0.1:9'),
     ]);
     expect(stderr).toMatch(
-      /^aep hook: the call waits in \/.*\. To see all that wait, run: aep collector status$/m,
+      /^aep hook: queued the call in \/.*\. To see the queue, run: aep collector status$/m,
     );
   });
 

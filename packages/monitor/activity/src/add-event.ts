@@ -67,7 +67,7 @@ export function isNext(activity: SessionActivity, event: AepEvent): boolean {
 export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?: number): Change[] {
   if (!isNext(activity, event)) {
     throw new RangeError(
-      'the Event does not come after those that were added. Start again with buildActivity',
+      'the Event is out of order, or from another session. Start over with buildActivity',
     );
   }
   const statedTime = timeMs(event.time);

@@ -85,7 +85,7 @@ export async function passRecord(
   if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
   else {
     report(
-      `the call waits in ${String(target.spool)}. To see all that wait, run: aep collector status`,
+      `queued the call in ${String(target.spool)}. To see the queue, run: aep collector status`,
     );
   }
 

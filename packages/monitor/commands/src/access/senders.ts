@@ -33,7 +33,7 @@ export function moveCommand(context: MonitorContext) {
       'Transfer sessions to another token. From then on, only that token can add to them.',
     )
     .argument('<from>', 'Their current sender, as shown by aep access list senders')
-    .argument('<to>', 'Name of a token, or owner')
+    .argument('<to>', "A token's name, or owner")
     .option('--session <session...>', 'Only these sessions (full ids)')
     .addHelpText('after', '\nExample: aep access move kim-old-laptop kim-laptop')
     .action(async (from, to, flags) => {

@@ -51,11 +51,11 @@ function fileCommand(name: string) {
 const createCommand = () =>
   fileCommand('create-token')
     .description('Create a token and print it. Only its hash is stored.')
-    .argument('<name>', 'Name for lists and logs, such as build-server')
+    .argument('<name>', 'A name to show in lists and logs, such as build-server')
     .addOption(
       new Option(
         '--scope <scope...>',
-        'Rights: send Events, read them, answer agents, read /metrics',
+        'Permissions: send Events, read them, answer agents, or read /metrics',
       ).choices(['emit', 'observe', 'control', 'metrics'] as const),
     )
     .addOption(

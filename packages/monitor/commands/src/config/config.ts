@@ -40,7 +40,7 @@ export function configCommand(context: MonitorContext) {
       const sections = [
         introduction(context.settingsFile),
         formatSection('Collector and relay', endpointSettings),
-        formatSection('History of the collector', collector.store.settings),
+        formatSection('Collector history', collector.store.settings),
         ...pluginSections,
         formatSection('Relay only', relay.store.settings),
       ];

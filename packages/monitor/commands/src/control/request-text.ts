@@ -81,7 +81,7 @@ export function describeAnswerCommand({ id, data }: AepEvent): string {
     return `aep inbox answer ${request} --option ID, with one of: ${options.map(choiceText).join(', ')}`;
   }
   if (data?.kind !== 'form') return `aep inbox answer ${request} --text TEXT`;
-  return `aep inbox answer ${request} --values JSON. For the ids of the fields, add --json`;
+  return `aep inbox answer ${request} --values JSON. To see the field ids, add --json`;
 }
 
 function titleLine(event: AepEvent, { title, place, now, width }: Card): string {

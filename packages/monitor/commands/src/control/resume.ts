@@ -136,7 +136,7 @@ async function reopen(
     context.say(
       session.state === 'ended'
         ? 'This session has ended. To resume it, run:'
-        : 'aepkit does not know the terminal of this session. If its agent has ended, run:',
+        : 'No terminal was found for this session. If its agent has exited, run:',
     );
   }
   await context.print(command);
@@ -187,7 +187,7 @@ async function goToTerminal(
   if (shown || attachCommand === null) {
     context.say(`${program} shows ${name}.`);
   } else {
-    context.say(`The agent runs in ${name}. In a terminal outside of ${program}, run:`);
+    context.say(`The agent is running in ${name}. In a terminal outside ${program}, run:`);
     await context.print(escapeText(attachCommand));
   }
   return true;

@@ -4,7 +4,7 @@ import { dataCommand, loadHistory, ownData } from './history-file.js';
 export function backupCommand(context: MonitorContext) {
   return dataCommand('backup')
     .description('Copy the history to a file. Safe to use while the collector is running.')
-    .argument('<file>', 'New file')
+    .argument('<file>', 'The file to create')
     .addHelpText('after', '\nExample: aep history backup ~/aepkit-backup.sqlite')
     .action(async (file, { data = ownData(context), json }) => {
       const { backupData } = await loadHistory();

@@ -27,7 +27,7 @@ function createCloudEventFormatter(context: MonitorContext): Formatter {
   const dropped = new Set<string>();
   const onDropped = (name: string): void => {
     if (!dropped.has(name)) {
-      context.say(`left out the attribute ${name}: a CloudEvent needs that name`);
+      context.say(`left out the attribute ${name}: CloudEvents reserves that name`);
     }
     dropped.add(name);
   };

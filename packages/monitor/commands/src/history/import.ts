@@ -28,7 +28,10 @@ export function importCommand(context: MonitorContext) {
       'With --from: only sessions used since then, such as 30d or 2026-01-31',
       pastTime,
     )
-    .option('--project <folder>', 'With --from: only the current repository and its worktrees')
+    .option(
+      '--project <folder>',
+      'With --from: only the repository that contains this folder, and its worktrees',
+    )
     .addOption(
       new Option(
         '--capture [level]',
@@ -89,7 +92,7 @@ async function importLogs(
     );
   }
   if (paths.filter((path) => path === '-').length > 1) {
-    throw new CliError('use - only once: it is standard input', EXIT.usage);
+    throw new CliError('standard input (-) can only be used once', EXIT.usage);
   }
 
   const signal = context.interruptSignal();

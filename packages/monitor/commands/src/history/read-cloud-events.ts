@@ -40,7 +40,7 @@ export async function* readCloudEvents(
     }
   } catch (error) {
     if (options.signal.aborted) return;
-    const advice = 'Name files of CloudEvents, or - for standard input';
+    const advice = 'Pass CloudEvents files, or - for standard input';
     throw new CliError(`cannot read ${file}: ${(error as Error).message}. ${advice}`);
   }
 }

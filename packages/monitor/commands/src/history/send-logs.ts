@@ -90,7 +90,7 @@ export async function sendLogs(
       if (signal.aborted) return;
       if (status === 404 || status === 405) {
         throw new CliError(
-          `${endpoint.url} does not accept imports: it is not a collector, or an older version. Check --url`,
+          `${endpoint.url} does not accept imports, so it's probably not a collector. Check --url`,
         );
       }
       const rejected = events[index];

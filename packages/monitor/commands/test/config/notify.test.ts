@@ -34,7 +34,7 @@ it('aep config test-notification tries the settings as they are now, and aep acc
     await configure('notify-command = ["false"]');
     expect(await run('config', 'test-notification')).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('false ended with exit code 1') as string,
+      stdout: expect.stringContaining('false failed with exit code 1') as string,
     });
 
     const { stdout, stderr } = await run('access', 'pair', '--phone');

@@ -132,8 +132,8 @@ export async function runProgram(
   })) as [number | null];
 
   if (code === 0) return stdout();
-  if (code === null) throw new ProgramError('killed', `${program} ended with a signal`);
-  const error = new ProgramError('failed', `${program} ended with exit code ${code}`);
+  if (code === null) throw new ProgramError('killed', `${program} was killed by a signal`);
+  const error = new ProgramError('failed', `${program} failed with exit code ${code}`);
   error.stderr = stderr();
   throw error;
 }

@@ -207,7 +207,7 @@ export class Service {
     if (!existsSync(file)) return;
     const text = await readFile(file, encoding);
     if (text.includes(MARKER)) return;
-    throw new ServiceError('foreign-file', `aepkit did not write ${file}, and does not change it`);
+    throw new ServiceError('foreign-file', `aepkit did not write ${file}, so it won't change it`);
   }
 }
 

@@ -79,7 +79,7 @@ export async function post(
   const reason = response.ok ? undefined : await readReason(response);
   await response.body?.cancel().catch(() => undefined);
   if (isPage) {
-    const message = `${host} answered with a web page, such as the login page of a proxy. ${remedy}`;
+    const message = `${host} answered with a web page, perhaps a proxy's login page. ${remedy}`;
     throw new SendError('unavailable', message);
   }
   if (response.status === 429 || response.status >= 500) {

@@ -84,7 +84,7 @@ function createWebhookChannel(url: string, signingKey: Buffer): Channel {
 
 const COMMAND_REMEDY = 'Check notify-command: a list with the program and its arguments';
 const DESKTOP_REMEDY =
-  'Start aepkit on your desktop, not over SSH. Linux needs the package libnotify-bin or libnotify';
+  'Start aepkit on your desktop, not over SSH. On Linux, install libnotify-bin or libnotify';
 
 /**
  * Runs a program without a shell, passing the message as JSON on standard input and its main fields

@@ -13,8 +13,8 @@ export function createChatChannels(values: NotifyValues): readonly Channel[] {
   const { 'notify-telegram-token': token, 'notify-telegram-chat': chat } = values;
   const telegram = token && `https://api.telegram.org/bot${token}/sendMessage`;
   return [
-    ...createChat('slack', values['notify-slack'], toSlack, 'Check the URL of the webhook'),
-    ...createChat('discord', values['notify-discord'], toDiscord, 'Check the URL of the webhook'),
+    ...createChat('slack', values['notify-slack'], toSlack, 'Check the webhook URL'),
+    ...createChat('discord', values['notify-discord'], toDiscord, 'Check the webhook URL'),
     ...createChat(
       'telegram',
       telegram,

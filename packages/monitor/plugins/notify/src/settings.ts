@@ -8,14 +8,14 @@ export const settings = {
     default: false,
     live: true,
     editable: true,
-    help: 'Shows notifications on the desktop of this machine.',
+    help: 'Whether to show desktop notifications on this machine.',
   }),
   'notify-ntfy': string({
     secret: true,
     flag: false,
     live: true,
     editable: true,
-    help: 'URL of an ntfy topic that gets notifications, such as `https://ntfy.sh/TOPIC`.',
+    help: 'The ntfy topic URL to send notifications to, such as `https://ntfy.sh/TOPIC`.',
   }),
   'notify-ntfy-token': string({
     secret: true,
@@ -30,44 +30,44 @@ export const settings = {
     flag: false,
     live: true,
     editable: true,
-    help: 'URL of an incoming webhook of Slack that gets notifications.',
+    help: 'The Slack incoming webhook URL to send notifications to.',
   }),
   'notify-discord': string({
     secret: true,
     flag: false,
     live: true,
     editable: true,
-    help: 'URL of a webhook of Discord that gets notifications.',
+    help: 'The Discord webhook URL to send notifications to.',
   }),
   'notify-telegram-token': string({
     secret: true,
     flag: false,
     live: true,
     editable: true,
-    help: 'Token of a Telegram bot that sends notifications.',
+    help: 'The token of the Telegram bot that sends notifications.',
   }),
   'notify-telegram-chat': string({
     flag: false,
     live: true,
     editable: true,
-    help: 'Id of the Telegram chat that gets them.',
+    help: 'The id of the Telegram chat to send notifications to.',
   }),
   'notify-webhook': string({
     secret: true,
     flag: false,
     live: true,
-    help: 'URL that gets each notification as JSON.',
+    help: 'A URL to post each notification to, as JSON.',
   }),
   'notify-webhook-secret': string({
     secret: true,
     flag: false,
     live: true,
-    help: 'Secret that signs requests to the webhook.',
+    help: 'The secret used to sign webhook requests.',
   }),
   'notify-command': list({
     flag: false,
     live: true,
-    help: 'Program and its arguments. It runs for each notification, and gets it as JSON on standard input.',
+    help: 'A program and its arguments to run for each notification, which it reads as JSON from standard input.',
   }),
   'notify-on': list({
     default: ['asks-you', 'your-turn', 'failed', 'limit'],
@@ -83,13 +83,13 @@ export const settings = {
     flag: false,
     live: true,
     editable: true,
-    help: 'Delay before a notification. If you answer within it, none is sent.',
+    help: 'How long to wait before notifying you. Nothing is sent if you respond in the meantime.',
   }),
   'notify-quiet': string({
     flag: false,
     live: true,
     editable: true,
-    help: 'Hours without notifications, such as `22:00-07:00`, in the time zone of this machine.',
+    help: 'Quiet hours in local time, such as `22:00-07:00`.',
   }),
   'notify-text': boolean({
     default: false,
@@ -133,7 +133,7 @@ export function checkNotifySettings(values: NotifyValues): void {
   check(
     'notify-quiet',
     quiet === undefined || QUIET_HOURS.test(quiet),
-    'must be two times of day, such as 22:00-07:00',
+    'must be a time range, such as 22:00-07:00',
   );
   check(
     'notify-buttons',
@@ -143,7 +143,7 @@ export function checkNotifySettings(values: NotifyValues): void {
   check(
     'notify-buttons',
     buttons !== 'public-url' || values['public-url'].length > 0,
-    'needs an address that your phone reaches: set public-url',
+    'needs an address that your phone can reach: set public-url',
   );
   checkNtfy(values);
   checkWebhook(values);
@@ -170,13 +170,13 @@ function checkChats(values: NotifyValues): void {
   check(
     'notify-telegram-token',
     fits('notify-telegram-token', /^\d+:[\w-]+$/),
-    'must be the token of a bot, as BotFather shows it',
+    'must be a bot token from BotFather',
   );
   const hasBot = values['notify-telegram-token'] !== undefined;
   check(
     'notify-telegram-chat',
     !hasBot || /^-?\d+$/.test(values['notify-telegram-chat'] ?? ''),
-    'must be the number of a chat, such as 123456789',
+    'must be a numeric chat id, such as 123456789',
   );
 }
 
@@ -187,7 +187,7 @@ function checkNtfy(values: NotifyValues): void {
   check(
     'notify-ntfy-token',
     token === undefined || /^[\w.~+/=-]+$/.test(token),
-    'must be an access token of ntfy, which begins with tk_',
+    'must be an ntfy access token, which begins with tk_',
   );
   if (ntfy === undefined) return;
 
@@ -226,12 +226,12 @@ function checkUrl(
   check(
     setting,
     url !== null && /^https?:$/.test(url.protocol) && url.username === '' && url.password === '',
-    'must be an http or https URL, without a user and a password',
+    'must be an http or https URL without a username or password',
   );
   check(
     setting,
     !getsSecrets || url.protocol === 'https:' || isLoopbackHost(url.hostname),
-    'must use https, because it gets tokens',
+    'must use https, because tokens are sent to it',
   );
 }
 

@@ -76,7 +76,7 @@ export async function findFreeUrl(): Promise<string> {
   const port = PORTS.find((each) => !isTaken(each));
   if (port !== undefined) return new URL(`https://${host}:${port}`).origin;
   throw failure(
-    `Tailscale serves other programs on the ports ${PORTS.join(', ')}. Free one of them`,
+    `Tailscale is already serving other programs on ports ${PORTS.join(', ')}. Free one of them`,
   );
 }
 
@@ -105,7 +105,7 @@ async function read<T>(args: readonly string[]): Promise<T> {
   try {
     return (JSON.parse(output) ?? {}) as T;
   } catch {
-    throw failure(`tailscale ${args.join(' ')} prints no JSON. Update Tailscale`);
+    throw failure(`tailscale ${args.join(' ')} didn't print JSON. Update Tailscale`);
   }
 }
 
@@ -127,7 +127,7 @@ async function run(args: readonly string[]): Promise<string> {
 function describeFailure({ code, stderr }: ProgramError): string {
   if (code === 'timeout') return `tailscale didn't respond within ${TIMEOUT_MS / 1000}s`;
   if (/access denied/i.test(stderr)) {
-    return 'Tailscale does not let your user serve. Run: sudo tailscale set --operator=$USER';
+    return 'you need permission to use Tailscale Serve. Run: sudo tailscale set --operator=$USER';
   }
   return `tailscale failed: ${stderr.trim().split('\n', 1).join('')}`;
 }

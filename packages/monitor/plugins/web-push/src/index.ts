@@ -18,9 +18,9 @@ export const webPushPlugin = definePlugin({
   settings: {
     'push-services': list({
       default: PUSH_SERVICES,
-      defaultText: 'those of Chrome, Firefox, Safari and Edge',
+      defaultText: 'the services used by Chrome, Firefox, Safari and Edge',
       flag: false,
-      help: 'Origins of the push services that may get notifications for your phone, such as `https://*.push.example`.',
+      help: 'The push service origins that notifications may be sent through, such as `https://*.push.example`.',
     }),
   },
   needs: { api: API, browsers: OWNER_BROWSERS, channels: CHANNELS },
@@ -50,7 +50,11 @@ export const webPushPlugin = definePlugin({
     function findBrowser(caller: Principal): BrowserKeyInfo {
       const browser = browsers.find(caller);
       if (browser !== undefined) return browser;
-      throw new RouteError(403, 'no-push', 'only a phone of the owner can get notifications');
+      throw new RouteError(
+        403,
+        'no-push',
+        'only a phone paired by the owner can receive notifications',
+      );
     }
 
     // A phone stops getting notifications as soon as its browser key is revoked.
@@ -66,7 +70,7 @@ export const webPushPlugin = definePlugin({
       findBrowser(caller);
       // For a local request, the endpoint would mistake our service worker for a foreign one.
       if (isLocal(honoRequestInfo(c))) {
-        const detail = 'push needs a public-url whose proxy passes the Host header on';
+        const detail = 'push needs a public-url whose proxy forwards the Host header';
         throw new RouteError(403, 'no-push', detail);
       }
       return { publicKey: (await subscriptions.findVapid()).publicKey };

@@ -33,7 +33,7 @@ export function checkPushServices(origins: readonly string[]): void {
     const url = URL.parse(origin);
     const isOrigin = url?.origin === origin && !origin.includes('*');
     if (isOrigin && (url.protocol === 'https:' || isLoopbackHost(url.hostname))) continue;
-    const message = 'push-services must list origins with https, such as https://*.push.example';
+    const message = 'push-services must list https origins, such as https://*.push.example';
     throw new ConfigError('invalid-value', 'push-services', undefined, message);
   }
 }

@@ -33,7 +33,7 @@ export async function sendPush(
   await post(
     target.subscription.endpoint,
     { headers: Object.fromEntries(entries), body: new Uint8Array(body), signal },
-    'Turn notifications off and on again, on the phone',
+    'On the phone, turn notifications off and on again',
   );
 }
 

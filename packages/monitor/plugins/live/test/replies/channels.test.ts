@@ -89,7 +89,7 @@ describe('a command', () => {
     const { open, messages } = createStage(replies);
     expect(await (await open()).send('secret')).toBe(false);
     await expect((await open()).send('secret kill')).rejects.toThrow(
-      /^agent-queue ended with a signal/,
+      /^agent-queue was killed by a signal/,
     );
     expect(messages).toHaveLength(1);
     expect(JSON.stringify(messages)).not.toContain('secret');
