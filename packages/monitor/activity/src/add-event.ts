@@ -13,7 +13,7 @@ import {
 } from './activity.js';
 import { endTask } from './background.js';
 import { correctCall, endCall, startCall } from './calls.js';
-import { limitTime, rewindClock } from './clock.js';
+import { clampTime, rewindClock } from './clock.js';
 import { noteLastCommand } from './commands.js';
 import { readEventsSync } from './diff-reader.js';
 import { correctEdits } from './edits.js';
@@ -44,13 +44,8 @@ import { plainType, UNREPORTED } from './vendor-events.js';
  * That excludes other sessions' Events, and those without a position, such as commands.
  */
 export function isNext(activity: SessionActivity, event: AepEvent): boolean {
-  if (
-    event.session !== activity.session ||
-    event.source !== activity.source ||
-    event.seq === undefined
-  ) {
-    return false;
-  }
+  const isSameSession = event.session === activity.session && event.source === activity.source;
+  if (!isSameSession || event.seq === undefined) return false;
   return activity.last === null || compareOrder(orderOf(event), activity.last) > 0;
 }
 
@@ -71,7 +66,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
     );
   }
   const statedTime = timeMs(event.time);
-  const time = limitTime(statedTime, arrivedAt ?? Infinity);
+  const time = clampTime(statedTime, arrivedAt ?? Infinity);
   rewindClock(activity, arrivedAt ?? Infinity);
   activity.clockAheadMs = statedTime - time;
   activity.last = orderOf(event);
@@ -83,8 +78,8 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   // An Event can change a row several times, but each row should be returned once.
   const changes = new Map<Change['row'], Change>();
   const type = plainType(event.type);
-  const read = READERS.get(type);
-  read?.({
+  const handle = HANDLERS.get(type);
+  handle?.({
     activity,
     event,
     data: event.data ?? {},
@@ -163,13 +158,13 @@ function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: Even
 }
 
 /** The handler for each Event type. Other types only show that the session is alive. */
-const READERS = new Map<string, (step: Step) => void>([
+const HANDLERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
   ['session.project', setProject],
   ['session.branch', setBranch],
   ['session.named', (step) => setLabel(step, stringAt(step.data, 'name'))],
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
-  ['session.handoff', takeOver],
+  ['session.handoff', recordHandoff],
   ['session.rewound', rewind],
   ['session.busy', startOtherWork],
   ['session.idle', endOtherWork],
@@ -210,7 +205,7 @@ function setModel({ activity, time }: Step, model: string | null): void {
   activity.modelAt = time;
 }
 
-function takeOver({ activity, event }: Step): void {
+function recordHandoff({ activity, event }: Step): void {
   if (event.subject !== undefined) activity.continues ??= event.subject;
 }
 

@@ -37,7 +37,7 @@ export function followCommand({ activity, data, event }: Step, call: Call): void
   const { has, text } = task === undefined ? {} : readReport(data);
   if (has === undefined) return;
   call.outputEvents = JSON.stringify([event.id]);
-  command.errorLine = findErrorLine(readOutput({ result: text ?? '' }), true);
+  command.errorLine = findErrorLine(readOutput({ result: text ?? '' }));
 }
 
 export function forgetCommand(activity: SessionActivity, number: number): void {
@@ -155,7 +155,7 @@ function addOutput(
 
   const ids = has === 'all' ? [] : (JSON.parse(call.outputEvents ?? '[]') as string[]);
   call.outputEvents = JSON.stringify([...ids, step.event.id].slice(-MAX_OUTPUT_EVENTS));
-  command.errorLine = findErrorLine(has === 'all' ? output : [errorLine ?? '', ...output], true);
+  command.errorLine = findErrorLine(has === 'all' ? output : [errorLine ?? '', ...output]);
   // A report with the full output repeats the commits from earlier reports.
   if (has === 'new' || !step.activity.ledger.committingCalls.includes(call.number)) {
     addCommits(step, call, () => output);

@@ -39,7 +39,6 @@ export function describeInput(input: JsonValue | undefined): string | null {
   for (const name of DESCRIPTIVE_MEMBERS) {
     const value = memberAt(input, name);
     if (typeof value === 'string' && value !== '') return stringAt(value);
-    if (!Array.isArray(value)) continue;
     // Plural fields list separate items, while `command` lists the words of one command.
     const separator = name.endsWith('s') ? '; ' : ' ';
     const parts = elementsOf(value).flatMap(

@@ -7,7 +7,7 @@ import { findExitCode, readOutput } from './command-output.js';
 import { endCommand, judgeCommand, startCommand } from './commands.js';
 import { addCommits } from './commits.js';
 import { addEdits, endEdits } from './edits.js';
-import { findErrorLine } from './error-line.js';
+import { findErrorLine, findFirstLine } from './error-line.js';
 import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
 import { outdateCounts } from './net-changes.js';
@@ -138,7 +138,8 @@ function readResult(step: Step, call: Call): string | null {
   const isCommand = findToolAction(call.tool) === 'command';
   const mayFail =
     call.outcome === 'failed' || (isCommand && stringAt(data, 'status') === 'unknown');
-  const errorLine = mayFail ? findErrorLine(output(), isCommand) : null;
+  const findLine = isCommand ? findErrorLine : findFirstLine;
+  const errorLine = mayFail ? findLine(output()) : null;
   if (call.outcome === 'failed') {
     call.exitCode = findExitCode(data, output());
     call.errorLine = errorLine;
@@ -150,7 +151,7 @@ function readResult(step: Step, call: Call): string | null {
   addCommits(step, call, output);
   endCommand(step, call, output);
   // Tests can fail in a call that succeeds, as behind a pipe.
-  if (call.tests === 'failed') call.errorLine ??= findErrorLine(output(), true);
+  if (call.tests === 'failed') call.errorLine ??= findErrorLine(output());
   addDelegation(step, call, result);
   return errorLine;
 }
@@ -164,6 +165,7 @@ function rememberUnclear(
   const id = stringAt(data, 'tool', 'call_id');
   if (id === null) return;
   unclearCalls.push([id, call.number, call.turn, errorLine]);
+  // Only the latest entries keep their error line, which is the bulky part.
   const older = unclearCalls.at(-MAX_UNCLEAR_ERRORS - 1);
   if (older !== undefined) older[3] = null;
   if (unclearCalls.length > MAX_UNCLEAR_CALLS) unclearCalls.shift();

@@ -8,7 +8,7 @@ export const MAX_CLOCK_SKEW_MS = 60_000;
 const TIMES = ['lastAt', 'startedAt', 'modelAt', 'busyAt', 'readyAt'] as const;
 
 /** Returns an Event's time, or its arrival time if it claims to be from the future. */
-export function limitTime(time: number, arrivedAt: number): number {
+export function clampTime(time: number, arrivedAt: number): number {
   return time > arrivedAt + MAX_CLOCK_SKEW_MS ? arrivedAt : time;
 }
 

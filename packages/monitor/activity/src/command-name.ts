@@ -16,7 +16,7 @@ const USUALLY_QUICK =
 const QUICK = new RegExp(`${INSTANT.source}|${USUALLY_QUICK.source}`);
 const SYNTAX = /^(?:for|done|fi|case|esac)$/;
 /** For these, exit code 1 just means "no match" or "they differ". */
-const QUESTION =
+const PREDICATE =
   /^(?:[efz]?grep|rg|ag|ack|pgrep|pkill|pidof|lsof|diff|cmp|test|\[\[?|which|command|type|git (?:grep|diff|check-ignore|merge-base))$/;
 
 /** Their first argument is a file, a host or a pattern, even if it looks like a subcommand. */
@@ -71,9 +71,9 @@ export function isNegativeAnswer(
   if ((exitCode ?? 1) !== 1) return false;
   const real = parseShell(line).filter((command) => command.setsStatus && !isIncidental(command));
   const names = real.map(({ words }) => nameWords(words));
-  if (!names.some((name) => QUESTION.test(name))) return false;
+  if (!names.some((name) => PREDICATE.test(name))) return false;
   // An error message may come from another command in the same chain.
-  return errorLine === null || names.every((name) => QUESTION.test(name) || QUICK.test(name));
+  return errorLine === null || names.every((name) => PREDICATE.test(name) || QUICK.test(name));
 }
 
 function isLongSleep({ words: [program, time = ''] }: ShellCommand): boolean {
@@ -97,7 +97,7 @@ function findScript(args: readonly string[]): string[] {
 }
 
 function findSubcommands(program: string, args: readonly string[]): string[] {
-  const takesOperands = [NO_SUBCOMMAND, QUICK, QUESTION].some((names) => names.test(program));
+  const takesOperands = [NO_SUBCOMMAND, QUICK, PREDICATE].some((names) => names.test(program));
   if (takesOperands || isIncidental({ words: [program] })) return [];
   const operands = (words: readonly string[]): readonly string[] =>
     FLAGS_FIRST.test(program) ? skipOptions(words) : words;
@@ -124,5 +124,5 @@ export function isInstant(name: string): boolean {
 /** Returns whether a command is a small shell utility, such as `cat` or `grep`. */
 export function isUtility(words: readonly string[]): boolean {
   const name = nameWords(words);
-  return QUICK.test(name) || QUESTION.test(name);
+  return QUICK.test(name) || PREDICATE.test(name);
 }

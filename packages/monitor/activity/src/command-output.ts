@@ -49,7 +49,7 @@ const BACKGROUND_MEMBERS = [
   'interrupted',
 ];
 /** How Codex, Copilot CLI, Gemini CLI, Claude Code and Kimi Code say so in their output. */
-const STILL_RUNS =
+const STILL_RUNNING =
   /^(?:Process running with session ID|<command (?:with|started in) |Command (?:moved to|(?:is )?running in) (?:the )?(?:background|terminal with ID)|Command did not complete within|Background (?:command|shell|task) started|task_id: bash-|Foreground command .* promoted to background)/i;
 
 /** Returns whether a call's input or result says that its command keeps running. */
@@ -57,7 +57,7 @@ export function isDetached(value: JsonValue | undefined, output: readonly string
   return (
     BACKGROUND_MEMBERS.some((name) => Boolean(memberAt(value, name))) ||
     memberAt(value, 'mode') === 'async' ||
-    output.some((line) => STILL_RUNS.test(line))
+    output.some((line) => STILL_RUNNING.test(line))
   );
 }
 

@@ -63,8 +63,8 @@ export function findGitActions(input: JsonValue, folder: string, end?: JsonValue
   const actions = planGit(commands, start);
   if (end === undefined) return actions;
   const output = readOutput(end);
-  const runsOn = isDetached(input) || isDetached(findResult(end), output);
-  const isSuccess = !runsOn && (stringAt(end, 'status') ?? 'success') === 'success';
+  const isStillRunning = isDetached(input) || isDetached(findResult(end), output);
+  const isSuccess = !isStillRunning && (stringAt(end, 'status') ?? 'success') === 'success';
   return judgeGit(actions, readGitOutput(actions, output), isSuccess ? 'success' : 'unknown');
 }
 
@@ -101,15 +101,12 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
     tests: command.tests && readTestOutput(output),
     git: readGitOutput(command.git, output),
   };
-  const runsOn = command.isDetached || isDetached(findResult(step.data), output);
-  const exit = runsOn ? 'unknown' : findExit(step, call);
+  const isStillRunning = command.isDetached || isDetached(findResult(step.data), output);
+  const exit = isStillRunning ? 'unknown' : findExit(step, call);
   Object.assign(call, judgeCommand(step, call.number, exit));
   // A call stays open after a transcript's status, since a hook may still deliver its output.
-  if (
-    !runsOn &&
-    !activity.openCalls.includes(call) &&
-    stringAt(step.data, 'status') !== 'unknown'
-  ) {
+  const isOpen = isStillRunning || activity.openCalls.includes(call);
+  if (!isOpen && stringAt(step.data, 'status') !== 'unknown') {
     activity.ledger.commands = activity.ledger.commands.filter((open) => open !== command);
   }
 }

@@ -28,9 +28,9 @@ export function addCommits(step: Step, call: Call, readOutput: () => readonly st
 
   const found: Found[] = [];
   if (commits === true) found.push(...findCommits(readOutput()));
-  if (CREATES_REQUEST.test(command)) found.push(...findRequests(readOutput(), command));
+  if (CREATES_REQUEST.test(command)) found.push(...findPullRequests(readOutput(), command));
   if (REQUEST_TOOL.test(call.tool) && call.outcome === 'completed') {
-    found.push(...findRequests(readOutput(), '').slice(0, 1));
+    found.push(...findPullRequests(readOutput(), '').slice(0, 1));
   }
 
   listCommits(step, { call: call.number, time: step.time }, found);
@@ -54,7 +54,7 @@ export function listCommits(
   }
 }
 
-function findRequests(output: readonly string[], command: string): Found[] {
+function findPullRequests(output: readonly string[], command: string): Found[] {
   const urls = [...new Set(output.join('\n').replace(EXISTING_REQUEST, '').match(REQUEST_URL))];
   const flag = urls.length === 1 ? TITLE_FLAG.exec(command)?.groups : undefined;
   const title = stringAt(flag?.double ?? flag?.single);

@@ -36,27 +36,29 @@ const INTRODUCTION = /^\S+ \S+ .+:$/;
  * Returns the line in a command's output that states the error, falling back to the only line or to
  * a sentence that introduces a list. Otherwise it's null, since the last line could be anything.
  */
-export function findErrorLine(output: readonly string[], isCommand: boolean): string | null {
-  const lines = output
-    .map((line) =>
-      line
-        .slice(0, 2 * MAX_CHARS)
-        .replace(/<\/?tool_use_error>/g, '')
-        .trim(),
-    )
-    .filter((line) => line !== '' && !isFrame(line));
-  if (!isCommand) return shorten(lines[0]);
-
-  const telling = lines.filter((line) => !NOISE.some((noise) => noise.test(line)));
+export function findErrorLine(output: readonly string[]): string | null {
+  const candidates = cleanLines(output).filter((line) => !NOISE.some((noise) => noise.test(line)));
   for (const sign of SIGNS) {
-    const at = telling.findIndex((line) => sign.test(line));
-    const line = telling[at];
+    const at = candidates.findIndex((line) => sign.test(line));
+    const line = candidates[at];
     if (line === undefined) continue;
-    return shorten(CONTINUES.test(line) ? `${line} ${telling[at + 1] ?? ''}` : line);
+    return shorten(CONTINUES.test(line) ? `${line} ${candidates[at + 1] ?? ''}` : line);
   }
   const isQuotable = (line: string): boolean =>
-    telling.length === 1 ? line.includes(' ') : INTRODUCTION.test(line);
-  return shorten(telling.find(isQuotable));
+    candidates.length === 1 ? line.includes(' ') : INTRODUCTION.test(line);
+  return shorten(candidates.find(isQuotable));
+}
+
+/** For tools other than commands, whose errors begin with what matters. */
+export function findFirstLine(output: readonly string[]): string | null {
+  return shorten(cleanLines(output)[0]);
+}
+
+function cleanLines(output: readonly string[]): string[] {
+  return output
+    .map((line) => line.slice(0, 2 * MAX_CHARS))
+    .map((line) => line.replace(/<\/?tool_use_error>/g, '').trim())
+    .filter((line) => line !== '' && !isFrame(line));
 }
 
 /** Returns whether a line was added by the agent rather than printed by the command. */

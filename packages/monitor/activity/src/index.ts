@@ -87,7 +87,7 @@ export {
 } from './net-changes.js';
 export { groupByFile } from './file-histories.js';
 export { combineDiffs } from './net-diff.js';
-export { countLines, formatHunks, sumLines } from './patches.js';
+export { formatHunks, sumLines } from './patches.js';
 export { findMessageText } from './messages.js';
 export { nameModel } from './model-name.js';
 export { resolvePath, shortenPaths } from './paths.js';
@@ -125,5 +125,5 @@ export type {
   Work,
 } from './rows.js';
 export type { VendorData, VendorName } from './vendor-events.js';
-export { isTakenBack } from './rewinds.js';
+export { isRewound } from './rewinds.js';
 export { joinOutput } from './command-reports.js';

@@ -44,9 +44,7 @@ export function findLastDuration(
   inputs: readonly RecentInput[],
   digest: string | null,
 ): number | null {
-  const known = findInput(inputs, digest);
-  if (known === undefined) return null;
-  const [_digest, _firstCall, _timesSeen, lastMs] = known;
+  const [_digest, _firstCall, _timesSeen, lastMs = null] = findInput(inputs, digest) ?? [];
   return lastMs;
 }
 

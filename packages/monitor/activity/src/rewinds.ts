@@ -13,6 +13,6 @@ export function addRewind({ activity, data }: Step): void {
 }
 
 /** Returns whether the turn that began at `startedAt` was undone, as with `/rewind`. */
-export function isTakenBack({ rewinds = [] }: SessionActivity, startedAt: number): boolean {
+export function isRewound({ rewinds = [] }: SessionActivity, startedAt: number): boolean {
   return rewinds.some(({ since, until }) => since <= startedAt && startedAt < until);
 }

@@ -54,7 +54,7 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
   const turn = recentTurns.at(-1);
   const endOfTurn = turn?.endedAt ?? lastAt;
   if (endedInError(turn)) return { state: 'failed', since: endOfTurn, inferred: false };
-  const since = activity.readyAt > endOfTurn ? activity.readyAt : endOfTurn;
+  const since = Math.max(activity.readyAt, endOfTurn);
   // A result stays "your turn" until you have seen it, however old it is.
   if (isSilent && seenAt >= since) return { state: 'quiet', since: lastAt, inferred: false };
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
@@ -178,16 +178,8 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
 
 /** Returns only the properties of {@link Work}. */
 export function pickWork(work: Readonly<Work>): Work {
-  const { tests, testsPassed, testsFailed } = work;
-  const { changedFiles, linesAdded, linesRemoved } = work;
-  return {
-    tests,
-    testsPassed,
-    testsFailed,
-    changedFiles,
-    linesAdded,
-    linesRemoved,
-  };
+  const { tests, testsPassed, testsFailed, changedFiles, linesAdded, linesRemoved } = work;
+  return { tests, testsPassed, testsFailed, changedFiles, linesAdded, linesRemoved };
 }
 
 function describeRunningCall(

@@ -2,7 +2,7 @@
 import { cutText } from '@aepkit/utils';
 
 import type { Change, SessionActivity, Step } from './activity.js';
-import { isTakenBack } from './rewinds.js';
+import { isRewound } from './rewinds.js';
 
 const MAX_TITLE_CHARS = 80;
 /** An id this short, such as `nightly`, is probably a name that its sender chose. */
@@ -75,10 +75,10 @@ export function setLabel({ activity }: Step, name: string | null): void {
 export function notePrompt(
   { activity, time }: Pick<Step, 'activity' | 'time'>,
   prompt: string | undefined,
-  hasWorked = false,
+  { hasWorked = false } = {},
 ): void {
   if (prompt === undefined || time >= (activity.firstPrompt?.time ?? Infinity)) return;
-  const text = isTakenBack(activity, time) ? undefined : toTitle(prompt, hasWorked);
+  const text = isRewound(activity, time) ? undefined : toTitle(prompt, hasWorked);
   if (text !== undefined) activity.firstPrompt = { text, time };
 }
 
@@ -87,19 +87,20 @@ export function noteWork(activity: SessionActivity, { kind, row }: Change): void
   if (kind !== 'call' && (kind !== 'message' || row.kind === 'compaction')) return;
   const turn = activity.recentTurns.findLast(({ number }) => number === (row.turn ?? number));
   if (turn?.prompt?.startsWith('/')) {
-    notePrompt({ activity, time: turn.startedAt }, turn.prompt, true);
+    notePrompt({ activity, time: turn.startedAt }, turn.prompt, { hasWorked: true });
   }
 }
 
 /** Replaces a title whose turn was rewound. The next prompt may have arrived before the rewind. */
 export function renewTitle(activity: SessionActivity): void {
   const { firstPrompt, label, recentTurns, notice } = activity;
-  if (firstPrompt === null || !isTakenBack(activity, firstPrompt.time)) return;
+  if (firstPrompt === null || !isRewound(activity, firstPrompt.time)) return;
   if (label === firstPrompt.text) activity.label = null;
   activity.firstPrompt = null;
   for (const { number, startedAt: time, prompt, calls, answer } of recentTurns) {
     if (number === notice?.turn) continue;
-    notePrompt({ activity, time }, prompt ?? undefined, calls > 0 || answer !== null);
+    const hasWorked = calls > 0 || answer !== null;
+    notePrompt({ activity, time }, prompt ?? undefined, { hasWorked });
   }
 }
 

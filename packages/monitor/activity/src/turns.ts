@@ -102,13 +102,8 @@ export function continueTurn(step: Step): void {
     setOutcome(step, addTurn(step, step.time), 'working');
   }
   // A call that an import adds from before the turn's end doesn't reopen it.
-  if (
-    turn?.outcome === 'unfinished' &&
-    turn.endEvent === null &&
-    step.time >= (turn.endedAt ?? 0)
-  ) {
-    setOutcome(step, turn, 'working');
-  }
+  const wasAssumedOver = turn?.outcome === 'unfinished' && turn.endEvent === null;
+  if (wasAssumedOver && step.time >= (turn.endedAt ?? 0)) setOutcome(step, turn, 'working');
 }
 
 /**

@@ -41,7 +41,8 @@ export function addUsage(step: Step): void {
       expiredTokens: 0,
       idleMs: 0,
     };
-    trackCache(activity, turn, usage, index);
+    // An Event's later items are side requests to other models.
+    if (index === 0) trackCache(activity, turn, usage);
     step.changed({ kind: 'usage', row: usage });
     addTokens(activity, part);
     if (turn === undefined) continue;
@@ -50,14 +51,7 @@ export function addUsage(step: Step): void {
   }
 }
 
-function trackCache(
-  activity: SessionActivity,
-  turn: Tokens | undefined,
-  usage: Usage,
-  index: number,
-): void {
-  // An Event's later items are side requests to other models.
-  if (index > 0) return;
+function trackCache(activity: SessionActivity, turn: Tokens | undefined, usage: Usage): void {
   const isFirstOfTurn = turn?.inputTokens === 0;
   if (isFirstOfTurn) Object.assign(usage, findCacheMiss(activity.lastResponse, usage));
   rememberResponse(activity, usage);

@@ -75,7 +75,7 @@ export function addVerdict(
 function applyGit(activity: SessionActivity, action: GitAction, moment: Moment): void {
   const { ledger } = activity;
   const { effect, folder, paths } = action;
-  const root = findRoot(activity);
+  const root = activity.worktree ?? activity.folder;
   const top = root !== null && folder !== null && isWithin(folder, root) ? root : folder;
   const scope = paths.length === 0 && top !== null ? { effect, paths: [top] } : action;
   for (const file of ledger.files) {
@@ -122,8 +122,4 @@ function update(
 
 function findTurn({ recentTurns }: SessionActivity, number: number | null): Turn | undefined {
   return recentTurns.find((turn) => turn.number === number);
-}
-
-function findRoot({ worktree, folder }: SessionActivity): string | null {
-  return worktree ?? folder;
 }

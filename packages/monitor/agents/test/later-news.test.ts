@@ -1,5 +1,5 @@
 // What transcripts say after the fact: a turn was taken back, or a command has ended.
-import { buildActivity, findTitle, isTakenBack } from '@aepkit/activity';
+import { buildActivity, findTitle, isRewound } from '@aepkit/activity';
 import type { Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
@@ -92,7 +92,7 @@ it.for(Object.entries(WRITERS))(
       name,
       lines.filter((line) => line !== undefined),
     );
-    expect(activity.recentTurns.map(({ startedAt }) => isTakenBack(activity, startedAt))).toEqual([
+    expect(activity.recentTurns.map(({ startedAt }) => isRewound(activity, startedAt))).toEqual([
       false,
       true,
       true,

@@ -64,3 +64,7 @@ export function parseInteger(
   const value = text === undefined || !/^\d{1,16}$/.test(text) ? NaN : Number(text);
   return value >= min && value <= max ? value : undefined;
 }
+
+export function isCi({ CI = '' }: Environment): boolean {
+  return !['', '0', 'false'].includes(CI);
+}

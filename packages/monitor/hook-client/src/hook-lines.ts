@@ -13,7 +13,7 @@ type HostRequest = { readonly listen: readonly string[] } | { readonly gate: str
 /** One handler for each kind of line. They must never throw or reject. */
 export interface LineHandlers {
   /** Forwards a hook call. Calls `onPending` once the collector is holding it for a decision. */
-  readonly pass: (body: Buffer, onPending: () => void) => Promise<unknown>;
+  readonly forward: (body: Buffer, onPending: () => void) => Promise<unknown>;
   readonly waitAtPausePoint: (ticket: string) => Promise<PauseResponse>;
   /** Sets which sessions to receive messages for. */
   readonly listen: (sessions: readonly string[]) => void;
@@ -23,11 +23,11 @@ export interface LineHandlers {
  * Forwards a plugin's hook calls in order, one per line of standard input. It reads ahead, so that
  * a slow collector doesn't keep the agent from exiting.
  */
-export async function passLines(handlers: LineHandlers): Promise<void> {
+export async function forwardLines(handlers: LineHandlers): Promise<void> {
   // Only plugins need `readline`, so other hooks shouldn't pay for loading it.
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: process.stdin });
-  let passed = Promise.resolve();
+  let queue = Promise.resolve();
   let waiting = 0;
 
   // The agent may be gone by the time a decision arrives.
@@ -37,11 +37,11 @@ export async function passLines(handlers: LineHandlers): Promise<void> {
     if (line.trim() === '') return;
     waiting += line.length;
     if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
-    passed = passed.then(async () => {
+    queue = queue.then(async () => {
       // Start the next call as soon as this one finishes or begins waiting for a decision.
       await new Promise<void>((startNext) => {
         if (HOST_REQUEST.test(line)) void serveHost(line, handlers, startNext).catch(startNext);
-        else void handlers.pass(Buffer.from(line), startNext).then(() => startNext());
+        else void handlers.forward(Buffer.from(line), startNext).then(() => startNext());
       });
       waiting -= line.length;
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
@@ -50,7 +50,7 @@ export async function passLines(handlers: LineHandlers): Promise<void> {
   // After the last call, only pending requests keep this process alive, and they must not outlive
   // the agent.
   lines.on('close', () => {
-    void passed.then(() => {
+    void queue.then(() => {
       handlers.listen([]);
       exitWithParent();
     });

@@ -7,7 +7,7 @@ import { type HookRequest, postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
 import { LISTEN_MS, LISTEN_TYPE, RELEASED } from './protocol/pause-point.js';
 
-export const RETRY_MS = 2000;
+export const RETRY_DELAY_MS = 2000;
 
 /**
  * Returns a function that sets the sessions to listen for. Each message is printed as one line,
@@ -33,7 +33,7 @@ async function listen(agent: string, session: string, signal: AbortSignal): Prom
   while (!signal.aborted) {
     const message = await poll(agent, session, { signal }).catch(() => undefined);
     const isEmpty = message === undefined || ownString(message, 'type') === RELEASED;
-    if (isEmpty) await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+    if (isEmpty) await sleep(RETRY_DELAY_MS, undefined, { signal }).catch(() => undefined);
     else process.stdout.write(`${JSON.stringify({ message })}\n`);
   }
 }
@@ -48,6 +48,6 @@ export async function poll(
   // The plugin obeys each message, so only the user's own collector may send one.
   if (!target.isOwn) return undefined;
   const request = { body: Buffer.from(session), approvalWaitMs: LISTEN_MS, ...options };
-  const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, RETRY_MS);
+  const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, RETRY_DELAY_MS);
   return (parseBoundedJson(body) as { readonly message?: unknown }).message;
 }

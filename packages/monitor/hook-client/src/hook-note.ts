@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ownString } from '@aepkit/utils';
 
 import { exitWithParent } from './exit-with-parent.js';
-import { poll, RETRY_MS } from './hook-listen.js';
+import { poll, RETRY_DELAY_MS } from './hook-listen.js';
 import { RELEASED } from './protocol/pause-point.js';
 
 /** For a background hook, this exit code means "wake the agent". */
@@ -29,6 +29,6 @@ export async function waitForNote(agent: string, session: string): Promise<void>
     }
     // Without a collector, nothing would release this process, and each prompt starts another.
     if (type === 'note' || type === RELEASED || !collector.hasAnswered) return;
-    await sleep(RETRY_MS);
+    await sleep(RETRY_DELAY_MS);
   }
 }

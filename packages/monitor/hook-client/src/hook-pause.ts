@@ -7,7 +7,7 @@ import { type PauseResponse, TICKET_TYPE } from './protocol/pause-point.js';
 import { report } from './report.js';
 
 /** How long the collector has to acknowledge a ticket. */
-const TICKET_MS = 10_000;
+const TICKET_TIMEOUT_MS = 10_000;
 
 /**
  * Returns the collector's verdict. It never rejects: if the collector stops, fails or hangs, the
@@ -26,7 +26,7 @@ export async function waitAtPausePoint(
     if (!target.isOwn) return { verdict: 'go' };
     const approvalWaitMs = await findWaitMs(agent);
     const request = { type: TICKET_TYPE, body: Buffer.from(ticket), approvalWaitMs } as const;
-    const { body } = await postHook(target, request, TICKET_MS);
+    const { body } = await postHook(target, request, TICKET_TIMEOUT_MS);
     return parseBoundedJson(body) as unknown as PauseResponse;
   } catch (error) {
     report(error);

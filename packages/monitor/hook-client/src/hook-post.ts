@@ -5,9 +5,9 @@ import { addAbortSignal } from 'node:stream';
 import { describeParent } from '@aepkit/agents/process';
 
 import type { HookCall, HookTarget } from './hook-target.js';
-import { EXPECTS_JSON_HEADER } from './protocol/output.js';
 import { type LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from './protocol/pause-point.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
+import { EXPECTS_JSON_HEADER } from './protocol/response.js';
 import { type ResponseHead, ResponseReader } from './response-reader.js';
 
 /** A request to the hook route. New calls carry an idempotency key and may await a decision. */

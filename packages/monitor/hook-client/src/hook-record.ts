@@ -31,6 +31,7 @@ import {
 } from '@aepkit/spool';
 import { defined, parseBoundedJson } from '@aepkit/utils';
 
+import { isCi } from './environment.js';
 import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { captureOptions } from './protocol/capture-options.js';
@@ -55,7 +56,7 @@ const secrets = new SessionSecrets();
  * there's a backlog. Rejects if the call is lost. `maySend` is false if the collector is absent or
  * has already failed to accept this call.
  */
-export async function passRecord(
+export async function forwardRecord(
   call: HookCall,
   { maySend }: { readonly maySend: boolean },
 ): Promise<void> {
@@ -171,7 +172,7 @@ async function sendRecord(
     const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });
     const result = await sendCall(call, toRequest([line]));
     // A collector that won't hold the request rejects it, so resend it as an ordinary call.
-    if (result !== 'rejected') return result === 'taken';
+    if (result !== 'rejected') return result === 'accepted';
   }
 
   const result = await sendCall(
@@ -185,8 +186,7 @@ async function sendRecord(
 /** Returns how long an agent may wait at a pause point, which is 0 if it's unattended. */
 export async function findPauseMs(agent: string): Promise<number> {
   const { hookSettings } = await loadAgent(agent);
-  const isCi = !['', '0', 'false'].includes(process.env.CI ?? '');
-  if (isCi || hookSettings.isAttended?.(process.env) === false) return 0;
+  if (isCi(process.env) || hookSettings.isAttended?.(process.env) === false) return 0;
   // The arguments are only read if there's an `isScript`, since that spawns `ps` on macOS.
   return hookSettings.isScript?.(await readAgentArguments()) === true ? 0 : 1000 * MAX_PAUSE_S;
 }

@@ -28,8 +28,10 @@ const DEFAULT_HOOK_TIMEOUT_MS = 250;
 const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
 /** Applies while a guardrail has to see every call. Agents kill most hooks after 5 seconds. */
 const GUARDED_HOOK_TIMEOUT_MS = 3000;
+const MAX_HOOK_TIMEOUT_MS = 60_000;
 /** The default `AEP_SPOOL_BYTES`: 256 MiB. */
 const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
+const MIN_SPOOL_BYTES = 4096;
 
 /** Where hook calls go, and where they're spooled if they can't be delivered. */
 export interface HookTarget {
@@ -78,7 +80,7 @@ export interface HookCall {
   /** How long a request waits for a decision in aepkit, or 0 if it doesn't wait. */
   readonly approvalWaitMs: number;
   /** How long a request keeps retrying while the collector is busy or restarting. */
-  readonly patienceMs: number;
+  readonly retryWindowMs: number;
   /**
    * Called once the request is being held. If undefined, the process then exits with its parent.
    */
@@ -119,7 +121,7 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: findTimeoutMs(env, isLocal, isGuarded),
+    timeoutMs: findTimeoutMs(env, { isLocal, isGuarded }),
     isGuarded,
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
@@ -131,7 +133,8 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
     spool,
     hasBacklog: hasBacklog(folder, spool),
     spoolBytes:
-      parseInteger(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
+      parseInteger(env.AEP_SPOOL_BYTES, MIN_SPOOL_BYTES, Number.MAX_SAFE_INTEGER) ??
+      DEFAULT_HOOK_SPOOL_BYTES,
     ...findCapture(env, saved),
     mustReduce: mustReduce(env),
   };
@@ -145,10 +148,13 @@ function hasGuard(folder: string | undefined): boolean {
   return folder !== undefined && existsSync(join(folder, GUARDED_FILE));
 }
 
-function findTimeoutMs(env: Environment, isLocal: boolean, isGuarded: boolean): number {
+function findTimeoutMs(
+  env: Environment,
+  { isLocal, isGuarded }: { readonly isLocal: boolean; readonly isGuarded: boolean },
+): number {
   const localMs = isGuarded ? GUARDED_HOOK_TIMEOUT_MS : DEFAULT_HOOK_TIMEOUT_MS;
   const defaultMs = isLocal ? localMs : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
-  return parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? defaultMs;
+  return parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, MAX_HOOK_TIMEOUT_MS) ?? defaultMs;
 }
 
 /** Returns the hook folder that this script is installed in, if any. */

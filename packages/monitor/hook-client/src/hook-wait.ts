@@ -6,9 +6,9 @@ import { parseBoundedJson } from '@aepkit/utils';
 import { exitWithParent } from './exit-with-parent.js';
 import { type HookRequest, postHook, StatusError } from './hook-post.js';
 import { findHookTarget, type HookCall, type HookTarget } from './hook-target.js';
-import { STOPPING } from './protocol/approval.js';
+import { STOPPING } from './protocol/response.js';
 
-const RETRY_MS = 250;
+const RETRY_DELAY_MS = 250;
 
 /**
  * Sends a request and returns the body of the final response. If the connection breaks while the
@@ -17,7 +17,7 @@ const RETRY_MS = 250;
  */
 export async function waitForDecision(call: HookCall, request: HookRequest): Promise<string> {
   const deadline = Date.now() + call.approvalWaitMs;
-  let giveUpAt = Math.min(deadline, Date.now() + call.patienceMs);
+  let giveUpAt = Math.min(deadline, Date.now() + call.retryWindowMs);
   let parentCheck: NodeJS.Timeout | undefined;
   /** How many times the collector has confirmed that it's holding the request. */
   let waits = 0;
@@ -48,11 +48,11 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
       try {
         return await post();
       } catch (error) {
-        if (waits > waitsBefore) giveUpAt = Math.min(deadline, Date.now() + call.patienceMs);
+        if (waits > waitsBefore) giveUpAt = Math.min(deadline, Date.now() + call.retryWindowMs);
         // A request that never reached a collector is spooled, so the agent doesn't have to wait.
         if (waits === 0 || isFinal(error) || Date.now() >= giveUpAt) throw error;
       }
-      await sleep(RETRY_MS);
+      await sleep(RETRY_DELAY_MS);
     }
   } finally {
     clearInterval(parentCheck);

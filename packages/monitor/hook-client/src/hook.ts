@@ -1,7 +1,7 @@
 import { ownString } from '@aepkit/utils';
 
 import { exitWithParent } from './exit-with-parent.js';
-import { passLines } from './hook-lines.js';
+import { forwardLines } from './hook-lines.js';
 import { createListener } from './hook-listen.js';
 import { waitForNote } from './hook-note.js';
 import { waitAtPausePoint } from './hook-pause.js';
@@ -22,20 +22,20 @@ const PLUGIN_OPTIONS = ['--hold', '3600'];
  * How long a request waits for a busy or restarting collector. This is short if the terminal only
  * prompts after the hook, because the user is kept waiting too.
  */
-const PATIENCE_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
+const RETRY_WINDOW_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
 /** How long a Git command waits for a guardrail's check on a busy machine. */
 const GIT_CHECK_MS = 20_000;
 /** Agents only allow that much time for the hook that runs before a call. */
 const BEFORE_CALL = /"(?:PreToolUse|BeforeTool)"/;
 
-type ApprovalWait = Pick<HookCall, 'approvalWaitMs' | 'patienceMs'>;
-const NO_WAIT: ApprovalWait = { approvalWaitMs: 0, patienceMs: 0 };
+type ApprovalWait = Pick<HookCall, 'approvalWaitMs' | 'retryWindowMs'>;
+const NO_WAIT: ApprovalWait = { approvalWaitMs: 0, retryWindowMs: 0 };
 
 /**
  * Loads adapters, redaction and the spool. Most calls don't need them, so don't import them
  * anywhere else (see `scripts/bundle-hook.mjs`).
  */
-const loadSlowPart = () => import('./hook-record.js');
+const loadSlowPath = () => import('./hook-record.js');
 
 /**
  * Runs `aep hook AGENT [--hold SECONDS [--hold-subagents SECONDS]]`, which reads a hook call from
@@ -52,9 +52,9 @@ const loadSlowPart = () => import('./hook-record.js');
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
   if (options[0] === '--lines') {
-    await passLines({
-      pass: async (line, onPending) =>
-        (await takeCall(agent, PLUGIN_OPTIONS, { line, onPending })).ticket,
+    await forwardLines({
+      forward: async (line, onPending) =>
+        (await handleCall(agent, PLUGIN_OPTIONS, { line, onPending })).ticket,
       waitAtPausePoint: (ticket) => waitAtPausePoint(ticket, findPauseMs),
       listen: createListener(agent),
     });
@@ -62,7 +62,7 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
   }
   if (options[0] === '--notes') return listenForNote(agent).catch(report);
   const { ticket, expectsJson }: CallResult =
-    options[0] === '--gate' ? { ticket: options[1] } : await takeCall(agent, options);
+    options[0] === '--gate' ? { ticket: options[1] } : await handleCall(agent, options);
   const verdict = ticket === undefined ? undefined : await passPausePoint(ticket);
   const output = verdict ?? (expectsJson === true ? {} : undefined);
   if (output === undefined) return;
@@ -73,7 +73,7 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
 
 async function listenForNote(agent: string): Promise<void> {
   const session = ownString(await parseOnDemand(await readInput(process.stdin))(), 'session_id');
-  const { hookSettings, replies } = await (await loadSlowPart()).loadAgent(agent);
+  const { hookSettings, replies } = await (await loadSlowPath()).loadAgent(agent);
   const variable = replies?.note?.sessionVariable ?? '';
   if (session === undefined || process.env[variable] !== session) return;
   // Without a terminal, an agent waits for its hooks before it exits.
@@ -82,7 +82,7 @@ async function listenForNote(agent: string): Promise<void> {
 }
 
 async function findPauseMs(agent: string): Promise<number> {
-  return (await loadSlowPart()).findPauseMs(agent);
+  return (await loadSlowPath()).findPauseMs(agent);
 }
 
 /** Returns what the hook prints after the pause point, if anything. */
@@ -106,7 +106,7 @@ interface PluginCall {
 }
 
 /** Forwards one call, from a plugin or else from standard input. Never rejects. */
-async function takeCall(
+async function handleCall(
   agent: string,
   options: readonly string[],
   pluginCall?: PluginCall,
@@ -134,11 +134,11 @@ async function takeCall(
       onExpectsJson: () => {
         result.expectsJson = true;
       },
-      printOutput: async (response) => (await loadSlowPart()).printOutput(call, response),
+      printOutput: async (response) => (await loadSlowPath()).printOutput(call, response),
     };
     watchdog = startWatchdog(call);
     // The launcher gives up after a second, which may be too soon for a guardrail's verdict.
-    await pass(call, body, {
+    await forward(call, body, {
       wasSent: sentIdempotencyKey !== undefined && target.isGuarded !== true,
     });
   } catch (error) {
@@ -158,7 +158,7 @@ function allowForGuard(target: HookTarget, body: Buffer): HookTarget {
 function parseOnDemand(body: Buffer): HookCall['payload'] {
   let parsed: Promise<unknown> | undefined;
   return () => {
-    parsed ??= loadSlowPart().then(({ parsePayload }) => parsePayload(body));
+    parsed ??= loadSlowPath().then(({ parsePayload }) => parsePayload(body));
     return parsed;
   };
 }
@@ -168,7 +168,7 @@ function parseOnDemand(body: Buffer): HookCall['payload'] {
  * signal, because `process.exit` would wait for the blocked threads.
  */
 function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
-  // `pass` may send twice: the whole call, and a reduced one if that was too large.
+  // `forward` may send twice: the whole call, and a reduced one if that was too large.
   const sendingMs = 2 * target.timeoutMs;
   const waitingMs = approvalWaitMs === 0 ? 0 : approvalWaitMs + APPROVAL_SLACK_MS;
   const kill = (): void => void process.kill(process.pid, 'SIGKILL');
@@ -176,7 +176,7 @@ function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
     () => {
       setTimeout(kill, MAX_COUNTING_MS);
       const reason = 'a hook timed out, because the machine was too busy or its disk hung';
-      loadSlowPart()
+      loadSlowPath()
         .then(({ countLostCall }) => countLostCall(target, reason))
         .then(kill, kill);
     },
@@ -202,7 +202,7 @@ async function findApprovalWait(
     const waitS = Number(match[1]);
     const subagentWaitS = Number(match[2] ?? 0);
 
-    const { loadAgent } = await loadSlowPart();
+    const { loadAgent } = await loadSlowPath();
     const { adapter, hookSettings } = await loadAgent(agent);
     // An unattended agent continues without a decision, so don't keep it waiting.
     if (hookSettings.isAttended?.(process.env) === false) return NO_WAIT;
@@ -212,14 +212,14 @@ async function findApprovalWait(
     // With `either`, as for Claude Code's subagents, the terminal may not prompt until this wait is
     // over, so a separate limit applies.
     const approvalWaitMs = 1000 * (terminal === 'either' ? subagentWaitS : waitS);
-    return { approvalWaitMs, patienceMs: PATIENCE_MS[terminal] };
+    return { approvalWaitMs, retryWindowMs: RETRY_WINDOW_MS[terminal] };
   } catch (error) {
     report(error);
     return NO_WAIT;
   }
 }
 
-async function pass(
+async function forward(
   call: HookCall,
   body: Buffer,
   { wasSent }: { readonly wasSent: boolean },
@@ -231,10 +231,10 @@ async function pass(
   // Only the user's own collector gets the raw payload, which it then reduces itself.
   if (maySend && target.isOwn && !target.mustReduce && !target.hasBacklog) {
     const sent = await sendCall(call, { type: 'application/json', body });
-    if (sent === 'taken' || sent === 'rejected') return;
+    if (sent === 'accepted' || sent === 'rejected') return;
     // The reduced record is small, even if the raw payload was too large.
     maySend = sent === 'too-large';
   }
-  const { passRecord } = await loadSlowPart();
-  await passRecord(call, { maySend });
+  const { forwardRecord } = await loadSlowPath();
+  await forwardRecord(call, { maySend });
 }

@@ -1,5 +1,4 @@
 // `@aepkit/hook-client/protocol`: the contract between the hook command and the collector.
-export { STOPPING } from './protocol/approval.js';
 export { captureOptions, type CaptureSettings, parseCeilings } from './protocol/capture-options.js';
 export {
   type CommandSettings,
@@ -19,7 +18,7 @@ export {
   LISTEN_TYPE,
   RELEASED,
 } from './protocol/pause-point.js';
-export { EXPECTS_JSON_HEADER } from './protocol/output.js';
+export { EXPECTS_JSON_HEADER, STOPPING } from './protocol/response.js';
 export {
   folderHookKeyFile,
   hookKeyFile,

@@ -4,7 +4,7 @@ import { waitForDecision } from './hook-wait.js';
 import { report } from './report.js';
 
 /** `rejected` is final, while a call that `failed` may succeed later or with another token. */
-export type SendResult = 'taken' | 'too-large' | 'rejected' | 'failed';
+export type SendResult = 'accepted' | 'too-large' | 'rejected' | 'failed';
 
 /** Client errors worth retrying: a wrong token, a timeout, Too Early and Too Many Requests. */
 const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
@@ -21,7 +21,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
       const response = await waitForDecision(call, request);
       if (response !== '') await call.printOutput(response);
     }
-    return 'taken';
+    return 'accepted';
   } catch (error) {
     report(error);
     return error instanceof StatusError ? classifyStatus(error) : 'failed';

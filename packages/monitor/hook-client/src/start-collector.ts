@@ -7,7 +7,7 @@ import { AGENTS } from '@aepkit/agents';
 import { hookFolder, isSamePath, stateFolder } from '@aepkit/config/folders';
 import { startProgram } from '@aepkit/installation/programs';
 
-import type { Environment } from './environment.js';
+import { type Environment, isCi } from './environment.js';
 import type { HookTarget } from './hook-target.js';
 import { STARTED_BY_AEPKIT } from './protocol/command-settings.js';
 
@@ -43,26 +43,22 @@ export function collectorLog(): string {
  * whether it did. It never starts in CI, where it would outlive the job.
  */
 export async function startCollector(
-  {
-    folder,
-    start,
-    startEnv,
-    collector,
-  }: Pick<HookTarget, 'folder' | 'start' | 'startEnv' | 'collector'>,
+  target: Pick<HookTarget, 'folder' | 'start' | 'startEnv' | 'collector'>,
   env: Environment,
 ): Promise<boolean> {
-  const isCi = !['', '0', 'false'].includes(env.CI ?? '');
-  if (folder === undefined || start === undefined || startEnv === undefined || isCi) return false;
+  const { folder, start, startEnv, collector } = target;
+  if (folder === undefined || start === undefined || startEnv === undefined || isCi(env))
+    return false;
   if (await isRunning(collector)) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
 
   const agentFolders = await agentFolderVariables();
-  const ofAgent = Object.entries(env).filter(([name, value = '']) =>
+  const inherited = Object.entries(env).filter(([name, value = '']) =>
     name === 'DBUS_SESSION_BUS_ADDRESS'
       ? BUS_ADDRESS.test(value)
       : SESSION_VARIABLE.test(name) || agentFolders.includes(name),
   );
-  const userEnv = { ...Object.fromEntries(ofAgent), ...startEnv };
+  const userEnv = { ...Object.fromEntries(inherited), ...startEnv };
   // Any hook folder but the default one sits directly inside its data folder.
   if (!isSamePath(folder, hookFolder())) userEnv.AEP_DATA = dirname(folder);
   await launchCollector(start, userEnv);

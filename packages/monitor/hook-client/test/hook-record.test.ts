@@ -9,7 +9,7 @@ import { tempDir } from '@aepkit/testkit';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { passRecord } from '../src/hook-record.js';
+import { forwardRecord } from '../src/hook-record.js';
 import { findHookTarget, type HookCall } from '../src/hook-target.js';
 
 /** A collector that lets no request wait gets it again as an ordinary call. */
@@ -46,9 +46,9 @@ async function send(
     payload: () => Promise.resolve(payload),
     idempotencyKey: createId(),
     approvalWaitMs,
-    patienceMs: 0,
+    retryWindowMs: 0,
   };
-  await passRecord(call as HookCall, { maySend: true });
+  await forwardRecord(call as HookCall, { maySend: true });
   return bodies[0]!;
 }
 

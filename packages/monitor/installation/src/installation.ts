@@ -43,7 +43,7 @@ export class Installation {
    * @throws {@link InstallationError} `copy-failed`
    */
   async installCopy(): Promise<void> {
-    await copying(async () => {
+    await wrapCopyErrors(async () => {
       await installNode();
       await installProgram(this.#main);
       await writeScript(installPaths().script);
@@ -58,7 +58,7 @@ export class Installation {
    * @throws {@link InstallationError} `copy-failed`
    */
   async installForHooks(): Promise<void> {
-    await (this.origin === 'cache' ? this.installCopy() : copying(installNode));
+    await (this.origin === 'cache' ? this.installCopy() : wrapCopyErrors(installNode));
   }
 
   /**
@@ -69,7 +69,7 @@ export class Installation {
   async renew(): Promise<void> {
     const { main, folder } = installPaths();
     if (existsSync(main)) await this.installCopy();
-    else if (existsSync(folder)) await copying(installNode);
+    else if (existsSync(folder)) await wrapCopyErrors(installNode);
   }
 
   /** Returns whether `aep` is on the PATH, and what {@link Installation.addCommand} would do. */
@@ -133,6 +133,6 @@ export class Installation {
   }
 }
 
-function copying(work: () => Promise<void>): Promise<void> {
+function wrapCopyErrors(work: () => Promise<void>): Promise<void> {
   return wrapErrors('copy-failed', `cannot copy aepkit to ${installPaths().folder}`, work);
 }

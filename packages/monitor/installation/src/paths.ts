@@ -1,7 +1,7 @@
 // Where aepkit installs itself, and which other locations can be relied on.
 import { existsSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { isInFolder } from '@aepkit/config/folders';
 import { realPath } from '@aepkit/utils/files';
@@ -69,6 +69,13 @@ export function isSystemPackage(main: string): boolean {
 
 export function isInNodeModules(path: string): boolean {
   return IN_NODE_MODULES.test(path);
+}
+
+/** Returns a path and the folders above it, innermost first, without the root. */
+export function listAncestors(start: string): string[] {
+  const paths: string[] = [];
+  for (let path = start; path !== dirname(path); path = dirname(path)) paths.push(path);
+  return paths;
 }
 
 function isBelow(path: string, folder: string): boolean {

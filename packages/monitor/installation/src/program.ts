@@ -35,10 +35,10 @@ interface ProgramFile {
 export async function installProgram(main: string): Promise<void> {
   const origin = findOrigin(main);
   const previous = readCurrent();
-  if (previous !== undefined && (origin === 'copy' || isLater(previous, main))) return;
+  if (previous !== undefined && (origin === 'copy' || isNewer(previous, main))) return;
 
-  const lasts = origin === 'copy' || isSystemPackage(main);
-  const current = lasts ? main : await copyBuild(main);
+  const isPermanent = origin === 'copy' || isSystemPackage(main);
+  const current = isPermanent ? main : await copyBuild(main);
   if (current === previous) return;
 
   makeFolder(installPaths().folder);
@@ -79,7 +79,7 @@ function readVersion(main: string): string {
   return (JSON.parse(manifest) as { version: string }).version;
 }
 
-function isLater(main: string, other: string): boolean {
+function isNewer(main: string, other: string): boolean {
   return readVersion(main).localeCompare(readVersion(other), 'en', { numeric: true }) > 0;
 }
 

@@ -15,10 +15,8 @@ export function tunnelCommand(
   if (server === undefined || hostname !== '127.0.0.1' || port === '') return undefined;
 
   const user = ignoreErrors(() => userInfo().username);
-  const words = [
-    ...['ssh', '-L', `${port}:${hostname}:${port}`],
-    ...(sshPort === '22' ? [] : ['-p', sshPort]),
-    user === undefined ? server : `${user}@${server}`,
-  ];
+  const words = ['ssh', '-L', `${port}:${hostname}:${port}`];
+  if (sshPort !== '22') words.push('-p', sshPort);
+  words.push(user === undefined ? server : `${user}@${server}`);
   return words.map(quoteWord).join(' ');
 }

@@ -1,6 +1,6 @@
 // `@aepkit/preview/markdown`: parses an agent's Markdown within limits, since some inputs take
 // quadratic time or expand a few lines into millions of cells.
-import { Lexer, type MarkedToken, type Token, type TokensList } from 'marked';
+import { Lexer, type MarkedToken, type Token, type Tokens, type TokensList } from 'marked';
 
 export type { MarkedToken, Token, Tokens } from 'marked';
 
@@ -43,13 +43,7 @@ export function parseMarkdown(text: string): readonly Token[] | undefined {
 }
 
 /** Returns whether a link names a local file, as Codex's do. Readers only need its label. */
-export function isFileLink({
-  href,
-  text,
-}: {
-  readonly href: string;
-  readonly text: string;
-}): boolean {
+export function isFileLink({ href, text }: Pick<Tokens.Link, 'href' | 'text'>): boolean {
   return text.trim() !== '' && /^(?:file:|~?\/(?!\/)|[a-z]:[\\/])/i.test(href);
 }
 

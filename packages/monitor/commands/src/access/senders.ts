@@ -2,6 +2,7 @@ import { formatTime } from '@aepkit/activity';
 import type { SenderInfo } from '@aepkit/api';
 import { clientCommand, column, escapeText, findEndpoint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
+import { defined } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
@@ -22,7 +23,7 @@ export function listSendersCommand(context: MonitorContext) {
       }
       const width = Math.max(...found.map((each) => describeSender(each).length));
       await context.print(
-        found.map((each) => `${column(describeSender(each), width)}  ${describeShare(each)}`),
+        found.map((each) => `${column(describeSender(each), width)}  ${describeUsage(each)}`),
       );
     });
 }
@@ -38,11 +39,7 @@ export function moveCommand(context: MonitorContext) {
     .addHelpText('after', '\nExample: aep access move kim-old-laptop kim-laptop')
     .action(async (from, to, flags) => {
       const api = connect(context, await findEndpoint(context, flags));
-      const body = {
-        from,
-        to,
-        ...(flags.session === undefined ? {} : { sessions: flags.session }),
-      };
+      const body = defined({ from, to, sessions: flags.session });
       const moved = await api.call('POST /api/senders/move', { body });
       const text = `Moved ${formatCount(moved.sessions, 'session')} to ${escapeText(to)}.`;
       await context.print(flags.json === true ? JSON.stringify(moved) : text);
@@ -53,7 +50,7 @@ function describeSender({ sender, person }: SenderInfo): string {
   return escapeText(person === null ? sender : `${sender} (${person})`);
 }
 
-function describeShare({ sessions, bytes, arrivedAt }: SenderInfo): string {
+function describeUsage({ sessions, bytes, arrivedAt }: SenderInfo): string {
   const size = `${(bytes / 1024 ** 2).toFixed(1)} MB`;
   return `${formatCount(sessions, 'session')}, ${size}, last Event ${formatTime(arrivedAt ?? 0, Date.now())}`;
 }

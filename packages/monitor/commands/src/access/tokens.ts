@@ -34,9 +34,9 @@ import { Command, Option } from '@commander-js/extra-typings';
 import { request } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
-const WAIT_MS = 10_000;
+const RELOAD_TIMEOUT_MS = 10_000;
 /** How long a collector can take to notice a changed token file by itself. */
-const NOTICE_MS = 1500;
+const WATCH_DELAY_MS = 1500;
 
 function fileCommand(name: string) {
   return new Command(name)
@@ -286,8 +286,8 @@ async function changeTokens(
 async function reloadTokens(context: MonitorContext, ownerFile: string): Promise<void> {
   const owner = (await proveOwner(ownerFile)) ?? (await readOwnerToken(ownerFile));
   if (owner === undefined) return;
-  await request(context, owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() =>
-    sleep(NOTICE_MS),
+  await request(context, owner, 'reload', { method: 'POST', timeoutMs: RELOAD_TIMEOUT_MS }).catch(
+    () => sleep(WATCH_DELAY_MS),
   );
 }
 

@@ -11,14 +11,13 @@ import {
 import { escapeText } from '@aepkit/commands';
 
 import type { MonitorContext } from '../context.js';
-import { choose } from '../prompts.js';
-import { paintedDiff } from './agent-hooks.js';
+import { confirmChange } from './agent-hooks.js';
 
 export function addAddOn(
   context: MonitorContext,
   agent: string,
   name: AddOnName,
-  dryRun: boolean,
+  { dryRun }: { readonly dryRun?: boolean } = {},
 ): Promise<HookChange> {
   const { data } = context.settings();
   return installAddOn(agent, name, {
@@ -45,15 +44,9 @@ export async function offerAddOns(context: MonitorContext, agent: string): Promi
 
 async function offer(context: MonitorContext, agent: string, addOn: AddOnStatus): Promise<void> {
   const { name, title, description, file } = addOn;
-  const answer = await choose(
-    context,
-    `${description} Add the ${title} to ${file}?`,
-    { y: 'Yes', n: 'No', s: 'Show the change first' },
-    'y',
-  );
-  if (answer === 'n') return;
-  const change = await addAddOn(context, agent, name, answer === 's');
-  if (answer === 'y') return context.print(`Added the ${title}.`);
-  await context.print(paintedDiff(change));
-  await offer(context, agent, addOn);
+  const question = `${description} Add the ${title} to ${file}?`;
+  const dryRun = () => addAddOn(context, agent, name, { dryRun: true });
+  if (!(await confirmChange(context, question, dryRun))) return;
+  await addAddOn(context, agent, name);
+  await context.print(`Added the ${title}.`);
 }

@@ -3,6 +3,9 @@ import { AGENTS } from '@aepkit/agents';
 import { type HookChange, type HookStatus, hookStatus, textDiff } from '@aepkit/agents/hooks';
 import { escapeText, paint } from '@aepkit/commands';
 
+import type { MonitorContext } from '../context.js';
+import { choose } from '../prompts.js';
+
 /** An agent's hooks in one settings file. */
 export type AgentStatus = HookStatus & { readonly agent: string };
 
@@ -18,7 +21,7 @@ export async function findAgents(): Promise<AgentStatus[]> {
 
 /** Returns a change as a colored unified diff, escaping control characters other than tabs. */
 export function paintedDiff(change: HookChange): string[] {
-  const colours: Record<string, typeof paint.bold> = {
+  const colors: Record<string, typeof paint.bold> = {
     '+': paint.green,
     '-': paint.red,
     '@': paint.cyan,
@@ -26,7 +29,22 @@ export function paintedDiff(change: HookChange): string[] {
   const lines = textDiff(change).trimEnd().split(/\r?\n/);
   return lines.map((line) => {
     const isFileName = /^(---|\+\+\+) /.test(line);
-    const colour = isFileName ? paint.bold : (colours[line.charAt(0)] ?? String);
-    return colour(line.replace(/[^\t]+/g, escapeText));
+    const color = isFileName ? paint.bold : (colors[line.charAt(0)] ?? String);
+    return color(line.replace(/[^\t]+/g, escapeText));
   });
+}
+
+/** Asks before changing an agent's settings, and shows the diff from `dryRun` on request. */
+export async function confirmChange(
+  context: MonitorContext,
+  question: string,
+  dryRun: () => Promise<HookChange>,
+  initial: 'y' | 'n' = 'y',
+): Promise<boolean> {
+  const labels = { y: 'Yes', n: 'No', s: 'Show the change first' };
+  for (;;) {
+    const answer = await choose(context, question, labels, initial);
+    if (answer !== 's') return answer === 'y';
+    await context.print(paintedDiff(await dryRun()));
+  }
 }

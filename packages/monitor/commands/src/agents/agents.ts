@@ -66,16 +66,7 @@ export function agentsCommand(context: MonitorContext) {
     .action((name, flags) => showStatus(context, name, flags));
 
   command.addCommand(
-    connectCommand().action((name, flags) =>
-      forAgents(
-        context,
-        name,
-        flags,
-        flags.addOn
-          ? installOnly(context, flags.addOn)
-          : (agent, flags) => install(context, agent, flags),
-      ),
-    ),
+    connectCommand().action((name, flags) => forAgents(context, name, flags, install)),
   );
 
   command.addCommand(
@@ -84,16 +75,7 @@ export function agentsCommand(context: MonitorContext) {
         "Remove aepkit's hooks from an agent's settings. Nothing else in the file changes.",
       )
       .addHelpText('after', `\nExample: aep agents disconnect ${EXAMPLE_AGENT.name}`)
-      .action((name, flags) =>
-        forAgents(
-          context,
-          name,
-          flags,
-          flags.addOn
-            ? uninstallOnly(context, flags.addOn)
-            : (agent, flags) => uninstall(context, agent, flags),
-        ),
-      ),
+      .action((name, flags) => forAgents(context, name, flags, uninstall)),
   );
   return command;
 }
@@ -106,12 +88,12 @@ async function forAgents(
   context: MonitorContext,
   name: string | undefined,
   flags: HookFlags,
-  run: (agent: string, flags: HookFlags) => Promise<void>,
+  run: (context: MonitorContext, agent: string, flags: HookFlags) => Promise<void>,
 ): Promise<void> {
   if ((name !== undefined) === (flags.all === true)) {
     throw new CliError('name an agent, or use --all', EXIT.usage);
   }
-  if (name !== undefined) return run(name, flags);
+  if (name !== undefined) return run(context, name, flags);
   const found = await findAgents();
   if (found.length === 0) {
     throw new CliError(
@@ -119,7 +101,7 @@ async function forAgents(
     );
   }
   for (const { agent } of found) {
-    await run(agent, flags).catch((error: unknown) => {
+    await run(context, agent, flags).catch((error: unknown) => {
       if (!(error instanceof HookError)) throw error;
       context.say(`${agent}: ${error.message}`);
       context.exitCode = EXIT.failure;
@@ -127,11 +109,10 @@ async function forAgents(
   }
 }
 
-async function install(
-  context: MonitorContext,
-  agent: string,
-  { project, dryRun, hold, events }: HookFlags,
-): Promise<void> {
+async function install(context: MonitorContext, agent: string, flags: HookFlags): Promise<void> {
+  const { addOn, project, dryRun, hold, events } = flags;
+  if (addOn !== undefined) return connectAddOn(context, agent, addOn, flags);
+
   const change = await installHooks(agent, {
     program: context.app.hookProgram,
     installation: context.installation,
@@ -203,37 +184,37 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
 async function uninstall(
   context: MonitorContext,
   agent: string,
-  { project, dryRun }: HookFlags,
+  { addOn, project, dryRun }: HookFlags,
 ): Promise<void> {
-  const change = await uninstallHooks(agent, { project: project && context.cwd(), dryRun });
+  const change =
+    addOn === undefined
+      ? await uninstallHooks(agent, { project: project && context.cwd(), dryRun })
+      : await uninstallAddOn(agent, addOn, { dryRun });
   if (dryRun === true) return showDiff(context, change);
   sayBackup(context, change);
   if (change.before === change.after) {
-    context.say(`nothing to do: no aepkit hooks in ${change.file}`);
+    const what = addOn === undefined ? 'aepkit hooks' : `${addOn} add-on`;
+    context.say(`nothing to do: no ${what} in ${change.file}`);
+  } else if (addOn !== undefined) {
+    context.say(`removed the ${addOn} add-on from ${change.file}`);
   } else if (change.after === undefined) {
     context.say(`removed ${change.file}, which only had aepkit's hooks`);
-  } else context.say(`removed aepkit's hooks from ${change.file}`);
+  } else {
+    context.say(`removed aepkit's hooks from ${change.file}`);
+  }
 }
 
-function installOnly(context: MonitorContext, addOn: AddOnName) {
-  return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
-    const change = await addAddOn(context, agent, addOn, dryRun === true);
-    if (dryRun === true) return showDiff(context, change);
-    sayBackup(context, change);
-    const start = change.before === change.after ? 'nothing to do: ' : '';
-    context.say(`${start}the ${addOn} add-on is in ${change.file}`);
-  };
-}
-
-function uninstallOnly(context: MonitorContext, addOn: AddOnName) {
-  return async (agent: string, { dryRun }: HookFlags): Promise<void> => {
-    const change = await uninstallAddOn(agent, addOn, { dryRun });
-    if (dryRun === true) return showDiff(context, change);
-    sayBackup(context, change);
-    if (change.before === change.after) {
-      context.say(`nothing to do: no ${addOn} add-on in ${change.file}`);
-    } else context.say(`removed the ${addOn} add-on from ${change.file}`);
-  };
+async function connectAddOn(
+  context: MonitorContext,
+  agent: string,
+  addOn: AddOnName,
+  flags: HookFlags,
+): Promise<void> {
+  const change = await addAddOn(context, agent, addOn, flags);
+  if (flags.dryRun === true) return showDiff(context, change);
+  sayBackup(context, change);
+  const prefix = change.before === change.after ? 'nothing to do: ' : '';
+  context.say(`${prefix}the ${addOn} add-on is in ${change.file}`);
 }
 
 async function adviseOnAddOns(context: MonitorContext, agent: string): Promise<void> {

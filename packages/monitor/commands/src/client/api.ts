@@ -25,8 +25,8 @@ export interface ConnectOptions {
 export class RequestError extends CliError {
   override readonly cause: ApiError;
 
-  constructor(context: MonitorContext, sender: string, cause: ApiError, missing?: string) {
-    super(describeFailure(context, sender, cause, missing), EXIT.failure);
+  constructor(context: MonitorContext, origin: string, cause: ApiError, missing?: string) {
+    super(describeFailure(context, origin, cause, missing), EXIT.failure);
     this.cause = cause;
   }
 }
@@ -77,18 +77,18 @@ export async function request(
 
 function describeFailure(
   context: MonitorContext,
-  sender: string,
+  origin: string,
   error: ApiError,
   missing: string | undefined,
 ): string {
   const { code, status, body } = error;
   if (status === undefined) {
     return code === 'unreachable'
-      ? notReached(context, sender, describeCause(error.cause))
-      : `${sender} is not a collector. Check --url`;
+      ? notReached(context, origin, describeCause(error.cause))
+      : `${origin} is not a collector. Check --url`;
   }
   if (status === 404 && missing !== undefined) {
-    return `${sender} ${missing}: it is not a collector, is an older version, or has that plugin disabled. Check --url`;
+    return `${origin} ${missing}: it is not a collector, is an older version, or has that plugin disabled. Check --url`;
   }
-  return describeResponse(sender, status, body);
+  return describeResponse(origin, status, body);
 }

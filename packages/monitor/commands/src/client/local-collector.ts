@@ -1,10 +1,7 @@
-import { join } from 'node:path';
-
 import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { nodeFetch } from '@aepkit/api/node';
 import type { LocalCollector } from '@aepkit/commands';
-import { hookFolder } from '@aepkit/config/folders';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { socketState } from '@aepkit/storage/running-collector';
 import { defined } from '@aepkit/utils';
@@ -18,8 +15,8 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
   return {
     ownerTokenFile: ownFile,
     async findOwner(url) {
-      const { data, port } = context.settings();
-      const socket = await socketState(join(hookFolder(data, context.user), 'socket'));
+      const { port } = context.settings();
+      const socket = await socketState(context.hookSocket());
       // After a crash, the process id in the file may belong to another program by now.
       if (socket === 'abandoned') return undefined;
       // A sandbox can hide the process, but only the user can have opened that socket.

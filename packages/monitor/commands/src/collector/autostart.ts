@@ -63,27 +63,12 @@ async function show(
   context: MonitorContext,
   { installed, running, current, file, log }: ServiceStatus,
 ): Promise<void> {
-  if (!installed) {
-    return context.print(
-      context.advise(
-        "The service isn't installed. To start aepkit when you log in, run: aep collector autostart on",
-      ),
-    );
-  }
-  await context.print(
-    running
-      ? 'The service is running, and starts when you log in.'
-      : context.advise(
-          "The service is installed but isn't running. To start it, run: aep collector autostart on",
-        ),
-  );
-  await context.print(escapeText(`  file  ${file}`));
-  await context.print(escapeText(`  log   ${log}`));
-  if (!current) {
-    await context.print(
-      context.advise(
-        'It belongs to another copy of aepkit. To use this one, run: aep collector autostart on',
-      ),
-    );
-  }
+  const advise = (text: string) =>
+    context.print(context.advise(`${text}, run: aep collector autostart on`));
+  if (!installed) return advise("The service isn't installed. To start aepkit when you log in");
+
+  if (running) await context.print('The service is running, and starts when you log in.');
+  else await advise("The service is installed but isn't running. To start it");
+  await context.print([`  file  ${file}`, `  log   ${log}`].map(escapeText));
+  if (!current) await advise('It belongs to another copy of aepkit. To use this one');
 }

@@ -31,8 +31,8 @@ export function testNotificationCommand(context: MonitorContext) {
         );
       }
       for (const { channel, device, error } of results) {
-        const way = device === undefined ? channel : `${channel} to ${device}`;
-        await context.print(escapeText(`${way}: ${error ?? 'sent'}`));
+        const label = device === undefined ? channel : `${channel} to ${device}`;
+        await context.print(escapeText(`${label}: ${error ?? 'sent'}`));
       }
       if (results.some(({ error }) => error !== null)) context.exitCode = EXIT.failure;
     });

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { EXIT } from '@aepkit/commands';
 import type { Wakeup } from '@aepkit/utils';
 
-import type { MonitorContext } from '../context.js';
+import { hasTerminal, type MonitorContext } from '../context.js';
 
 /**
  * Opens standard input for answers. In a terminal, anything typed before a question is discarded,
@@ -12,7 +12,8 @@ import type { MonitorContext } from '../context.js';
  *
  * @param changed woken by each line, and when the input ends
  */
-export function openInput(context: MonitorContext, isTerminal: boolean, changed: Wakeup) {
+export function openInput(context: MonitorContext, changed: Wakeup) {
+  const isTerminal = hasTerminal(context);
   const reader = createInterface({
     input: context.stdin,
     output: context.stdout,

@@ -120,15 +120,12 @@ function createOptionPrompt(shown: Shown, options: readonly Choice[], dialogue: 
   );
   const takesNote = offered.some(([id]) => id === 'deny');
   const noteLabel = shortcuts === PLAN_KEYS ? 'request changes' : 'deny with a note';
-  const keys = [
-    ...offered
-      .filter(([id]) => allowProblem === undefined || !needsWholeText(event.data, id))
-      .map(([, [key, label]]) => `[${key}] ${label}`),
-    ...(takesNote ? [`[${NOTE_KEY}] ${noteLabel}`] : []),
-    ...(numbered.length === 0
-      ? []
-      : [`[${numbered.length === 1 ? '' : '1-'}${numbered.length}] choose`]),
-  ];
+  const keys = offered
+    .filter(([id]) => allowProblem === undefined || !needsWholeText(event.data, id))
+    .map(([, [key, label]]) => `[${key}] ${label}`);
+  if (takesNote) keys.push(`[${NOTE_KEY}] ${noteLabel}`);
+  if (numbered.length === 1) keys.push('[1] choose');
+  if (numbered.length > 1) keys.push(`[1-${numbered.length}] choose`);
   const findOption = (word: string): string | undefined =>
     offered.find(([id, [key]]) => word === id || word.toLowerCase() === key)?.[0] ??
     findChoice(numbered, word);
@@ -258,11 +255,11 @@ function createNumberInput({ min, max }: FormField): Input {
 }
 
 function createChoiceInput({ multi, other }: FormField, choices: readonly Choice[]): Input {
-  const ways: string[] = [];
+  const formats: string[] = [];
   const last = choices.length - 1;
-  if (last >= 0) ways.push(other ? `a-${toLetters(last)}` : `1-${toNumber(last)}`);
-  if (other) ways.push('text');
-  const hint = ways.join(' or ');
+  if (last >= 0) formats.push(other ? `a-${toLetters(last)}` : `1-${toNumber(last)}`);
+  if (other) formats.push('text');
+  const hint = formats.join(' or ');
 
   const parseOne = (text: string): string | undefined =>
     other ? readChoiceOrText(choices, text.trim()) : findChoice(choices, text.trim());

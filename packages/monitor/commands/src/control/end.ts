@@ -17,13 +17,15 @@ export function endCommand(context: MonitorContext) {
       const id =
         name ?? (await askForSession(context, flags, { query: { current: true }, problem }));
       const history = new HistoryClient(context, flags);
-      const [{ sessionId }] = await history.find(id);
+      const [{ sessionId, state }] = await history.find(id);
       if (history.isOffline) {
         throw new CliError(
           'ending a session needs the collector. Start it with: aep collector start',
         );
       }
+      // Even an ended session may still have a terminal to close.
       await history.call('POST /api/sessions/{sessionId}/end', { sessionId });
-      context.say(`Ended. To reopen it, run: aep resume ${sessionId}`);
+      const result = state === 'ended' ? 'This session had already ended.' : 'Ended.';
+      context.say(`${result} To reopen it, run: aep resume ${sessionId}`);
     });
 }

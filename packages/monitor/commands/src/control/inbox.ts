@@ -44,7 +44,7 @@ export function inboxCommand(context: MonitorContext) {
       'after',
       '\nAt any prompt, s skips the request and q quits.\n\nExamples: aep inbox --watch\n          aep inbox --json --session s1',
     );
-  command.action(async (flags) => inbox(context, await withWholeIds(context, flags)));
+  command.action(async (flags) => runInbox(context, await withWholeIds(context, flags)));
   addSubcommands(command, [allowCommand(context), denyCommand(context), answerCommand(context)]);
   return command;
 }
@@ -55,7 +55,7 @@ const ALL_CLEAR = 'All clear. No agent needs you.';
 const DISPUTED =
   "Two requests have this id, so your answer could go to the wrong one. Answer in the agent's terminal.";
 
-async function inbox(context: MonitorContext, flags: InboxFlags): Promise<void> {
+async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<void> {
   const onlyLists = flags.json ?? flags.list ?? false;
   if (flags.interactive === true && onlyLists) {
     throw new CliError('use --interactive without --json and --list', EXIT.usage);
@@ -132,84 +132,102 @@ async function answerAll(
       changed.wake();
     },
   });
-  using input = openInput(context, hasTerminal(context), changed);
+  using input = openInput(context, changed);
   await requests.load();
 
-  /** Returns false if the user quits. */
-  async function answerOne(event: AepEvent, shown: ShownCard): Promise<boolean> {
-    // Someone else may answer first, or the request may expire.
-    const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
-    const dialogue: Dialogue = {
-      ask: (question) => input.ask(fitPrompt(question, terminalWidth(context)), isOver),
-      tell: (line) => void context.print(line),
-    };
-    while (!isOver()) {
-      const answer = await askAnswer(shown, dialogue);
-      if (isOver()) break;
-      // The only strings are `skip` and `quit`.
-      if (typeof answer === 'string') return answer === 'skip';
-      sent.add(event, { title: shown.title, answer });
-      const { outcome } = await link.send(
-        event.session ?? '',
-        (sender, window) => sender.respond(event, answer, window),
-        requests.route(event, answer),
-      );
-      await context.print(
-        outcome.type === 'accepted' ? paint.dim('Sending…') : outcomeText(outcome),
-      );
-      if (outcome.type !== 'accepted') sent.delete(event);
-      // After an invalid answer, the request stays open.
-      if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
-    }
+  const inbox = { context, endpoint, requests, link, input, sent, changed };
+  await walkRequests(inbox, { watch, signal: stopped.signal });
+}
 
-    await context.print([
-      '',
-      requests.isDisputed(event) ? DISPUTED : `${capitalize(requests.explainEnd(event))}.`,
-    ]);
-    // Input for this request must not answer the next one.
-    if (hasTerminal(context)) await input.ask('Press Enter to continue: ');
-    return true;
-  }
+interface Inbox {
+  readonly context: MonitorContext;
+  readonly endpoint: Endpoint;
+  readonly requests: Requests;
+  readonly link: Awaited<ReturnType<typeof openLink>>;
+  readonly input: ReturnType<typeof openInput>;
+  readonly sent: SentAnswers;
+  /** Woken by input, by a change to the requests, and by the result of an answer. */
+  readonly changed: Wakeup;
+}
 
+async function walkRequests(
+  inbox: Inbox,
+  { watch = false, signal }: { readonly watch: boolean | undefined; readonly signal: AbortSignal },
+): Promise<void> {
+  const { context, endpoint, requests, input, changed } = inbox;
   const seen = new Set<string>();
-  const isUnseen = (event: AepEvent): boolean => !seen.has(dedupeKey(event));
-  const unseen = (): AepEvent | undefined =>
-    requests.list().find(({ event }) => isUnseen(event))?.event;
-
-  /** Prints the results of sent answers until none is pending or a new request arrives. */
-  async function reportResults(): Promise<void> {
-    for (;;) {
-      const [result, ...more] = sent.takeResults();
-      if (result !== undefined) await context.print([result, ...more]);
-      else if (sent.isWaiting && !input.hasEnded() && unseen() === undefined) await changed.wait();
-      else return;
-    }
-  }
+  const listUnseen = () => requests.list().filter(({ event }) => !seen.has(dedupeKey(event)));
+  const isIdle = (): boolean => !input.hasEnded() && listUnseen().length === 0;
 
   while (!input.hasEnded()) {
-    await reportResults();
-    const event = unseen();
+    await reportResults(inbox, isIdle);
+    const event = listUnseen()[0]?.event;
     if (event === undefined) {
       const state = seen.size === 0 ? ALL_CLEAR : 'No more requests.';
-      context.say(watch === true ? `${state} Watching for requests. Press Ctrl-C to quit.` : state);
-      if (watch !== true) return;
-      while (!input.hasEnded() && unseen() === undefined) {
-        stopped.signal.throwIfAborted();
+      if (!watch) return context.say(state);
+      context.say(`${state} Watching for requests. Press Ctrl-C to quit.`);
+      while (isIdle()) {
+        signal.throwIfAborted();
         await changed.wait();
       }
       continue;
     }
 
     if (seen.size > 0) await context.print('');
-    const total = seen.size + requests.list().filter((each) => isUnseen(each.event)).length;
     seen.add(dedupeKey(event));
-    const shown = await show(context, endpoint, requests, {
-      event,
-      place: `${seen.size} of ${total}`,
-    });
+    const place = `${seen.size} of ${seen.size + listUnseen().length}`;
+    const shown = await show(context, endpoint, requests, { event, place });
     // A request that doesn't say whether it's answerable is worth a try.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
-    const wantsMore = await answerOne(event, shown);
+    const wantsMore = await answerOne(inbox, event, shown);
     if (!wantsMore) return;
   }
+}
+
+/** Prints the results of sent answers, and waits for pending ones as long as `isIdle`. */
+async function reportResults(
+  { context, sent, changed }: Inbox,
+  isIdle: () => boolean,
+): Promise<void> {
+  for (;;) {
+    const results = sent.takeResults();
+    if (results.length > 0) await context.print(results);
+    else if (sent.isWaiting && isIdle()) await changed.wait();
+    else return;
+  }
+}
+
+/** Returns false if the user quits. */
+async function answerOne(inbox: Inbox, event: AepEvent, shown: ShownCard): Promise<boolean> {
+  const { context, requests, link, input, sent } = inbox;
+  // Someone else may answer first, or the request may expire.
+  const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
+  const dialogue: Dialogue = {
+    ask: (question) => input.ask(fitPrompt(question, terminalWidth(context)), isOver),
+    tell: (line) => void context.print(line),
+  };
+  while (!isOver()) {
+    const answer = await askAnswer(shown, dialogue);
+    if (isOver()) break;
+    // The only strings are `skip` and `quit`.
+    if (typeof answer === 'string') return answer === 'skip';
+    sent.add(event, { title: shown.title, answer });
+    const { outcome } = await link.send(
+      event.session ?? '',
+      (sender, window) => sender.respond(event, answer, window),
+      requests.route(event, answer),
+    );
+    await context.print(outcome.type === 'accepted' ? paint.dim('Sending…') : outcomeText(outcome));
+    if (outcome.type !== 'accepted') sent.delete(event);
+    // After an invalid answer, the request stays open.
+    if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
+  }
+
+  await context.print([
+    '',
+    requests.isDisputed(event) ? DISPUTED : `${capitalize(requests.explainEnd(event))}.`,
+  ]);
+  // Input for this request must not answer the next one.
+  if (hasTerminal(context)) await input.ask('Press Enter to continue: ');
+  return true;
 }

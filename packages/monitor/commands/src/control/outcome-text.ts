@@ -22,9 +22,8 @@ const REJECTED = new Map([
   ['invalid', 'it has moved on to something else'],
 ]);
 
-/** Describes a command's outcome. For the machine-readable code, use {@link outcomeJson}. */
-export function outcomeText(outcome: CommandOutcome): string {
-  if (outcome.type === 'accepted') return 'accepted';
+/** Explains why a command wasn't accepted. For its code, use {@link outcomeJson}. */
+export function outcomeText(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
   if (outcome.type === 'timeout') {
     return 'timed out waiting for the agent. It may still carry out the command';
   }

@@ -75,10 +75,8 @@ export function previewLines(preview: Preview, label = 'Argument'): string[] {
   const lines = blocks.flatMap((block, index) => {
     const file = describeFile(block);
     if (file !== undefined) {
-      return [
-        ...(isNamed && index === 0 ? [] : [paint.bold(capitalize(file))]),
-        ...diffLines(block),
-      ];
+      const heading = isNamed && index === 0 ? [] : [paint.bold(capitalize(file))];
+      return [...heading, ...diffLines(block)];
     }
     const body = toLines(block).map(({ text }) => quote(markLine(text)));
     return block.type === 'argument' ? [`${label} ${markLine(block.name)}`, ...body] : body;

@@ -8,6 +8,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
+import { askText } from '../prompts.js';
 import { askForSession } from '../sessions/named-session.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 
@@ -36,32 +37,30 @@ export function replyCommand(context: MonitorContext) {
   return command;
 }
 
+type ReplyFlags = FlagsOf<typeof replyCommand>;
+
 async function reply(
   context: MonitorContext,
   name: string | undefined,
   words: readonly string[],
-  flags: FlagsOf<typeof replyCommand>,
+  flags: ReplyFlags,
 ): Promise<void> {
-  const id =
-    name ??
-    (await askForSession(context, flags, {
-      query: { current: true },
-      problem: 'name the session that you want to reply to',
-    }));
-  const given = await readReply(context, words, flags.takeBack === true);
+  const problem = 'name the session that you want to reply to';
+  const id = name ?? (await askForSession(context, flags, { query: { current: true }, problem }));
+  const given = await readReply(context, words, flags);
   const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);
   if (history.isOffline) throw new CliError('a reply needs a running collector');
 
   const state = await history.call(REPLIES, { sessionId });
   if (flags.takeBack === true) {
-    await takeBack(context, history, sessionId, state.latest);
+    await withdraw(context, history, sessionId, state.latest);
     return;
   }
 
   // Check this before prompting, so that nobody writes a reply that can't be sent.
-  const { kind, when } = checkChannel(state, flags.note === true);
-  const text = given ?? (await (await import('../prompts.js')).askText(context, 'Your reply'));
+  const { kind, when } = checkChannel(state, flags);
+  const text = given ?? (await askText(context, 'Your reply'));
   const after = state.latest?.id ?? null;
   const body = { id: randomUUID(), text, kind, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
@@ -76,17 +75,23 @@ async function reply(
 }
 
 /** Returns undefined if the user should be prompted for the text. */
-async function readReply(context: MonitorContext, words: readonly string[], isTakingBack: boolean) {
-  if (words.length === 0 && !isTakingBack && hasTerminal(context)) return undefined;
-  if (isTakingBack === words.length > 0) {
+async function readReply(
+  context: MonitorContext,
+  words: readonly string[],
+  { takeBack }: ReplyFlags,
+) {
+  const hasText = words.length > 0;
+  const isWithdrawing = takeBack === true;
+  if (!hasText && !isWithdrawing && hasTerminal(context)) return undefined;
+  if (hasText === isWithdrawing) {
     throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
   }
   return words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
 }
 
-function checkChannel({ channel, obstacle }: ReplyState, acceptsNote: boolean) {
+function checkChannel({ channel, obstacle }: ReplyState, { note }: ReplyFlags) {
   if (channel === null) throw notSent(obstacle);
-  if (channel.kind === 'prompt' || acceptsNote) return channel;
+  if (channel.kind === 'prompt' || note === true) return channel;
   throw new CliError(
     "not sent: this session can only take a note right now, which doesn't count as your approval. To send one, add --note",
     EXIT.rejected,
@@ -111,7 +116,7 @@ async function waitForArrival(history: HistoryClient, sessionId: number, id: str
   }
 }
 
-async function takeBack(
+async function withdraw(
   context: MonitorContext,
   history: HistoryClient,
   sessionId: number,

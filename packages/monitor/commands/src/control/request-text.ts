@@ -32,6 +32,8 @@ const MAX_CONTEXT_COLUMNS = 600;
 /** A longer input may not fit on the screen together with its prompt. */
 const MAX_VISIBLE_LINES = 16;
 const MAX_CARD_COLUMNS = 96;
+const MIN_TITLE_COLUMNS = 20;
+const MAX_LABEL_COLUMNS = 80;
 
 /** What a card shows besides the request itself. */
 export interface Card extends RequestContext {
@@ -52,20 +54,18 @@ export function requestLines(event: AepEvent, card: Card): string[] {
     ...elementsOf(data.fields).flatMap((field) => fieldLines(field, card.preview)),
     ...contextLines(data),
   ];
-  const notes = [
-    ...(body.length > MAX_VISIBLE_LINES
-      ? // Empty lines can push the part that matters off the screen.
-        [paint.red(`This request has ${body.length} lines. Scroll up to read all of it.`)]
-      : []),
-    ...(level === 'none' || level === 'metadata'
-      ? [paint.dim(`Your privacy setting hides the text (capture level ${level}).`)]
-      : []),
-    ...(card.lastCommand === undefined ? [] : [`Last command: ${card.lastCommand}`]),
-    ...ruleLines(data),
-    ...warningLines(data, card.preview),
-  ];
+  const notes: string[] = [];
+  // Empty lines can push the part that matters off the screen.
+  if (body.length > MAX_VISIBLE_LINES) {
+    notes.push(paint.red(`This request has ${body.length} lines. Scroll up to read all of it.`));
+  }
+  if (level === 'none' || level === 'metadata') {
+    notes.push(paint.dim(`Your privacy setting hides the text (capture level ${level}).`));
+  }
+  if (card.lastCommand !== undefined) notes.push(`Last command: ${card.lastCommand}`);
+  const warnings = [...ruleLines(data), ...warningLines(data, card.preview)];
   const spaced = body.length === 0 ? [] : [...body, ''];
-  return [titleLine(event, card), originLine(event, card), '', ...spaced, ...notes];
+  return [titleLine(event, card), originLine(event, card), '', ...spaced, ...notes, ...warnings];
 }
 
 /** Returns the command that answers a request from a script. */
@@ -90,7 +90,7 @@ function titleLine(event: AepEvent, { title, place, now, width }: Card): string 
     ? `waiting ${formatAge(now - timeMs(event.time))}`
     : `${formatAge(leftMs)} left`;
   const state = `${place} · ${time}`;
-  const room = Math.max(20, Math.min(width, MAX_CARD_COLUMNS) - state.length - 2);
+  const room = Math.max(MIN_TITLE_COLUMNS, Math.min(width, MAX_CARD_COLUMNS) - state.length - 2);
   return `${paint.bold(column(oneLine(title), room))}  ${paint.dim(state)}`;
 }
 
@@ -178,5 +178,5 @@ export function choiceText({ id, label }: Choice): string {
   if (findRule({ options: [{ id, label }] }) !== undefined) return `${id} (with the rule shown)`;
   return label === id || label === ''
     ? escapeText(id)
-    : `${escapeText(id)} (${clip(escapeText(label), 80)})`;
+    : `${escapeText(id)} (${clip(escapeText(label), MAX_LABEL_COLUMNS)})`;
 }

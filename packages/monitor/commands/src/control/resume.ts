@@ -60,8 +60,7 @@ type ResumeFlags = FlagsOf<typeof resumeCommand>;
  * prompt. Returns whether the user picked one.
  */
 async function offerUnnamed(context: MonitorContext, flags: ResumeFlags): Promise<boolean> {
-  const isUnpausing = UNPAUSE_FLAGS.some((name) => flags[name] !== undefined);
-  if (isUnpausing || !mayAttach(context, flags)) return false;
+  if (hasUnpauseFlag(flags) || !mayAttach(context, flags)) return false;
   const terminals = await listPrivateTerminals(context.settings().data);
   const unnamed = terminals.filter((each) => each.session === undefined && !each.isAttached);
   const [first] = unnamed;
@@ -81,7 +80,11 @@ async function offerUnnamed(context: MonitorContext, flags: ResumeFlags): Promis
 
 /** A remote collector's terminals and folders aren't on this machine. */
 function isLocal(context: MonitorContext, flags: ResumeFlags): boolean {
-  return flags.print !== true && (flags.url ?? context.variable('AEP_URL')) === undefined;
+  return flags.print !== true && context.usesOwnCollector(flags);
+}
+
+function hasUnpauseFlag(flags: ResumeFlags): boolean {
+  return UNPAUSE_FLAGS.some((name) => flags[name] !== undefined);
 }
 
 function mayAttach(context: MonitorContext, flags: ResumeFlags): boolean {
@@ -108,7 +111,7 @@ async function resume(context: MonitorContext, id: string, flags: ResumeFlags): 
     session !== undefined &&
     AGENTS.has(session.agent) &&
     (history.isOffline || session.phase === undefined || session.phase.name === 'cancelling');
-  if (isUnpaused && UNPAUSE_FLAGS.every((name) => flags[name] === undefined)) {
+  if (isUnpaused && !hasUnpauseFlag(flags)) {
     return reopen(context, history, session, flags);
   }
   const target = await findCurrentTurn(context, session?.session ?? id, flags);

@@ -15,13 +15,8 @@ export async function* checkRules(context: MonitorContext): AsyncGenerator<Findi
     const { title } = (await loadAgent(agent)).hookSettings;
     for (const { file, command } of await findAllowRules(agent, context.findCwd())) {
       const words = AEP_RULE.exec(command)?.[1]?.replace(/:\*$/, '').trim();
-      if (
-        words === undefined ||
-        context.app.isOpenCommand(words) ||
-        /^--(?:help|version)$/.test(words)
-      ) {
-        continue;
-      }
+      if (words === undefined) continue;
+      if (context.app.isOpenCommand(words) || /^--(?:help|version)$/.test(words)) continue;
       isSafe = false;
       yield warning(
         `${title} can run "${command}" without asking. Only aep's own check then stops it from answering its own requests`,

@@ -16,6 +16,8 @@ import type { MonitorContext, UserSettings } from '../context.js';
 import { checkPrograms } from './check-programs.js';
 import { checkRules } from './check-rules.js';
 
+const TIMEOUT_MS = 10_000;
+
 type TopicFinding = [topic: string, finding: Finding];
 
 /** Runs every check, including the store's and the plugins'. A plugin's name is its topic. */
@@ -39,10 +41,10 @@ export async function* checkAll(context: MonitorContext): AsyncGenerator<TopicFi
 
   const { store, plugins, values } = configuration;
   yield* runCheck('programs', () => checkPrograms(context, values['notify-command']));
-  const given = await createDoctorContext(context);
-  yield* runCheck('storage', () => store.doctor?.(values, given) ?? []);
+  const doctorContext = await createDoctorContext(context);
+  yield* runCheck('storage', () => store.doctor?.(values, doctorContext) ?? []);
   for (const plugin of plugins) {
-    yield* runCheck(plugin.name, () => plugin.doctor?.(values, given) ?? []);
+    yield* runCheck(plugin.name, () => plugin.doctor?.(values, doctorContext) ?? []);
   }
 }
 
@@ -76,7 +78,7 @@ async function* checkSettings(
 
 async function createDoctorContext(context: MonitorContext): Promise<DoctorContext> {
   const shared = { cwd: context.findCwd(), mayBeSandboxed: mayBeSandboxed(context) };
-  if (usesOtherCollector(context)) {
+  if (!context.usesOwnCollector()) {
     // `checkCollector` has already reported an invalid URL.
     const remote = await findEndpoint(context, {}).catch(() => undefined);
     return { ...shared, collector: undefined, remote };
@@ -86,18 +88,13 @@ async function createDoctorContext(context: MonitorContext): Promise<DoctorConte
   return { ...shared, collector };
 }
 
-const TIMEOUT_MS = 10_000;
-
-const usesOtherCollector = (context: MonitorContext): boolean =>
-  context.variable('AEP_URL') !== undefined;
-
 /** Checks that the collector is running, and that commands and hooks can reach it. */
 async function* checkCollector(
   context: MonitorContext,
   values: UserSettings,
 ): AsyncGenerator<Finding> {
-  if (usesOtherCollector(context)) {
-    yield await checkAnswer(
+  if (!context.usesOwnCollector()) {
+    yield await checkResponse(
       context,
       undefined,
       'Check AEP_URL and AEP_TOKEN. To use your own collector, unset both.',
@@ -111,7 +108,7 @@ async function* checkCollector(
       : await checkAddress(context, values);
     return;
   }
-  yield await checkAnswer(
+  yield await checkResponse(
     context,
     own.url,
     `If it hangs, run: ${killCommand(own.pid)}. Then run: aep collector`,
@@ -138,7 +135,7 @@ async function* checkCollector(
   }
 }
 
-async function checkAnswer(
+async function checkResponse(
   context: MonitorContext,
   url: string | undefined,
   remedy: string,

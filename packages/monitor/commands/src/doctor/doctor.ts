@@ -6,7 +6,9 @@ import { Command } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { checkAll } from './checks.js';
 
-const COLOURS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
+const LEVEL_COLUMNS = 9;
+const TOPIC_COLUMNS = 15;
+const COLORS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
 
 export function doctorCommand(context: MonitorContext) {
   return new Command('doctor')
@@ -42,6 +44,10 @@ function adaptFinding(context: MonitorContext, { level, text, remedy }: Finding)
 }
 
 function findingLines(topic: string, { level, text, remedy }: Finding): string[] {
-  const line = COLOURS[level](level.padEnd(9)) + `${topic} `.padEnd(15) + escapeText(text);
-  return remedy === undefined ? [line] : [line, ' '.repeat(24) + paint.bold(escapeText(remedy))];
+  const line =
+    COLORS[level](level.padEnd(LEVEL_COLUMNS)) +
+    `${topic} `.padEnd(TOPIC_COLUMNS) +
+    escapeText(text);
+  const indent = ' '.repeat(LEVEL_COLUMNS + TOPIC_COLUMNS);
+  return remedy === undefined ? [line] : [line, indent + paint.bold(escapeText(remedy))];
 }

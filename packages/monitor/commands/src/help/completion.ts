@@ -48,18 +48,13 @@ Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
 }`,
 };
 
+const SHELLS = Object.keys(SCRIPTS) as (keyof typeof SCRIPTS)[];
+
 export function completionCommand(context: MonitorContext) {
   return (
     new Command('completion')
       .description('Print a shell script for Tab completion of commands, flags and sessions.')
-      .addArgument(
-        new Argument('<shell>', 'Your shell').choices([
-          'bash',
-          'zsh',
-          'fish',
-          'powershell',
-        ] as const),
-      )
+      .addArgument(new Argument('<shell>', 'Your shell').choices(SHELLS))
       .argument('[before...]', 'For the script: the words before the cursor')
       .option('--word <text>', 'For the script: print suggestions for this word')
       .addHelpText(

@@ -17,8 +17,8 @@ import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
 import { toSessionFilter } from '../sessions/filter.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
-import { sessionLines } from '../sessions/session-text.js';
-import { DELETING, printDeleted } from './deletion.js';
+import { sessionTable } from '../sessions/session-text.js';
+import { DELETE_OPTIONS, printDeleted } from './deletion.js';
 
 export function deleteCommand(context: MonitorContext) {
   const command = clientCommand('delete')
@@ -117,15 +117,11 @@ async function confirmDeletion(
   sessions: readonly Session[],
   now: number,
 ): Promise<void> {
-  for (const line of await sessionLines(context, sessions.slice(0, MAX_SHOWN), now)) {
-    context.stderr.write(`${line}\n`);
-  }
+  const { lines } = await sessionTable(context, sessions.slice(0, MAX_SHOWN), { now });
+  for (const line of lines) context.stderr.write(`${line}\n`);
   if (sessions.length > MAX_SHOWN) context.say(`… and ${sessions.length - MAX_SHOWN} more`);
-  const isAgreed = await confirm(
-    context,
-    `Permanently delete ${formatCount(sessions.length, 'session')}?`,
-  );
-  if (!isAgreed) throw new CliError('nothing was deleted');
+  const question = `Permanently delete ${formatCount(sessions.length, 'session')}?`;
+  if (!(await confirm(context, question))) throw new CliError('nothing was deleted');
 }
 
 async function sendDeletions(
@@ -133,7 +129,7 @@ async function sendDeletions(
   endpoint: Endpoint,
   all: readonly number[],
 ): Promise<Deleted> {
-  const api = connect(context, endpoint, DELETING);
+  const api = connect(context, endpoint, DELETE_OPTIONS);
   const deleted = { sessions: 0, events: 0 };
   for (let start = 0; start < all.length; start += SESSIONS_PER_REQUEST) {
     const sessionIds = all.slice(start, start + SESSIONS_PER_REQUEST);

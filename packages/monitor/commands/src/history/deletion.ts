@@ -6,7 +6,7 @@ import type { ConnectOptions } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
 /** The timeout is generous: deleting takes about a second per gigabyte. */
-export const DELETING: ConnectOptions = {
+export const DELETE_OPTIONS: ConnectOptions = {
   timeoutMs: 30 * 60_000,
   missing: 'cannot delete sessions',
 };

@@ -24,13 +24,8 @@ export function createFormatter(
 }
 
 function createCloudEventFormatter(context: MonitorContext): Formatter {
-  const dropped = new Set<string>();
-  const onDropped = (name: string): void => {
-    if (!dropped.has(name)) {
-      context.say(`left out the attribute ${name}: CloudEvents reserves that name`);
-    }
-    dropped.add(name);
-  };
+  const onDropped = (name: string): void =>
+    context.sayOnce(`left out the attribute ${name}: CloudEvents reserves that name`);
   return (events) => events.map((wire) => toCloudEvent(wire, { onDropped }));
 }
 

@@ -99,7 +99,7 @@ async function exportEvents(
     } else {
       const files = await writeLogs(target, batches(), {
         replace: force,
-        onLeftover: (flags) => reportLeftover(context, flags),
+        onLeftover: (leftover) => reportLeftover(context, leftover),
       });
       context.say(`${formatCount(count, 'Event')} in ${formatCount(files, 'file')}`);
     }

@@ -1,7 +1,7 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { findLogs, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
-import { clientCommand, CliError, EXIT, type FlagsOf, pastTime, positive } from '@aepkit/commands';
+import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
@@ -47,7 +47,6 @@ export function importCommand(context: MonitorContext) {
         .conflicts('from'),
     )
     .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
-    .option('--max-line-bytes <n>', 'Maximum line length in bytes', positive, MAX_LINE_BYTES)
     .addHelpText(
       'after',
       `\nExamples: aep history import --from ${EXAMPLE_AGENT.name} --since 30d\n          aep history import backup\n          zcat old.jsonl.gz | aep history import -`,
@@ -128,7 +127,7 @@ async function sendJsonl(
     context.say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
   }
 
-  const options = { maxLineBytes: flags.maxLineBytes, signal, stdin: context.stdin };
+  const options = { maxLineBytes: MAX_LINE_BYTES, signal, stdin: context.stdin };
   const logs = groups.map(
     (group) => () => mergeByTime(group.map((files) => readLines(files, options))),
   );
@@ -144,7 +143,6 @@ async function sendCloudEvents(
   const dropped = new Set<string>();
   let foreign = 0;
   const options = {
-    maxLineBytes: flags.maxLineBytes,
     signal,
     onForeign() {
       foreign += 1;

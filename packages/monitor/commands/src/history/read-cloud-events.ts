@@ -4,6 +4,7 @@ import { addAbortSignal } from 'node:stream';
 import type { Line } from '@aepkit/binding-jsonl/logs';
 import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents';
 import { CliError } from '@aepkit/commands';
+import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import { EnvelopeError } from '@aepkit/envelope';
 import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, LineBuffer } from '@aepkit/utils';
@@ -13,7 +14,6 @@ import type { MonitorContext } from '../context.js';
 const LF = 0x0a;
 
 interface CloudEventOptions {
-  readonly maxLineBytes: number;
   readonly signal: AbortSignal;
   /** Called for each CloudEvent that carries no Event. */
   readonly onForeign: () => void;
@@ -48,10 +48,10 @@ export async function* readCloudEvents(
 async function* readValues(
   context: MonitorContext,
   file: string,
-  { maxLineBytes, signal }: CloudEventOptions,
+  { signal }: CloudEventOptions,
 ): AsyncGenerator<BufferedLine> {
   const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
-  const pending = new LineBuffer(maxLineBytes);
+  const pending = new LineBuffer(MAX_LINE_BYTES);
   let isIndented: boolean | undefined;
   for await (const chunk of input as AsyncIterable<Buffer>) {
     isIndented ??= /^[[{]\r?\n/.test(chunk.toString('latin1', 0, 3));
@@ -68,10 +68,10 @@ async function* readValues(
 function* toLines(
   { bytes, size }: BufferedLine,
   place: Place,
-  { maxLineBytes: maxBytes, onForeign, onDropped }: CloudEventOptions,
+  { onForeign, onDropped }: CloudEventOptions,
 ): Generator<Line> {
-  if (size > maxBytes) {
-    const message = `the line is longer than ${maxBytes} bytes`;
+  if (size > MAX_LINE_BYTES) {
+    const message = `the line is longer than ${MAX_LINE_BYTES} bytes`;
     yield { ...place, type: 'bad', code: 'line-too-long', path: '$', message };
     return;
   }
@@ -79,13 +79,13 @@ function* toLines(
   let texts: string[] = [];
   try {
     const text = decodeUtf8(bytes).trim();
-    if (text !== '') texts = splitBatch(text, { maxBytes });
+    if (text !== '') texts = splitBatch(text, { maxBytes: MAX_LINE_BYTES });
   } catch (error) {
     yield toBadLine(error, place);
   }
   for (const text of texts) {
     try {
-      const event = fromCloudEvent(text, { maxBytes, onDropped });
+      const event = fromCloudEvent(text, { maxBytes: MAX_LINE_BYTES, onDropped });
       if (event === undefined) onForeign();
       else yield { ...place, type: 'event', ...event };
     } catch (error) {

@@ -23,15 +23,19 @@ const MAX_SUGGESTIONS = 12;
  */
 export function listCommand(name: string) {
   return clientCommand(name)
-    .option('--project <project>', 'Only this project: its name, or a path in it, such as .', text)
-    .option('--branch <name>', 'Only sessions that worked on this Git branch', text)
-    .option('--agent <names>', `Only these agents, such as ${EXAMPLE_AGENT.name}`, words)
+    .option(
+      '--project <project>',
+      'Only this project: its name, or a path in it, such as .',
+      nonEmpty,
+    )
+    .option('--branch <name>', 'Only sessions that worked on this Git branch', nonEmpty)
+    .option('--agent <names>', `Only these agents, such as ${EXAMPLE_AGENT.name}`, commaList)
     .option('--outcome <outcomes>', `Only these: ${STATES.join(', ')}`, outcomes)
-    .option('--person <name>', 'Only sessions of this person or token', text)
+    .option('--person <name>', 'Only sessions of this person or token', nonEmpty)
     .option(
       '--folder <path>',
       'Only sessions that started in this folder, below it, or in its worktrees',
-      text,
+      nonEmpty,
     );
 }
 
@@ -42,18 +46,18 @@ export type FilterFlags = FlagsOf<typeof listCommand> & {
 };
 
 /** An unset variable in a script would otherwise select everything, or the current folder. */
-function text(value: string): string {
+function nonEmpty(value: string): string {
   if (value.trim() === '') throw new InvalidArgumentError('It must not be empty.');
   return value;
 }
 
-function words(value: string, earlier: readonly string[] | undefined): string[] {
-  return [...(earlier ?? []), ...value.split(',').map((word) => text(word).trim())];
+function commaList(value: string, earlier: readonly string[] | undefined): string[] {
+  return [...(earlier ?? []), ...value.split(',').map((word) => nonEmpty(word).trim())];
 }
 
 function outcomes(value: string, earlier: readonly ListState[] | undefined): ListState[] {
-  const given = words(value, []).map((word) => {
-    const state = STATES.find((each) => [each, LIST_STATE_NAMES[each]].some(isSpelled(word)));
+  const given = commaList(value, []).map((word) => {
+    const state = STATES.find((each) => [each, LIST_STATE_NAMES[each]].some(looselyEquals(word)));
     if (state !== undefined) return state;
     throw new InvalidArgumentError(`Use one or more of ${STATES.join(', ')}.`);
   });
@@ -61,7 +65,7 @@ function outcomes(value: string, earlier: readonly ListState[] | undefined): Lis
 }
 
 /** Lists print `Limit reached` and `Claude Code`, so people type these as well. */
-function isSpelled(word: string): (name: string) => boolean {
+function looselyEquals(word: string): (name: string) => boolean {
   const simplify = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, '');
   return (name) => simplify(name) === simplify(word);
 }
@@ -129,22 +133,19 @@ async function findProjectPaths(
     return await findProjectAround(history.resolvePath(given));
   }
   if (named.length === 1 || projects.length === 0) return [given];
-  throw unknown(
-    'project',
-    given,
-    projects.map(({ name }) => name),
-  );
+  const known = projects.map(({ name }) => name);
+  throw notFound('project', given, known);
 }
 
 function findAgent(given: string, facets: Facets | undefined): string {
   const used = facets?.agent.map(({ value }) => value) ?? [];
   const known = [...new Set([...used, ...AGENTS.keys()])];
-  const exact = known.find((name) => name === given) ?? known.find(isSpelled(given));
+  const exact = known.find((name) => name === given) ?? known.find(looselyEquals(given));
   if (exact !== undefined) return exact;
   const [similar, ...others] = known.filter((name) => name.startsWith(`${given.toLowerCase()}-`));
   if (similar !== undefined && others.length === 0) return similar;
   if (used.length === 0) return given;
-  throw unknown('agent', given, used);
+  throw notFound('agent', given, used);
 }
 
 /** A person's sessions can also be selected by the name of their token. */
@@ -157,10 +158,10 @@ async function checkPerson(
   if (people.length === 0 || people.includes(person)) return;
   const { senders } = await history.call('GET /api/senders');
   if (senders.some((each) => each.sender === person || each.person === person)) return;
-  throw unknown('person', person, people);
+  throw notFound('person', person, people);
 }
 
-function unknown(kind: string, given: string, values: readonly string[]): CliError {
+function notFound(kind: string, given: string, values: readonly string[]): CliError {
   const problem = `no session has the ${kind} ${quoteWord(given)}`;
   return new CliError(oneLine(`${problem}. Use one of: ${suggest(values)}`), EXIT.usage);
 }

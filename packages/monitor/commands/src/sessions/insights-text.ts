@@ -16,6 +16,7 @@ const INDENT = '  ';
 const BAR_COLUMNS = 16;
 const SPARKS = '▁▂▃▄▅▆▇█';
 const MAX_SPARKS = 60;
+const SPARK_LABEL_COLUMNS = 46;
 const VERBS = { command: '', tool: '', edit: 'Edit ', read: 'Read ' };
 const MISSING = {
   failures: 'recurring failures',
@@ -61,8 +62,8 @@ export function failedCallLines(finding: FailureFinding, width: number): string[
   const { calls, failures, error } = finding;
   const [latest] = calls;
   const columns: Column<(typeof calls)[number]>[] = [
-    figure('SESSION', ({ sessionId }) => String(sessionId)),
-    figure('TURN', ({ turn }) => String(turn ?? '')),
+    numberColumn('SESSION', ({ sessionId }) => String(sessionId)),
+    numberColumn('TURN', ({ turn }) => String(turn ?? '')),
     { heading: 'WHEN', text: ({ time }) => formatDay(time) },
     { heading: 'TITLE', text: ({ sessionTitle }) => oneLine(sessionTitle ?? ''), maxWidth: 40 },
     { heading: 'CALL', text: ({ text }) => oneLine(text ?? ''), maxWidth: 80 },
@@ -94,9 +95,9 @@ function failureLines({ failures: { rows, groups, failedCalls } }: Insights, wid
     { heading: 'WHAT FAILED', text: nameFailure, maxWidth: 50 },
     { heading: 'ERROR', text: nameError, paint: paint.red, maxWidth: 80 },
     { heading: 'MOSTLY IN', text: ({ projectName }) => oneLine(projectName ?? ''), maxWidth: 20 },
-    figure('FAILURES', ({ failures }) => count(failures)),
-    figure('SESSIONS', ({ sessions }) => count(sessions)),
-    figure('LAST SEEN', ({ lastAt }) => formatDay(lastAt)),
+    numberColumn('FAILURES', ({ failures }) => count(failures)),
+    numberColumn('SESSIONS', ({ sessions }) => count(sessions)),
+    numberColumn('LAST SEEN', ({ lastAt }) => formatDay(lastAt)),
   ];
   const squeezes: Squeeze[] = [
     ['ERROR', 48],
@@ -130,9 +131,9 @@ function commandLines({ commands: { rows, groups } }: Insights, width: number): 
   const columns: Column<typeof top>[] = [
     { heading: 'COMMAND', text: ({ name }) => oneLine(name ?? ''), maxWidth: 50 },
     bar((row) => row.totalMs / top.totalMs),
-    figure('EST. TOTAL', (row) => formatTotal(row.totalMs)),
-    figure('TYPICAL', ({ medianMs }) => formatCallDuration(medianMs)),
-    figure('RUNS', ({ runs }) => count(runs)),
+    numberColumn('EST. TOTAL', (row) => formatTotal(row.totalMs)),
+    numberColumn('TYPICAL', ({ medianMs }) => formatCallDuration(medianMs)),
+    numberColumn('RUNS', ({ runs }) => count(runs)),
   ];
   return [
     paint.bold('Slowest commands'),
@@ -182,9 +183,9 @@ function costTable(
   const columns: Column<(typeof all)[number]>[] = [
     { heading, text: ({ name }) => name, maxWidth: 50 },
     bar(({ cost }) => (cost.usd ?? 0) / most),
-    figure('COST', ({ cost }) => formatCell(cost)),
-    figure('PREVIOUS', ({ previous }) => (previous === null ? '' : formatCell(previous))),
-    figure('CHANGE', ({ cost, previous }) => formatChange(findChange(cost, previous))),
+    numberColumn('COST', ({ cost }) => formatCell(cost)),
+    numberColumn('PREVIOUS', ({ previous }) => (previous === null ? '' : formatCell(previous))),
+    numberColumn('CHANGE', ({ cost, previous }) => formatChange(findChange(cost, previous))),
   ];
   return (width) => table(all, columns, { width, squeezes: shrink(heading) });
 }
@@ -220,7 +221,7 @@ function formatCell(cost: Cost): string {
 
 /** Shows the latest days that fit. */
 function sparkline(days: Insights['cost']['days'], width: number): string[] {
-  const shown = days.slice(-Math.max(2, Math.min(MAX_SPARKS, width - 46)));
+  const shown = days.slice(-Math.max(2, Math.min(MAX_SPARKS, width - SPARK_LABEL_COLUMNS)));
   const amounts = shown.map(({ cost }) => cost.usd ?? 0);
   const most = Math.max(...amounts);
   const [first] = shown;
@@ -243,12 +244,12 @@ function cacheLines({ cacheMisses }: Insights, width: number): string[] {
   const columns: Column<(typeof rows)[number]>[] = [
     { heading: 'PROJECT', text: ({ projectName }) => oneLine(projectName ?? 'No project') },
     bar((row) => row.extraUsd / most),
-    figure(
+    numberColumn(
       'EXTRA COST',
       (row) => `${formatCost(row.extraUsd)}${row.unpricedReplies > 0 ? '+' : ''}`,
     ),
-    figure('REPLIES', (row) => count(row.replies)),
-    figure('TYPICAL GAP', ({ medianIdleMs }) => formatDuration(medianIdleMs ?? 0)),
+    numberColumn('REPLIES', (row) => count(row.replies)),
+    numberColumn('TYPICAL GAP', ({ medianIdleMs }) => formatDuration(medianIdleMs ?? 0)),
   ];
   return [
     paint.bold('Cache misses'),
@@ -299,7 +300,7 @@ function table<Row extends { readonly finding: string }>(
   return [heading, ...lines].map((line) => INDENT + line);
 }
 
-function figure<Row>(heading: string, text: (row: Row) => string): Column<Row> {
+function numberColumn<Row>(heading: string, text: (row: Row) => string): Column<Row> {
   return { heading, text, alignRight: true };
 }
 

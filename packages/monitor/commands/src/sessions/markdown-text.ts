@@ -15,14 +15,18 @@ const MIN_COLUMNS = 20;
 /** Renders already escaped text. Returns undefined if it's too large or unusual to parse. */
 export function markdownLines(text: string, width: number): string[] | undefined {
   const tokens = parseMarkdown(text);
-  return tokens && renderBlocks(tokens, width, true);
+  return tokens && renderBlocks(tokens, width, 'loose');
 }
 
-function renderBlocks(tokens: readonly Token[], width: number, isSpaced: boolean): string[] {
+function renderBlocks(
+  tokens: readonly Token[],
+  width: number,
+  spacing: 'loose' | 'tight',
+): string[] {
   return tokens
     .map((token) => renderBlock(token as MarkedToken, Math.max(MIN_COLUMNS, width)))
     .filter((lines) => lines.length > 0)
-    .flatMap((lines, index) => (index > 0 && isSpaced ? ['', ...lines] : lines));
+    .flatMap((lines, index) => (index > 0 && spacing === 'loose' ? ['', ...lines] : lines));
 }
 
 function renderBlock(token: MarkedToken, width: number): string[] {
@@ -37,7 +41,9 @@ function renderBlock(token: MarkedToken, width: number): string[] {
     case 'text':
       return wrap(renderInline([token]), width);
     case 'blockquote':
-      return renderBlocks(token.tokens, width - 2, true).map((line) => `${paint.dim('│')} ${line}`);
+      return renderBlocks(token.tokens, width - 2, 'loose').map(
+        (line) => `${paint.dim('│')} ${line}`,
+      );
     case 'list':
       return renderList(token, width);
     case 'table':
@@ -57,7 +63,7 @@ function renderList({ ordered, start, items }: Tokens.List, width: number): stri
     const bullet = ordered ? `${(start === '' ? 1 : start) + index}.` : '•';
     const box = checked === true ? '[x]' : '[ ]';
     const mark = task ? box : bullet;
-    const [first = '', ...rest] = renderBlocks(tokens, width - mark.length - 1, false);
+    const [first = '', ...rest] = renderBlocks(tokens, width - mark.length - 1, 'tight');
     return [`${mark} ${first}`, ...rest.map((line) => `${' '.repeat(mark.length)} ${line}`)];
   });
 }

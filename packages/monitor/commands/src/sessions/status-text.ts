@@ -168,7 +168,5 @@ function describeResult(session: Session, now: number, { agents }: Limits): stri
     failed: `${testsFailed ? formatCount(testsFailed, 'test') : 'tests'} failed`,
     stale: 'not retested',
   };
-  return [tests === null ? '' : results[tests], formatChanges(session)].filter(
-    (part) => part !== '',
-  );
+  return [tests === null ? '' : results[tests], formatChanges(session)];
 }

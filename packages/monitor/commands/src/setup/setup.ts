@@ -15,7 +15,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { createPageAddress } from '../access/pair.js';
 import { offerAddOns } from '../agents/add-ons.js';
-import { findAgents, paintedDiff } from '../agents/agent-hooks.js';
+import { confirmChange, findAgents } from '../agents/agent-hooks.js';
 import { connect } from '../client/api.js';
 import { startInBackground } from '../collector/start.js';
 import type { MonitorContext } from '../context.js';
@@ -43,13 +43,9 @@ async function setup(context: MonitorContext): Promise<void> {
 
   await chooseCapture(context, origins.capture === 'default' ? undefined : values.capture);
 
-  const autostart =
-    (await choose(
-      context,
-      "Should your agents start aepkit in the background when it isn't running?",
-      YES_OR_NO,
-      values.autostart ? 'y' : 'n',
-    )) === 'y';
+  const question = "Should your agents start aepkit in the background when it isn't running?";
+  const answer = await choose(context, question, YES_OR_NO, values.autostart ? 'y' : 'n');
+  const autostart = answer === 'y';
   await saveSettings(hookSettings, context.settingsFile, { autostart });
   await offerCommand(context);
   await context.print(`\nYour settings are in ${escapeText(context.settingsFile)}`);
@@ -110,21 +106,11 @@ async function offerHiding(
 ): Promise<void> {
   const { title, file, hooks } = await hookStatus(agent);
   if (hooks.length === 0 || (await areFoldersHidden(agent, folders)) !== false) return;
-  const answer = await choose(
-    context,
-    `Hide aepkit's history and settings from ${title} and its sandbox? This adds rules to ${file}`,
-    { ...YES_OR_NO, s: 'Show the change first' },
-    'y',
-  );
-  if (answer === 'n') return;
-  const change = await hideFolders(agent, { folders, dryRun: answer === 's' });
-  if (answer === 'y') {
-    return context.print(
-      'Hidden. An agent that can run code outside a sandbox can still read them.',
-    );
-  }
-  await context.print(paintedDiff(change));
-  await offerHiding(context, agent, folders);
+  const question = `Hide aepkit's history and settings from ${title} and its sandbox? This adds rules to ${file}`;
+  const dryRun = () => hideFolders(agent, { folders, dryRun: true });
+  if (!(await confirmChange(context, question, dryRun))) return;
+  await hideFolders(agent, { folders });
+  await context.print('Hidden. An agent that can run code outside a sandbox can still read them.');
 }
 
 async function offerHooks(
@@ -134,25 +120,21 @@ async function offerHooks(
   data: string,
 ): Promise<void> {
   const isTested = (await loadAgent(agent)).coverage.recordedVersion !== undefined;
-  const answer = await choose(
-    context,
-    isTested ? question : `${question}. aepkit hasn't been tested with this agent`,
-    { ...YES_OR_NO, s: 'Show the change first' },
-    isTested ? 'y' : 'n',
-  );
-  if (answer === 'n') return;
-  // Preserve the `--hold` of any hooks that are already installed.
-  const change = await installHooks(agent, {
+  const options = {
     program: context.app.hookProgram,
     installation: context.installation,
     data,
+    // Preserve the `--hold` of any hooks that are already installed.
     holdS: (await hookStatus(agent)).holdS,
-    dryRun: answer === 's',
-  });
-  if (answer === 's') {
-    await context.print(paintedDiff(change));
-    return offerHooks(context, agent, question, data);
-  }
+  };
+  const isConfirmed = await confirmChange(
+    context,
+    isTested ? question : `${question}. aepkit hasn't been tested with this agent`,
+    () => installHooks(agent, { ...options, dryRun: true }),
+    isTested ? 'y' : 'n',
+  );
+  if (!isConfirmed) return;
+  await installHooks(agent, options);
   const { title, problems, notes } = await hookStatus(agent);
   await context.print(
     problems.length === 0

@@ -66,7 +66,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     ...failures,
     ...agents,
     ...remains,
-    ...describeRemains(context, places, isDeleting),
+    ...describeLeftovers(context, places, { isDeleting }),
   ]);
   if (failures.length > 0) context.exitCode = EXIT.failure;
 }
@@ -90,15 +90,15 @@ async function offerToEndAgents(context: MonitorContext, data: string, flags: Un
 }
 
 /** Returns what is left of aepkit, and how to remove it. */
-function describeRemains(
+function describeLeftovers(
   context: MonitorContext,
   places: readonly string[],
-  isDataDeleted: boolean,
+  { isDeleting }: { readonly isDeleting: boolean },
 ): string[] {
-  const reason = isDataDeleted
+  // The `aep` command may be gone by now, so we can't suggest it for deleting these.
+  const reason = isDeleting
     ? 'has files that may not belong to aepkit'
-    : // This command may be gone by now, so it can't do that later.
-      'history or settings. Delete it if you no longer need it';
+    : 'history or settings. Delete it if you no longer need it';
   const chosen = [context.env.AEP_CONFIG, context.env.AEP_STATE, context.env.AEP_SPOOL]
     .filter((path) => path !== undefined)
     .filter((path) => isAbsolute(path) && existsSync(path));

@@ -6,7 +6,7 @@ import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
-import { sessionLines } from '../../src/sessions/session-text.js';
+import { sessionTable } from '../../src/sessions/session-text.js';
 import { createContext } from '../support.js';
 
 const context = createContext(createTestHost());
@@ -31,12 +31,12 @@ function session(name: string): Session {
 }
 
 it('the list of sessions keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', async () => {
-  const lines = await sessionLines(
+  const { lines } = await sessionTable(
     context,
     ['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(
       session,
     ),
-    NOW,
+    { now: NOW },
   );
   const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Working'))));
   expect(new Set(starts).size).toBe(1);
@@ -45,14 +45,10 @@ it('the list of sessions keeps columns in line for Chinese names, emoji and comb
 });
 
 it('the list of sessions does not treat localhost as another machine', async () => {
-  const text = async (...hosts: string[]) =>
-    (
-      await sessionLines(
-        context,
-        hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })),
-        NOW,
-      )
-    ).join();
+  const text = async (...hosts: string[]) => {
+    const sessions = hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` }));
+    return (await sessionTable(context, sessions, { now: NOW })).lines.join();
+  };
   expect(await text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
   expect(await text('server', 'laptop')).toMatch(/server.*laptop/);
 });

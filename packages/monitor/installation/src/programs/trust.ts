@@ -8,6 +8,8 @@ import { isInFolder, isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
+import { listAncestors } from '../paths.js';
+
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 // Where installers put programs. We go by location, because an agent can create or delete any file
@@ -101,11 +103,6 @@ function followLinks(path: string, depth = 0): string[] {
     return [link, ...followLinks(resolve(dirname(link), target, relative(link, path)), depth + 1)];
   }
   return [path];
-}
-
-/** Returns a path and the folders above it, innermost first, without the root. */
-function listAncestors(path: string): string[] {
-  return path === dirname(path) ? [] : [path, ...listAncestors(dirname(path))];
 }
 
 /** Stops below the home folder: whoever can write there can change the user's shell profile. */

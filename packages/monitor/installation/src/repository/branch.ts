@@ -47,6 +47,7 @@ async function readReftables(folder: string): Promise<string> {
  * @throws RangeError if the table is truncated
  */
 function findHead(table: Buffer): string | undefined {
+  // The header has 24 bytes in version 1. Version 2 adds the hash function's id.
   const start = table.readUInt8(4) === 1 ? 24 : 28;
   if (table.toString('latin1', 0, 4) !== 'REFT' || table[start] !== 'r'.charCodeAt(0)) {
     return undefined;
@@ -60,14 +61,14 @@ function findHead(table: Buffer): string | undefined {
   const cursor = new Cursor(table, start + 4);
   let name = '';
   while (cursor.offset < end && name < 'HEAD') {
-    const prefix = name.slice(0, cursor.readOffset());
-    const lengthAndKind = cursor.readOffset();
+    const prefix = name.slice(0, cursor.readVarint());
+    const lengthAndKind = cursor.readVarint();
     const kind = lengthAndKind % 8;
     name = prefix + cursor.readBytes(Math.floor(lengthAndKind / 8)).toString();
     // Skip the update index.
-    cursor.readOffset();
+    cursor.readVarint();
     // A deleted ref has no hash, and an annotated tag has two.
-    const value = cursor.readBytes(kind === SYMBOLIC ? cursor.readOffset() : kind * hashBytes);
+    const value = cursor.readBytes(kind === SYMBOLIC ? cursor.readVarint() : kind * hashBytes);
     if (name === 'HEAD') {
       return kind === ONE_HASH ? value.toString('hex') : `ref: ${value.toString()}`;
     }

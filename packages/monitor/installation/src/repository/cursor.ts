@@ -3,7 +3,7 @@ export class Cursor {
   offset: number;
   readonly #bytes: Buffer;
 
-  constructor(bytes: Buffer, offset = 0) {
+  constructor(bytes: Buffer, offset: number) {
     this.#bytes = bytes;
     this.offset = offset;
   }
@@ -15,13 +15,9 @@ export class Cursor {
     return this.#bytes.subarray(this.offset - count, this.offset);
   }
 
-  readByte(): number {
-    return this.readBytes(1).readUInt8();
-  }
-
   /** Reads one of Git's varints, which put the most significant seven bits first. */
-  readOffset(high = 0): number {
-    const byte = this.readByte();
-    return byte < 0x80 ? high + byte : this.readOffset((high + byte - 0x80 + 1) * 0x80);
+  readVarint(high = 0): number {
+    const byte = this.readBytes(1).readUInt8();
+    return byte < 0x80 ? high + byte : this.readVarint((high + byte - 0x80 + 1) * 0x80);
   }
 }

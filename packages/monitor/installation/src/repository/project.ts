@@ -7,6 +7,7 @@ import { isInFolder, isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
+import { listAncestors } from '../paths.js';
 import { followLinks, readText, resolveTarget } from './files.js';
 
 const MAX_WORKTREES = 1000;
@@ -79,12 +80,8 @@ export function findWorktreeSync(folder: string): string {
   const hasMarker = (path: string) => ignoreErrors(() => lstatSync(join(path, '.git')));
   const top = listAncestors(real).find(hasMarker);
   if (top === undefined) return real;
-  return holdsProjects(
-    top,
-    ignoreErrors(() => statSync(top).mode),
-  )
-    ? real
-    : top;
+  const mode = ignoreErrors(() => statSync(top).mode);
+  return holdsProjects(top, mode) ? real : top;
 }
 
 /** Returns the root of the checkout that contains a folder, given its real path. */
@@ -94,13 +91,6 @@ async function findTop(folder: string): Promise<string | undefined> {
     if (marker !== undefined) return (await isShared(path)) ? undefined : path;
   }
   return undefined;
-}
-
-/** Returns a folder and those above it, without the root. */
-function listAncestors(folder: string): string[] {
-  const paths: string[] = [];
-  for (let path = folder; path !== dirname(path); path = dirname(path)) paths.push(path);
-  return paths;
 }
 
 async function isShared(folder: string): Promise<boolean> {

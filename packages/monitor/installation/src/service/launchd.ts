@@ -48,7 +48,7 @@ export function launchd({ home }: UserEnvironment): ServiceManager {
     unregister: [],
     query: ['launchctl', 'print', `${domain}/${label}`],
     running: /state = running/,
-    disablesLate: true,
+    isDisableAsync: true,
     adaptProcess,
   };
 }

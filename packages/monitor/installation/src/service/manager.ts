@@ -40,7 +40,7 @@ export interface ServiceManager {
    * Whether {@link disable} returns before the service is gone. In the meantime, {@link query}
    * succeeds and {@link enable} fails.
    */
-  readonly disablesLate?: boolean;
+  readonly isDisableAsync?: boolean;
   /** Works around the manager's quirks from inside the process that it started. */
   readonly adaptProcess?: () => void;
 }

@@ -30,10 +30,10 @@ export interface ServiceStatus {
   readonly log: string;
 }
 
-const MAX_COMMAND_MS = 60_000;
+const COMMAND_TIMEOUT_MS = 60_000;
 /** Wait up to 30 seconds for a disabled service to go away. launchd kills it after 20. */
-const LATE_ATTEMPTS = 120;
-const LATE_PAUSE_MS = 250;
+const MAX_POLLS = 120;
+const POLL_INTERVAL_MS = 250;
 /** Set in the service's environment, which also marks the service file as ours. */
 const MARKER = 'AEPKIT_SERVICE';
 
@@ -148,10 +148,10 @@ export class Service {
    * @throws {@link ServiceError} `command-failed`
    */
   async enable(): Promise<void> {
-    const { enable, disablesLate = false } = this.#manager;
+    const { enable, isDisableAsync = false } = this.#manager;
     for (const command of enable) {
       // Even after the service is no longer listed, its name can be taken for a moment.
-      const isDone = disablesLate && (await until(() => succeeds(command)));
+      const isDone = isDisableAsync && (await until(() => succeeds(command)));
       if (!isDone) await run(command);
     }
   }
@@ -161,10 +161,10 @@ export class Service {
    * stop the collector first.
    */
   async disable(): Promise<void> {
-    const { disable, disablesLate = false, query } = this.#manager;
+    const { disable, isDisableAsync = false, query } = this.#manager;
     // Ignore failures, which just mean that the service wasn't enabled or running.
     for (const command of disable) await succeeds(command);
-    if (disablesLate) await until(async () => !(await succeeds(query)));
+    if (isDisableAsync) await until(async () => !(await succeeds(query)));
   }
 
   /**
@@ -197,7 +197,7 @@ export class Service {
    */
   async unregister(): Promise<void> {
     await this.#rejectForeignFile();
-    for (const command of this.#manager.unregister) await run(command).catch(() => undefined);
+    for (const command of this.#manager.unregister) await succeeds(command);
     await rm(this.file, { force: true });
   }
 
@@ -212,9 +212,9 @@ export class Service {
 }
 
 async function until(isDone: () => Promise<boolean>): Promise<boolean> {
-  for (let attempt = 0; attempt < LATE_ATTEMPTS; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_POLLS; attempt += 1) {
     if (await isDone()) return true;
-    await sleep(LATE_PAUSE_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
   return false;
 }
@@ -228,7 +228,7 @@ function succeeds(command: CommandLine): Promise<boolean> {
 
 async function run([program, ...args]: CommandLine): Promise<string> {
   try {
-    return await runProgram(program, args, { timeoutMs: MAX_COMMAND_MS });
+    return await runProgram(program, args, { timeoutMs: COMMAND_TIMEOUT_MS });
   } catch (cause) {
     const { code, stderr } = cause as ProgramError;
     const [firstLine = ''] = stderr.trim().split('\n');

@@ -42,8 +42,8 @@ export class Buttons {
 
   /** Returns a button for an action, or none if buttons are off. */
   async create(label: string, action: ButtonAction): Promise<Message['buttons']> {
-    const way = this.#values['notify-buttons'];
-    if (way === 'off') return [];
+    const mode = this.#values['notify-buttons'];
+    if (mode === 'off') return [];
 
     const token = createSecret();
     const button = { ...action, hash: this.#hash(token), expiresAt: Date.now() + LIFETIME_MS };
@@ -52,7 +52,7 @@ export class Buttons {
     // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
     // it posts to the collector.
     const url =
-      way === 'ntfy'
+      mode === 'ntfy'
         ? this.#topicUrl
         : resolveBelow(this.#values['public-url'][0] ?? '', '/api/notifications/decision');
     this.listen();

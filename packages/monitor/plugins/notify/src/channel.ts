@@ -97,3 +97,8 @@ async function readReason(response: Response): Promise<string | undefined> {
   const text = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
   return /"reason"\s*:\s*"([A-Za-z]{1,40})"/.exec(text ?? '')?.[1];
 }
+
+/** Escapes the characters that start markup in Slack, Telegram and Linux desktops. */
+export function escapeMarkup(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}

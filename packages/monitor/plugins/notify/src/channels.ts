@@ -9,7 +9,7 @@ import { desktopCommand } from './desktop.js';
 import type { Message } from './message.js';
 import { type NotifyValues, readSigningKey } from './settings.js';
 
-const NTFY_PRIORITY = { usual: 3, high: 4 };
+const NTFY_PRIORITY = { normal: 3, high: 4 };
 
 /** Returns the channels that the settings turn on. */
 export function createChannels(
@@ -52,7 +52,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
         topic: topicUrl.slice(server.length),
         title,
         message: text,
-        priority: reason === 'asks-you' ? NTFY_PRIORITY.high : NTFY_PRIORITY.usual,
+        priority: reason === 'asks-you' ? NTFY_PRIORITY.high : NTFY_PRIORITY.normal,
         click: url,
         actions: [...posts, ...links].map((action) => ({ ...action, clear: true })),
       });

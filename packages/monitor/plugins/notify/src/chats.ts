@@ -1,6 +1,6 @@
 // Agents control parts of the title and text, so each format puts them where the service won't
 // parse mentions, links or markup. The only link is ours.
-import { type Channel, post } from './channel.js';
+import { type Channel, escapeMarkup, post } from './channel.js';
 import type { Message } from './message.js';
 import type { NotifyValues } from './settings.js';
 
@@ -38,10 +38,14 @@ function createChat(
 
 /** Slack doesn't parse `plain_text`. The top-level `text` is only used in push notifications. */
 function toSlack({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
-  const plain = (words: string) => ({ type: 'plain_text', text: escape(words), emoji: false });
-  const link = { type: 'mrkdwn', text: `<${escape(url ?? '')}|${urlLabel}>` };
+  const plain = (words: string) => ({
+    type: 'plain_text',
+    text: escapeMarkup(words),
+    emoji: false,
+  });
+  const link = { type: 'mrkdwn', text: `<${escapeMarkup(url ?? '')}|${urlLabel}>` };
   return {
-    text: escape(title),
+    text: escapeMarkup(title),
     mrkdwn: false,
     parse: 'none',
     unfurl_links: false,
@@ -69,15 +73,10 @@ function toDiscord({ title, text, url, urlLabel = LINK_TEXT }: Message): object 
 
 /** Telegram detects links, mentions and commands everywhere except in `code` and `pre`. */
 function toTelegram({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
-  const link = url === undefined ? '' : `\n<a href="${escape(url)}">${urlLabel}</a>`;
+  const link = url === undefined ? '' : `\n<a href="${escapeMarkup(url)}">${urlLabel}</a>`;
   return {
-    text: `<code>${escape(title)}</code>\n<pre>${escape(text)}</pre>${link}`,
+    text: `<code>${escapeMarkup(title)}</code>\n<pre>${escapeMarkup(text)}</pre>${link}`,
     parse_mode: 'HTML',
     link_preview_options: { is_disabled: true },
   };
-}
-
-/** Slack and Telegram both start their markup with these characters. */
-function escape(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

@@ -1,3 +1,4 @@
+import { escapeMarkup } from './channel.js';
 import type { Message } from './message.js';
 
 /** Windows only shows toasts from registered apps, so this borrows PowerShell's id. */
@@ -32,10 +33,6 @@ export function desktopCommand(
   if (platform === 'darwin') return ['osascript', '-l', 'JavaScript', '-e', MAC_NOTIFICATION];
   // Other users can see a process's arguments, so only pass the summary. It needs escaping because
   // notify-send interprets backslashes and desktops interpret markup.
-  const body = summary
-    .replaceAll('\\', '\\\\')
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;');
+  const body = escapeMarkup(summary.replaceAll('\\', '\\\\'));
   return ['notify-send', '--app-name=aepkit', '--', summaryTitle, body];
 }

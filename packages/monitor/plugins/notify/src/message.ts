@@ -24,7 +24,7 @@ import type { History } from '@aepkit/history';
 import type { Redaction } from '@aepkit/plugin-redact';
 import { listWarnings, toMarkedString } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
-import { cutText } from '@aepkit/utils';
+import { cutText, elementsOf, own } from '@aepkit/utils';
 
 import type { Trigger } from './triggers.js';
 
@@ -112,15 +112,9 @@ export async function composeMessage(
     : withoutPrompt;
   const project = nameProject(activity.project, hide);
   const place = project === undefined || project === session ? '' : ` in ${project}`;
-  const {
-    titleEnd,
-    action,
-    content,
-    options,
-    warning = '',
-    isPartial = false,
-    needsContent = true,
-  } = await readDetails(history, trigger);
+  const details = await readDetails(history, trigger);
+  const { titleEnd, action, content, options } = details;
+  const { warning = '', isPartial = false, needsContent = true } = details;
 
   const whole = values['notify-text'] ? content : '';
   const { shown, isCut } = fitContent(whole, { reason, hide, isPartial });
@@ -217,11 +211,6 @@ function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Det
   };
 }
 
-function findOptionIds(options: unknown): unknown[] {
-  if (!Array.isArray(options)) return [];
-  return options.map((option) => (option as { id?: unknown } | null)?.id);
-}
-
 async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): Promise<Details> {
   if (trigger.reason !== 'asks-you') return describeTurnEnd(trigger);
 
@@ -233,7 +222,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   const guardrail = kind === 'other' ? readGuardrailReason(stored?.event.data) : undefined;
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
   const isAnswerable = (isPermission || guardrail !== undefined) && respondVia === 'control';
-  const offered = isAnswerable ? findOptionIds(options) : [];
+  const offered = isAnswerable ? elementsOf(options).map((option) => own(option, 'id')) : [];
   if (guardrail !== undefined) {
     return {
       titleEnd: ' is paused',

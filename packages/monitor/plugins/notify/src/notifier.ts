@@ -23,8 +23,8 @@ const MAX_PER_MINUTE = 20;
 /** Any further notifications are dropped. */
 const MAX_PENDING = 1000;
 /** The delay before each delivery attempt. */
-const ATTEMPTS_MS = [0, 5000, 60_000];
-const CLOSE_MS = 2000;
+const ATTEMPT_DELAYS_MS = [0, 5000, 60_000];
+const CLOSE_TIMEOUT_MS = 2000;
 const STANDBY_POLL_MS = 2000;
 
 interface NotifierDeps {
@@ -122,7 +122,7 @@ export class Notifier {
     const values = this.#values;
     if (!values['notify-on'].includes(announcement.reason)) return;
     if (isQuietTime(values['notify-quiet'], new Date())) return;
-    const [url] = values['public-url'].map((base) => resolveBelow(base, '/'));
+    const url = this.#linkTo('/');
     const message = {
       ...createMessage(announcement.reason, announcement.title, announcement.text),
       ...announcement,
@@ -135,7 +135,12 @@ export class Notifier {
   async close(): Promise<void> {
     this.#closing.abort();
     // Give them time to release their leases, so that a replica can take over at once.
-    await within(systemTimers, CLOSE_MS, Promise.all(this.#pending));
+    await within(systemTimers, CLOSE_TIMEOUT_MS, Promise.all(this.#pending));
+  }
+
+  #linkTo(path: string): string | undefined {
+    const [publicUrl] = this.#values['public-url'];
+    return publicUrl === undefined ? undefined : resolveBelow(publicUrl, path);
   }
 
   #logError(error: unknown): void {
@@ -149,7 +154,7 @@ export class Notifier {
       ? await this.buttons.create('Try this button', { channel: name })
       : [];
     const message = createMessage('test', 'aepkit', 'Notifications work.');
-    const [url] = this.#values['public-url'].map((base) => resolveBelow(base, '/'));
+    const url = this.#linkTo('/');
     try {
       await channel.send({ ...message, url, buttons }, this.#closing.signal);
       return { channel: name, device, error: null };
@@ -162,9 +167,7 @@ export class Notifier {
     if (await this.#repeatsRequest(trigger)) return;
     if (!(await this.#waitUntilDue(trigger))) return;
     const { message, options } = await composeMessage(this.#deps, trigger, this.#values);
-    const [publicUrl] = this.#values['public-url'];
-    const url =
-      publicUrl === undefined ? undefined : resolveBelow(publicUrl, `/s/${trigger.sessionId}`);
+    const url = this.#linkTo(`/s/${trigger.sessionId}`);
     const full = await this.#addOffer({ ...message, url }, trigger);
     const send = async (channel: Channel): Promise<boolean> => {
       const buttons = await Promise.all(
@@ -244,7 +247,7 @@ export class Notifier {
   /** Sends with retries, and returns whether the channel accepted the message. */
   async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<boolean> {
     const { signal } = this.#closing;
-    for (const waitMs of ATTEMPTS_MS) {
+    for (const waitMs of ATTEMPT_DELAYS_MS) {
       if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, trigger))) return false;
       try {
         await channel.send(message, signal);

@@ -2,6 +2,8 @@ import { isLoopbackHost } from '@aepkit/access';
 import { boolean, choice, ConfigError, integer, list, string } from '@aepkit/config';
 import type { PluginValues } from '@aepkit/plugin';
 
+const REASONS = ['asks-you', 'your-turn', 'failed', 'limit'];
+
 /** All of these take effect without a restart. */
 export const settings = {
   'notify-desktop': boolean({
@@ -70,7 +72,7 @@ export const settings = {
     help: 'A program and its arguments to run for each notification, which it reads as JSON from standard input.',
   }),
   'notify-on': list({
-    default: ['asks-you', 'your-turn', 'failed', 'limit'],
+    default: REASONS,
     flag: false,
     live: true,
     editable: true,
@@ -112,7 +114,6 @@ export type NotifyValues = PluginValues<typeof settings>;
 type SettingName = keyof typeof settings;
 type ChatSetting = 'notify-slack' | 'notify-discord' | 'notify-telegram-token';
 
-const REASONS = ['asks-you', 'your-turn', 'failed', 'limit'];
 const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
 /** ntfy allows 64 characters per topic, and the buttons' topic needs 8 of them for `-answers`. */
 const TOPIC_URL = /^https?:\/\/[^?#]+\/([\w-]{1,56})$/;

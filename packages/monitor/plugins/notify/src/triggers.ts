@@ -35,7 +35,7 @@ const MAX_EARLIER_REQUESTS = 200;
 /** Turns that ended just before startup still count, since a hook call can start the collector. */
 const BEFORE_START_MS = 10_000;
 /** The minimum interval between reads. */
-const PAUSE_MS = 250;
+const THROTTLE_MS = 250;
 const MAX_KNOWN = 10_000;
 
 export function toTriggerId(sessionId: number, event: string | null): string {
@@ -125,7 +125,10 @@ export function watchTriggers(
         const changes = await history.changes(revision);
         revision = changes.revision;
         reportNew(changes.sessions);
-      } while ((await delay(backgroundTimers, PAUSE_MS, signal)) && revision < history.revision());
+      } while (
+        (await delay(backgroundTimers, THROTTLE_MS, signal)) &&
+        revision < history.revision()
+      );
     } finally {
       isReading = false;
     }

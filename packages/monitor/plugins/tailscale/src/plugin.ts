@@ -59,8 +59,8 @@ export const tailscalePlugin = definePlugin({
     }
 
     api(ROUTES['GET /api/tailscale'], describe);
-    api(ROUTES['PUT /api/tailscale'], () => inOrder(open).then(describe, throwForCaller));
-    api(ROUTES['DELETE /api/tailscale'], () => inOrder(close).then(describe, throwForCaller));
+    api(ROUTES['PUT /api/tailscale'], () => inOrder(open).then(describe, rethrowAsRouteError));
+    api(ROUTES['DELETE /api/tailscale'], () => inOrder(close).then(describe, rethrowAsRouteError));
 
     return {
       start(url) {
@@ -73,7 +73,7 @@ export const tailscalePlugin = definePlugin({
   },
 });
 
-function throwForCaller(error: unknown): never {
+function rethrowAsRouteError(error: unknown): never {
   const isKnown = error instanceof TailscaleError || error instanceof ConfigError;
   throw isKnown ? new RouteError(409, error.code, error.message) : error;
 }

@@ -1,5 +1,5 @@
 // Groups a session's rows into entries, which are conversation items without their text.
-import { findToolAction, isTakenBack } from '@aepkit/activity';
+import { findToolAction, isRewound } from '@aepkit/activity';
 import type { StoredRow } from '@aepkit/history';
 
 import type { CallRow, SessionRows, TurnRow } from './session-rows.js';
@@ -62,7 +62,7 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const builder = new TurnBuilder(turn, info);
-    if (turn && isTakenBack(rows.activity, turn.startedAt)) builder.markTakenBack(turn);
+    if (turn && isRewound(rows.activity, turn.startedAt)) builder.markTakenBack(turn);
     // The sort is stable, so a message stays ahead of a call with the same timestamp.
     const moments = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
     for (const moment of moments) builder.add(moment);

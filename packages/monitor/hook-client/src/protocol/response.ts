@@ -1,3 +1,6 @@
+/** The `held` value when the collector shuts down. The hook resends its request to the next one. */
+export const STOPPING = 'stopping';
+
 /**
  * A response header that tells the hook to print `{}` if it has no other output. Its value is
  * ignored, so a response can't make the hook print anything else.
