@@ -71,3 +71,13 @@ it.each([
   const { activity, call } = readAfterAsking(DENIED, [type]);
   expect([call.outcome, activity.failedCalls]).toEqual([outcome, 0]);
 });
+
+it("a second ack doesn't replace the answer that was sent", () => {
+  const event = writer();
+  const { openRequests } = buildActivity(SOURCE, 's', [
+    event('attention.requested', { id: 'q' }),
+    event('control.accepted', { subject: 'q', data: { option: 'deny' } }),
+    event('control.accepted', { subject: 'q', data: { option: 'allow' } }),
+  ]);
+  expect(openRequests).toMatchObject([{ outcome: 'sent', answer: 'deny' }]);
+});

@@ -215,3 +215,32 @@ it.each([
     output: EARLY + FAILED,
   });
 });
+
+describe('reports that must not change a call', () => {
+  const launch = use('exec_command', { cmd: 'npm test' }, chunk(RUNNING, EARLY));
+
+  it("only a shell call can launch a task, whatever another tool's result says", () => {
+    const { calls } = play(use('WebFetch', {}, chunk(RUNNING, '')), exited('7', 1));
+    expect(calls).toMatchObject([{ outcome: 'completed' }]);
+  });
+
+  it("a call isn't a poll just because its input has the id of a task", () => {
+    expect(play(launch, use('get_issue', { id: 7 }, 'Open')).calls).toHaveLength(2);
+  });
+
+  it('a poll that was reported as unfinished can still deliver the exit code', () => {
+    const poll = use('write_stdin', { session_id: 7 }, chunk('exited with code 1', FAILED));
+    const { calls } = play(launch, poll.toSpliced(1, 0, ['x.a.tool.unfinished']));
+    expect(calls).toMatchObject([{ outcome: 'failed' }]);
+  });
+
+  it('complete output is final', () => {
+    expect(play(launch, exited('7', 0, PASSED), exited('7', 0, FAILED)).output).toBe(PASSED);
+  });
+
+  it("an empty report doesn't erase earlier output", () => {
+    expect(
+      play(launch, [['x.a.tool.exited', { task: '7', exit_code: 0, result: '' }]]).output,
+    ).toBe(EARLY);
+  });
+});

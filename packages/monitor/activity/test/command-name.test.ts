@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { nameCommand } from '../src/command-name.js';
+import { isNegativeAnswer, nameCommand } from '../src/command-name.js';
 import { parseShell } from '../src/shell.js';
 
 it.each([
@@ -33,4 +33,19 @@ it.each([
   ['# nothing', null],
 ])('`%s` is named %s', (line, name) => {
   expect(nameCommand(parseShell(line))).toBe(name);
+});
+
+it.each([
+  ['node --test', 'node --test'],
+  ['DEBUG=1', null],
+])('%s runs %s', (line, name) => {
+  expect(nameCommand(parseShell(line))).toBe(name);
+});
+
+it.each([
+  ['grep x a.ts', 1, true],
+  ['grep x a.ts', 2, false],
+  ['npm test', 1, false],
+])('%s with exit code %i merely found nothing: %s', (line, exitCode, expected) => {
+  expect(isNegativeAnswer(line, { exitCode, errorLine: null })).toBe(expected);
 });

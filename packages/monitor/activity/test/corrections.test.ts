@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 
 import { buildActivity, toOverview } from '../src/index.js';
 import { SOURCE, START, writer } from './events.js';
+import { play } from './work.js';
 
 it.each([
   [9, 'Other.'],
@@ -104,4 +105,20 @@ it.each([
   });
   expect(outcomes.at(-1)).toBe(outcome);
   expect(activity).toMatchObject({ calls: 1, failedCalls });
+});
+
+it("a late answer doesn't turn a stopped turn into a finished one", () => {
+  expect(play([['run.cancelled'], ['x.a.run.answer', { summary: 'Done.' }]]).activity.outcome).toBe(
+    'stopped',
+  );
+});
+
+it("after a rewind, a notice doesn't become the title", () => {
+  const event = writer();
+  const activity = buildActivity(SOURCE, 's', [
+    event('run.started', { run: 'r1', data: { prompt: 'Fix the cart' } }),
+    event('run.started', { run: 'r2', data: { prompt: 'Build complete', trigger: 'agent' } }),
+    event('x.a.session.rewound', { data: { since: START, until: START + 1 } }),
+  ]);
+  expect(activity.firstPrompt).toBeNull();
 });

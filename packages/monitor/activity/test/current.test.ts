@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { findGroup, type Group } from '../src/index.js';
+import { findGroup, findListState, type Group } from '../src/index.js';
 
 type Session = Parameters<typeof findGroup>[0];
 
@@ -31,3 +31,14 @@ it.each<[string, Partial<Session>, number, Group | undefined]>([
 ])('%s', (_title, given, minutes, expected) => {
   expect(findGroup({ ...DONE, ...given }, minutes * MINUTE_MS, new Set(['codex']))).toBe(expected);
 });
+
+it.each([
+  ['asks-you', 'needs-you'],
+  ['working', 'working'],
+] as const)(
+  'a session in the state %s is listed as %s, whatever its last outcome',
+  (state, listed) => {
+    const session = { ...DONE, state };
+    expect([findGroup(session, 0), findListState(session)]).toEqual([listed, listed]);
+  },
+);

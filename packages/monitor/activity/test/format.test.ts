@@ -1,12 +1,17 @@
 import { expect, it } from 'vitest';
 
 import {
+  formatAgo,
   formatCallDuration,
   formatCost,
   formatDuration,
+  formatReset,
   formatWhen,
+  GUARDRAIL_OPTIONS,
+  nameGuardrailOption,
   nameTool,
   phraseWant,
+  readGuardrailReason,
 } from '../src/index.js';
 
 it('formatWhen gives the time today, and otherwise the day', () => {
@@ -69,4 +74,33 @@ it.for([
   ['other', 'brake', undefined, 'was paused by a guardrail'],
 ] as const)('phraseWant describes a %s request of %s', ([kind, tool, input, text]) => {
   expect(phraseWant({ kind, tool }, input)).toBe(text);
+});
+
+it('a time that is close to now gets a shorter form', () => {
+  const now = new Date(2026, 0, 5, 12).getTime();
+  expect([formatAgo(now - 59_000, now), formatAgo(now - 60_000, now)]).toEqual([
+    'just now',
+    '1m ago',
+  ]);
+  expect([formatReset(now + 60_000, now), formatReset(now + 86_400_000, now)]).toEqual([
+    '12:01',
+    'Tue 12:00',
+  ]);
+});
+
+it.each([
+  [{ rule: 'failures' }, 'Continue'],
+  [{ rule: 'day-cost', next: 20 }, 'Continue, up to $20'],
+  [{ rule: 'shared-folder', effect: 'stash' }, 'Run anyway'],
+])('the guardrail %j offers %s', (brake, label) => {
+  const reason = readGuardrailReason({ brake });
+  expect(GUARDRAIL_OPTIONS.map((id) => nameGuardrailOption(id, reason))).toEqual([
+    label,
+    'Deny',
+    'Stop',
+  ]);
+});
+
+it("a request with an unknown rule isn't a guardrail's", () => {
+  expect(readGuardrailReason({ brake: { rule: 'other' } })).toBeUndefined();
 });

@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest';
 
-import { describeWork } from '../src/index.js';
-import { type Action, call, create, edit, NEXT_TURN, play, run } from './work.js';
+import {
+  addEvent,
+  ChangeCounter,
+  describeWork,
+  emptyActivity,
+  needsCount,
+  readEventsSync,
+} from '../src/index.js';
+import { SOURCE } from './events.js';
+import { type Action, call, create, edit, NEXT_TURN, play, run, toEvents } from './work.js';
 
 function replace(path: string, before: string, after: string, line = 1): Action {
   const diff = `@@ -${line} +${line} @@\n-${before}\n+${after}\n`;
@@ -72,4 +80,24 @@ it('edits that are crafted to be slow to combine count as their sums', () => {
     replace(path, 'b', 'a', line),
   ];
   expect(play(...undone('far.ts', 9_000_000), ...undone('a.ts', 1)).activity.changedFiles).toBe(2);
+});
+
+it('an edit needs a count once it has ended, and a single one is counted without its Events', () => {
+  const activity = emptyActivity(SOURCE, 's');
+  const events = toEvents([edit('a.ts')]);
+  const end = events.findIndex(({ type }) => type === 'tool.completed');
+  for (const event of events.slice(0, end)) addEvent(activity, event);
+  expect(needsCount(activity)).toBe(false);
+
+  const changes = events.slice(end).flatMap((event) => addEvent(activity, event));
+  expect(needsCount(activity)).toBe(true);
+
+  const edits = changes.flatMap(({ kind, row }) => (kind === 'edit' ? row : []));
+  const calls = changes.flatMap(({ kind, row }) => (kind === 'call' ? row : []));
+  readEventsSync(new ChangeCounter().count(activity, { edits, calls }), () => expect.unreachable());
+  expect(activity.changedFiles).toBe(1);
+});
+
+it("editing a scratch file doesn't make a test result stale", () => {
+  expect(play(run('pnpm vitest'), edit('/tmp/try.ts')).activity.tests).toBe('passed');
 });

@@ -6,6 +6,7 @@ import {
   addEvent,
   buildActivity,
   type Change,
+  findForgottenRun,
   isNext,
   type SessionActivity,
 } from '../src/index.js';
@@ -123,4 +124,24 @@ it('counts each call, turn, request and token once', () => {
       );
     }),
   );
+});
+
+it('buildActivity skips a duplicate, and puts a later epoch after a higher seq', () => {
+  const event = writer();
+  const end = event('run.finished', { run: 'r', epoch: 2, at: 9 });
+  const start = event('run.started', { run: 'r', epoch: 1 });
+  expect(buildActivity(SOURCE, 's', [end, start, start])).toMatchObject({
+    turns: 1,
+    outcome: 'done',
+  });
+});
+
+it("a turn's late start leaves its calls running, and needs no stored turn", () => {
+  const event = writer();
+  const activity = buildActivity(SOURCE, 's', [
+    event('tool.requested', { run: 'r', at: 5 }),
+    event('run.started', { run: 'r', at: 1 }),
+  ]);
+  expect(activity.openCalls).toMatchObject([{ outcome: 'running' }]);
+  expect(findForgottenRun(activity, event('run.started', { run: 'next' }))).toBeUndefined();
 });

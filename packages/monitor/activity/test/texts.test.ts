@@ -58,3 +58,10 @@ it('the search text of a stored diff has its path and lines, without the bookkee
   const event = eventOf('tool.completed', { result_redacted: { diffs: [diff] } });
   expect(findSearchText(event)?.text.trim()).toBe('a.ts +hello');
 });
+
+it.each([
+  ['x.a.message.replied', { kind: 'reasoning', text: 'Hm' }, { place: 'thinking', text: 'Hm' }],
+  ['tool.completed', { result: { diffs: 'none' } }, { place: 'output', text: 'none' }],
+])('the searchable text of %s with %j is %j', (type, data, found) => {
+  expect(findSearchText(eventOf(type, data))).toEqual(found);
+});

@@ -3,6 +3,17 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
+/** An error response for a route to return. */
+export class Failure {
+  readonly status: number;
+  readonly body: object;
+
+  constructor(status: number, body: object = { error: 'failed' }) {
+    this.status = status;
+    this.body = body;
+  }
+}
+
 /** A request that changes something. */
 interface Write {
   readonly route: string;
@@ -22,13 +33,15 @@ export async function fakeApi(routes: Readonly<Record<string, () => object | str
       if (request.method !== 'GET') {
         writes.push({ route, body: body === '' ? undefined : (JSON.parse(body) as Write['body']) });
       }
-      const result = routes[route]?.();
+      const result = routes[route]?.() ?? new Failure(404, { error: 'not-found' });
       if (typeof result === 'string') {
         response.writeHead(200, { 'content-type': 'text/event-stream' }).end(result);
         return;
       }
-      response.writeHead(result === undefined ? 404 : 200, { 'content-type': 'application/json' });
-      response.end(JSON.stringify(result ?? { error: 'not-found' }));
+      const { status, body: json } =
+        result instanceof Failure ? result : { status: 200, body: result };
+      response.writeHead(status, { 'content-type': 'application/json' });
+      response.end(JSON.stringify(json));
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -186,3 +186,18 @@ describe('askAnswer', () => {
     expect((await answer(data, 'y')).asked).toEqual('quit');
   });
 });
+
+it('a list of answers with an empty item is asked for again', async () => {
+  const fields = [
+    {
+      id: 'tags',
+      label: 'Tags',
+      type: 'select',
+      multi: true,
+      other: true,
+      choices: [{ id: 'ui', label: 'UI' }],
+    },
+  ];
+  const { asked } = await answer({ kind: 'form', fields }, 'y', 'db,', 'api');
+  expect(asked).toEqual({ values: { tags: ['api'] } });
+});

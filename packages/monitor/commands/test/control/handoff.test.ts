@@ -8,6 +8,8 @@ import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 
 import { aepIn, startCollector } from '../support.js';
 
+const ARROW_UP = '\u001b[A';
+
 const home = await tempDir();
 for (const folder of ['bin', 'shop']) mkdirSync(home.file(folder));
 writeFileSync(home.file('bin/codex'), '#!/bin/sh', { mode: 0o700 });
@@ -60,3 +62,21 @@ it.for([
   const { code, stderr } = await aep.run(['resume', ...args], { terminal });
   expect([code > 0, stderr]).toEqual([true, expect.stringContaining(message)]);
 });
+
+it.for([
+  ['echo Be careful >>', /Be careful[^]*Send this/],
+  ['false', /Edit it first[^]*> Fix the cart[^]*Send this/],
+] as const)(
+  'resume --in shows the handoff again after the editor "%s"',
+  async ([VISUAL, shown]) => {
+    const running = aep.start(['resume', '1', '--in', 'codex'], {
+      terminal: true,
+      env: { VISUAL },
+    });
+    await running.output(/Edit it first/);
+    running.stdin.write(`${ARROW_UP}\r`);
+    await running.output(shown);
+    running.stdin.write('\r');
+    expect((await running.exit).stderr.includes('The editor failed')).toBe(VISUAL === 'false');
+  },
+);

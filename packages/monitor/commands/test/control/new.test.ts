@@ -26,3 +26,12 @@ it.for([
   const result = await aepIn(home.path, { PATH: home.file('bin') }).run(['new', ...args]);
   expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
 });
+
+it("aep new doesn't ask which agent to start if only one is installed", async () => {
+  needs('sh');
+  await using home = await tempDir();
+  mkdirSync(home.file('bin'));
+  writeFileSync(home.file('bin/codex'), '#!/bin/sh', { mode: 0o700 });
+  const { stderr } = await aepIn(home.path, { PATH: home.file('bin') }).run(['new']);
+  expect(stderr).toContain('starting an agent needs a terminal');
+});

@@ -20,12 +20,13 @@ interface Scenario extends Partial<ReplyState> {
   /** What becomes of a sent reply, one step per poll. A poll after the last step fails. */
   readonly steps?: readonly Partial<Reply>[];
   readonly input?: string;
+  readonly terminal?: boolean;
 }
 
 /** Runs `aep reply 3f2a` against a scripted collector. */
 async function reply(
   args: readonly string[],
-  { steps = [{ state: 'arrived' }], input = '', ...state }: Scenario = {},
+  { steps = [{ state: 'arrived' }], input = '', terminal, ...state }: Scenario = {},
 ) {
   const pending = [...steps];
   await using home = await tempDir();
@@ -52,7 +53,10 @@ async function reply(
     [`POST ${REPLIES}`]: () => EARLIER,
     [`DELETE ${REPLIES}/${EARLIER.id}`]: () => ({ text: 'Go\n\u001b[2Jahead' }),
   });
-  const exit = await aepIn(home.path).run(['reply', '3f2a', ...args, '--url', api.url], { input });
+  const exit = await aepIn(home.path).run(['reply', '3f2a', ...args, '--url', api.url], {
+    input,
+    terminal,
+  });
   return { ...exit, writes: api.writes, unseenSteps: pending.length };
 }
 
@@ -82,6 +86,11 @@ describe('sending', () => {
     const input = 'Two\nlines';
     expect((await reply(['-'], { input })).writes[0]?.body).toMatchObject({ text: input });
     expect((await reply(['-', 'a'], { input })).writes[0]?.body).toMatchObject({ text: '- a' });
+  });
+
+  it('aep reply prompts for the text in a terminal', async () => {
+    const { writes } = await reply([], { terminal: true, input: 'Go\r' });
+    expect(writes).toMatchObject([{ body: { text: 'Go' } }]);
   });
 
   it('aep reply sends a note only with --note', async () => {

@@ -160,3 +160,15 @@ describe('requestLines', () => {
     }
   });
 });
+
+it.each([
+  [{ options: ['allow', 'deny'].map((id) => ({ id, label: id })) }, 'aep inbox allow|deny r1'],
+  [{ kind: 'input' }, 'aep inbox answer r1 --text TEXT'],
+])('a script answers %j with %s', (data, command) => {
+  expect(describeAnswerCommand(ask(data))).toBe(command);
+});
+
+it("a form's card leaves out a prompt that only says that the agent asks", () => {
+  const form = ask({ kind: 'form', prompt: 'bot asks 1 question' }, { agent: 'bot' });
+  expect(text(form)).not.toContain('asks 1 question');
+});
