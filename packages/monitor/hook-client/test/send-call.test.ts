@@ -9,7 +9,7 @@ import { findHookTarget, type HookCall } from '../src/hook-target.js';
 import { sendCall } from '../src/send-call.js';
 
 it.each([
-  [202, 'application/json', '{"accepted":1}', 'taken'],
+  [202, 'application/json', '{"accepted":1}', 'accepted'],
   [200, 'text/html', '<html>Sign in', 'failed'],
   [202, 'text/html', '<html>Checking your browser', 'failed'],
   [200, 'application/json', '{"login":"/sso"}', 'failed'],

@@ -25,7 +25,7 @@ it.for([
 
 it.for([
   ['BadJwtToken', /403: BadJwtToken$/],
-  ['no access to /send/1', /403\. Turn notifications off/],
+  ['no access to /send/1', /403\. On the phone, turn notifications off/],
 ] as const)('a refusal with the reason "%s" is reported as %s', async ([reason, message]) => {
   const spy = vi
     .spyOn(globalThis, 'fetch')
