@@ -60,7 +60,7 @@ describe('aep hook', () => {
   });
 
   it.each([
-    [['claude'], 'Known are claude-code, codex, gemini-cli'],
+    [['claude'], 'Supported agents: claude-code, codex, gemini-cli'],
     [['claude-code', 'extra'], '--hold SECONDS'],
     [['claude-code', '--hold', '99999'], '--hold SECONDS'],
   ])(

@@ -54,7 +54,7 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     throw new AdapterError(
       'invalid-definition',
       '$.agent',
-      'must have lower-case letters, digits, - and _ only',
+      'may only contain lowercase letters, digits, - and _',
     );
   }
   const terminals = Object.entries(requestHooks).map(

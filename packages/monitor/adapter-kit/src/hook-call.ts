@@ -177,6 +177,6 @@ function toJson(value: unknown, depth: number, reject: (message: string) => neve
         ]),
       );
     default:
-      return reject('has something that is not JSON');
+      return reject('contains a value that is not JSON');
   }
 }

@@ -113,7 +113,7 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   const run = record.identifier('run');
   const time = record.count('time') ?? Infinity;
   if (key !== undefined && !isIdempotencyKey(key)) return reject('$.key', 'must be a ULID');
-  if (run !== undefined && !isRunId(run)) return reject('$.run', 'must be the name of a run');
+  if (run !== undefined && !isRunId(run)) return reject('$.run', 'must be a run id');
   if (time > MAX_TIME_MS) return reject('$.time', 'must be milliseconds since 1970');
   const events = record.value('events');
   if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) {
@@ -248,7 +248,7 @@ function parseLevel(members: MemberReader, name: string, path: string): Capture 
 function createStrictReader(value: unknown, path: string, names: readonly string[]): MemberReader {
   const members = createMemberReader(value, path, 'invalid-record');
   if (Object.keys(value as object).some((name) => !names.includes(name))) {
-    return reject(path, 'has a member that records do not have');
+    return reject(path, 'has an unknown member');
   }
   return members;
 }

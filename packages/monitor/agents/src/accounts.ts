@@ -42,7 +42,7 @@ export async function findAccounts(agent: string): Promise<readonly Account[]> {
 /** Returns the accounts that every process of this user finds, whatever its environment. */
 async function findKnown(agent: string, layout: Layout): Promise<readonly Account[]> {
   const folder = defaultFolder(layout.settings);
-  const folders = [folder, ...(await foldersBeside(folder))];
+  const folders = [folder, ...(await findSiblingFolders(folder))];
   return [...folders.map((each) => inFolder(layout, each)), ...(await readRemembered(agent))];
 }
 
@@ -122,7 +122,7 @@ function inFolder({ folders }: Layout, folder: string): Account {
 }
 
 /** Returns `.claude-work`, `.claude_2` and `.claude2` for `.claude`. */
-async function foldersBeside(folder: string): Promise<readonly string[]> {
+async function findSiblingFolders(folder: string): Promise<readonly string[]> {
   const start = basename(folder);
   const names = await readdir(dirname(folder)).catch((): string[] => []);
   return names

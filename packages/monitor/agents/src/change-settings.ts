@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 
 import { removeFolders } from '@aepkit/installation';
 
-import { HookError } from './errors.js';
+import { withFilePath } from './errors.js';
 import {
   type InstallRecord,
   makeRecordFolder,
@@ -79,9 +79,7 @@ export async function changeSettings(
     }
     return { file, before, after, backup };
   } catch (error) {
-    throw error instanceof HookError
-      ? new HookError(error.code, `${file} ${error.message}`, { cause: error })
-      : error;
+    throw withFilePath(error, file);
   }
 }
 

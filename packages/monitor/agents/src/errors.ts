@@ -8,3 +8,9 @@ export type HookErrorCode =
 export class HookError extends CodedError<HookErrorCode> {
   override readonly name = 'HookError';
 }
+
+/** Completes a {@link HookError} such as "is not valid JSON" with the file that it's about. */
+export function withFilePath(error: unknown, file: string): unknown {
+  if (!(error instanceof HookError)) return error;
+  return new HookError(error.code, `${file} ${error.message}`, { cause: error });
+}

@@ -10,12 +10,12 @@ import type {
 } from '@aepkit/adapter-kit';
 import { ignoreErrors, own } from '@aepkit/utils';
 
-import { parseToml } from './edit-toml.js';
 import { parseHookCommand } from './hook-command.js';
 import { asObject, readSettingsText } from './hook-entries.js';
 import { findHookFormat, hasTomlHooks } from './hook-format.js';
 import { findHookNode } from './hook-node.js';
 import { acceptsHook, isOlder, loadsPlugin } from './installed-agent.js';
+import { parseSettings } from './permissions.js';
 import { pluginParts } from './plugin-file.js';
 
 /** Installed hooks, and what decides whether they work. */
@@ -88,11 +88,11 @@ async function findOffSwitches({
     hooks,
   };
   for (const [setting, off] of Object.entries(settings.offSwitches ?? {})) {
-    const strongest = situation.findValues(setting).at(-1);
-    if (strongest?.value === off) {
+    const effective = situation.findValues(setting).at(-1);
+    if (effective?.value === off) {
       problems.push({
         code: 'turned-off',
-        message: `hooks are turned off: "${setting}" in ${strongest.file}`,
+        message: `hooks are turned off: "${setting}" in ${effective.file}`,
       });
     }
   }
@@ -128,7 +128,7 @@ async function findMissingPrograms({
       const message = 'hooks run aep hook, which does nothing under an agent';
       problems.push({ code: 'missing-program', message, remedy });
     } else if (!(await exists(file))) {
-      const state = isAbsolute(file) ? 'is missing' : 'is not on the search path';
+      const state = isAbsolute(file) ? 'is missing' : 'is not on the PATH';
       const message = `hooks need ${file}, which ${state}`;
       problems.push({ code: 'missing-program', message, remedy });
     }
@@ -141,7 +141,7 @@ async function findMissingPrograms({
     const when = isPlugin ? '' : ' while the collector is not running';
     problems.push({
       code: 'missing-program',
-      message: `hooks need Node.js, which is not on the search path. Without it, calls are lost${when}`,
+      message: `hooks need Node.js, which is not on the PATH. Without it, calls are lost${when}`,
     });
   }
   return problems;
@@ -149,13 +149,14 @@ async function findMissingPrograms({
 
 /** Without a timeout, agents wait this many seconds. */
 const DEFAULT_TIMEOUT_S = 60;
+const MAX_TIMEOUT_S = 86_400;
 
 function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): HookProblem[] {
   const { timeoutUnitMs = 1000 } = settings;
   return hooks.flatMap(({ event, command, timeout }) => {
     const seconds = timeout === undefined ? DEFAULT_TIMEOUT_S : (timeout * timeoutUnitMs) / 1000;
     // Less than a second or more than a day suggests the wrong unit.
-    const isPlausible = seconds >= 1 && seconds <= 86_400;
+    const isPlausible = seconds >= 1 && seconds <= MAX_TIMEOUT_S;
     // The agent must also wait longer than the hook waits for a decision.
     const approvalWaitS = parseHookCommand(command, name)?.approvalWaitS ?? 0;
     if (isPlausible && seconds > approvalWaitS) return [];
@@ -223,11 +224,8 @@ async function readSwitches(paths: readonly string[]): Promise<ReadonlyMap<strin
   for (const path of paths) {
     for (const file of await listSwitchFiles(path)) {
       const text = await readFile(file, 'utf8').catch(() => '');
-      const parseText = file.endsWith('.toml') ? parseToml : readSettingsText;
-      contents.set(
-        file,
-        ignoreErrors(() => parseText(text)),
-      );
+      const settings = ignoreErrors(() => parseSettings(file, text));
+      contents.set(file, settings);
     }
   }
   return contents;

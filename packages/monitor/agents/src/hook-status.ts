@@ -115,7 +115,7 @@ function suggestUpgrade(
 
   const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
   if (canUseLauncher && parsed.some(({ folder }) => folder === undefined)) {
-    return `hooks of this version take less time. Run: aep agents connect ${name}`;
+    return `newer hooks take less time. Run: aep agents connect ${name}`;
   }
   // `meanwhile`: the terminal shows the prompt while the hook waits, so waiting costs nothing.
   const neverWaits = parsed.some(
@@ -140,7 +140,7 @@ function warnOfUnknownVersion(
   const { title, versions, strictVersions } = hookSettings;
   if (versions?.isSlow === true) return undefined;
   if (strictVersions === undefined || version !== undefined) return undefined;
-  return `cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`;
+  return `cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings if they find an unknown hook`;
 }
 
 /** Returns the wait that the user chose. Only a hook that delays the terminal's prompt has it. */
@@ -182,5 +182,5 @@ function findHooks(name: string, settings: HookSettings, text: string): HookStat
 
 /** Returns what is installed, such as `12 hooks`. */
 export function describeHooks(hooks: HookStatus['hooks']): string {
-  return hooks[0]?.event === 'plugin' ? 'the plugin of aepkit' : formatCount(hooks.length, 'hook');
+  return hooks[0]?.event === 'plugin' ? 'the aepkit plugin' : formatCount(hooks.length, 'hook');
 }

@@ -87,10 +87,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
       return keepAddOns(agent, text, { current, folder: chooseHookFolder(options) });
     }
     if (original !== undefined) {
-      throw new HookError(
-        'invalid-settings',
-        'was not written by aepkit. Give it another name, and try again',
-      );
+      throw new HookError('invalid-settings', 'was not written by aepkit. Rename it and try again');
     }
     return pluginText(name, chooseHookFolder(options), emptyPlugin);
   });
@@ -150,7 +147,7 @@ async function wantedEvents(agent: Agent, options: InstallOptions): Promise<read
   if (holdS !== undefined && holdS > MAX_APPROVAL_WAIT_S) {
     throw new HookError(
       'unsupported',
-      `the wait for an answer is at most ${MAX_APPROVAL_WAIT_S} seconds`,
+      `a hook can wait for an answer for at most ${MAX_APPROVAL_WAIT_S} seconds`,
     );
   }
   if (holdS !== undefined && Object.keys(requestHooks).length === 0) {
@@ -232,7 +229,7 @@ export function hooksTarget({ adapter, hookSettings }: Agent, project?: string):
   if (project !== undefined && hookSettings.isUserOnly === true) {
     throw new HookError(
       'unsupported',
-      `${hookSettings.title} runs only the hooks of its user. Leave out --project`,
+      `${hookSettings.title} only runs user-level hooks. Leave out --project`,
     );
   }
   const place = { agent, file: settingsFile(hookSettings, project), project };

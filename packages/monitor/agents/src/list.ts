@@ -19,13 +19,13 @@ export async function loadAgent(name: string): Promise<Agent> {
   if (agent === undefined) {
     throw new HookError(
       'unsupported',
-      `unknown agent ${JSON.stringify(name)}. Known are ${[...AGENTS.keys()].join(', ')}`,
+      `unknown agent ${JSON.stringify(name)}. Supported agents: ${[...AGENTS.keys()].join(', ')}`,
     );
   }
   return agent;
 }
 
-const UNTRIED = 'This connection follows the documents of the agent. We have not tried it yet.';
+const UNTRIED = 'This integration is based on documentation. We have not tried it yet.';
 
 /** Returns whether an agent has any way to be stopped, and any to be paused. */
 export function findAbilities({ steering = {} }: Agent): { stops: boolean; pauses: boolean } {

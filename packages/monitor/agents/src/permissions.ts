@@ -8,7 +8,7 @@ import { findNodeAtLocation, getNodeValue } from 'jsonc-parser';
 import type { HookChange } from './change-settings.js';
 import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { parseToml } from './edit-toml.js';
-import { HookError } from './errors.js';
+import { HookError, withFilePath } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
 import { makeRecordFolder, recordFolder, saveIn } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
@@ -136,7 +136,7 @@ export async function allowCommand(
   if (rule === undefined || allow === undefined) {
     throw new HookError(
       'unsupported',
-      `aepkit has no rule of ${hookSettings.title} for this command`,
+      `aepkit can't write a rule that lets ${hookSettings.title} run this command`,
     );
   }
   const { list } = allow;
@@ -169,9 +169,7 @@ async function editFile(
     await replaceSettings(file, { before, after });
     return { file, before, after, backup };
   } catch (error) {
-    throw error instanceof HookError
-      ? new HookError(error.code, `${file} ${error.message}`, { cause: error })
-      : error;
+    throw withFilePath(error, file);
   }
 }
 

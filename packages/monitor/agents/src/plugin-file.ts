@@ -53,7 +53,7 @@ export function findPlugin(text: string, agent: string): readonly InstalledHook[
   } catch {
     throw new HookError(
       'invalid-settings',
-      `does not load the plugin of aepkit any more. Run: aep agents connect ${agent}`,
+      `no longer loads the aepkit plugin. Run: aep agents connect ${agent}`,
     );
   }
 }

@@ -59,7 +59,9 @@ export async function findAgentProcess(parent: string): Promise<string | undefin
   // A process whose parent has ended becomes a child of process 1.
   for (let shells = 0; shells <= MAX_SHELLS && pid > 1; shells += 1) {
     const info =
-      process.platform === 'linux' ? ignoreErrors(() => readProcessStat(pid)) : await ask(pid);
+      process.platform === 'linux'
+        ? ignoreErrors(() => readProcessStat(pid))
+        : await readWithPs(pid);
     if (info === undefined) return undefined;
     if (!SHELL.test(info.program)) return `${pid}@${scope}@${info.start}`;
     pid = info.parent;
@@ -122,7 +124,7 @@ export function findCommands(pid: number, variable: string): readonly RunningCom
 }
 
 /** Asks `ps`. Without a start time, a reused id only makes an agent seem to run for longer. */
-async function ask(
+async function readWithPs(
   pid: number,
 ): Promise<Pick<ProcessStat, 'program' | 'parent' | 'start'> | undefined> {
   if (process.platform === 'win32') return undefined;

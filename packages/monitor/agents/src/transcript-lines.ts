@@ -35,7 +35,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
     const line = new PartialLine();
     let offset = from;
     let linesEnd = from;
-    for await (const chunk of path.endsWith('.zst') ? unpacked(file) : readChunks(file, from)) {
+    for await (const chunk of path.endsWith('.zst') ? decompress(file) : readChunks(file, from)) {
       const lines: string[] = [];
       let start = 0;
       for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
@@ -69,7 +69,7 @@ async function* readChunks(file: FileHandle, from: number): AsyncGenerator<Buffe
   }
 }
 
-function unpacked(file: FileHandle): AsyncIterable<Buffer> {
+function decompress(file: FileHandle): AsyncIterable<Buffer> {
   // Errors reach the loop that reads the result.
   return pipeline(file.createReadStream(), zlib.createZstdDecompress(), () => undefined);
 }

@@ -70,7 +70,7 @@ export async function findTranscripts(
 
     const paths = listing.files.filter((path) => isTranscript(path) && !seen.has(path));
     for (const path of paths) seen.add(path);
-    for (const file of await Promise.all(paths.map((path) => describe(agent, path)))) {
+    for (const file of await Promise.all(paths.map((path) => statTranscript(agent, path)))) {
       if (file === undefined) continue;
       for (const session of await sessionsIn({ ...file, account: root.account }, format)) {
         found.push(session);
@@ -165,7 +165,7 @@ export async function* transcriptLines({
       yield { lines: [shortenLine(String(line))], end: bytes };
     }
   } else if (documentsToLines !== undefined) {
-    const documents = await documentsBeside(path).catch((cause: unknown) =>
+    const documents = await readSiblingDocuments(path).catch((cause: unknown) =>
       throwUnreadable(path, cause),
     );
     for (const line of documentsToLines(documents)) {
@@ -185,7 +185,8 @@ const MAX_PATH_BYTES = 4096;
  */
 export async function readCwd({ agent, path }: Transcript): Promise<string | undefined> {
   const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
-  const file = name === undefined ? undefined : await describe(agent, join(dirname(path), name));
+  const file =
+    name === undefined ? undefined : await statTranscript(agent, join(dirname(path), name));
   if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;
   const text = await readFile(file.path, 'utf8').catch(() => '');
   const cwd = text.trim();
@@ -215,13 +216,13 @@ export async function followedTranscript(
   const store = await findStore(agent);
   const name = store.format?.followedFile?.(session);
   if (name === undefined) return undefined;
-  const places = await Promise.all(store.roots.map(({ path }) => expandStar(path, name)));
+  const places = await Promise.all(store.roots.map(({ path }) => expandWildcard(path, name)));
   const found = places.flat().find(existsSync);
   return found === undefined ? undefined : await findInStore(store, found);
 }
 
 /** Returns the paths that a name below a folder stands for. Its first part can be a star. */
-async function expandStar(root: string, name: string): Promise<readonly string[]> {
+async function expandWildcard(root: string, name: string): Promise<readonly string[]> {
   if (!name.startsWith('*/')) return [join(root, name)];
   const folders = await readdir(root).catch(() => []);
   return folders.map((folder) => join(root, folder, name.slice(2)));
@@ -249,7 +250,7 @@ async function findInStore(
     (each) => real.startsWith(each.path + sep) && format?.files.test(nameIn(each.path, real)),
   );
   if (root === undefined) return undefined;
-  const file = await describe(agent, real);
+  const file = await statTranscript(agent, real);
   return file === undefined ? undefined : { ...file, account: root.account };
 }
 
@@ -327,7 +328,7 @@ function nameIn(root: string, path: string): string {
   return relative(root, path).split(sep).join('/');
 }
 
-async function describe(agent: string, path: string): Promise<Transcript | undefined> {
+async function statTranscript(agent: string, path: string): Promise<Transcript | undefined> {
   const stats = await lstat(path).catch(() => undefined);
   return stats?.isFile() === true
     ? { agent, path, bytes: stats.size, modifiedAt: Math.floor(stats.mtimeMs) }
@@ -384,7 +385,7 @@ async function* queryRows(
 }
 
 /** Returns the JSON files in the folder of a transcript, parsed. Links are not followed. */
-async function documentsBeside(path: string): Promise<readonly unknown[]> {
+async function readSiblingDocuments(path: string): Promise<readonly unknown[]> {
   const documents: unknown[] = [];
   const names = await readdir(dirname(path));
   let bytes = 0;

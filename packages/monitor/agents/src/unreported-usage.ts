@@ -51,9 +51,9 @@ export async function completeSteps(
       continue;
     }
     const period = { since: surplus.since, until: step.time + LATE_MS };
-    const ofSubagents = await sumSubagents(file, reader, period).catch(() => undefined);
-    if (ofSubagents === undefined) continue;
-    const { models } = new TokenSums().add(surplus.models).subtract(ofSubagents);
+    const subagentUsage = await sumSubagents(file, reader, period).catch(() => undefined);
+    if (subagentUsage === undefined) continue;
+    const { models } = new TokenSums().add(surplus.models).subtract(subagentUsage);
     if (models.length > 0) completed.push({ ...step, events: [usageEvent(file.agent, ...models)] });
   }
   return completed;
@@ -68,9 +68,8 @@ async function completeRewind(
   const [earlier] = await findSubagentTranscripts(file, { folder, ids: [`${id}.jsonl`] });
   // A compressed file can only be read from its beginning.
   if (earlier?.path.endsWith('.jsonl') !== true) return [];
-  for await (const {
-    lines: [line],
-  } of readTranscript(earlier.path, offset)) {
+  for await (const { lines } of readTranscript(earlier.path, offset)) {
+    const [line] = lines;
     if (line === undefined) continue;
     const rewind = { since: ownTime(tryParseJson(line)), until: step.time };
     return rewind.since > 0 ? [{ ...step, events: [rewindEvent(file.agent, rewind)] }] : [];

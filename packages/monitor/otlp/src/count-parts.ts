@@ -11,6 +11,7 @@ const MAX_MESSAGES = 200_000;
 const MAX_JSON_VALUES = 2 * MAX_MESSAGES;
 /** The limit of protobufjs. It also bounds the recursion of those who read the result. */
 const MAX_DEPTH = 100;
+const LENGTH_DELIMITED = 2;
 
 /** Throws {@link OtlpError} if a body exceeds the limits, and another error if it is broken. */
 export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void {
@@ -24,7 +25,7 @@ export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void
       const wireType = tag & 0b111;
       const field = fieldsById[tag >>> 3];
       const nested = field?.resolvedType;
-      const isMessage = nested instanceof protobuf.Type && wireType === 2;
+      const isMessage = nested instanceof protobuf.Type && wireType === LENGTH_DELIMITED;
       // A decoder may keep a copy of each unknown field.
       if (isMessage || field === undefined) parts += 1;
       if (parts > MAX_MESSAGES) throw tooManyParts();

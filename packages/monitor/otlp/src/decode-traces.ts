@@ -34,11 +34,11 @@ export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTrac
 
   const spans: Span[] = [];
   let rejected = 0;
-  for (const ofResource of readList(message, 'resourceSpans')) {
-    const resource = readAttributes(own(own(ofResource, 'resource'), 'attributes'));
-    for (const ofScope of readList(ofResource, 'scopeSpans')) {
-      const scope = ownString(own(ofScope, 'scope'), 'name') ?? '';
-      for (const value of readList(ofScope, 'spans')) {
+  for (const resourceSpans of readList(message, 'resourceSpans')) {
+    const resource = readAttributes(own(own(resourceSpans, 'resource'), 'attributes'));
+    for (const scopeSpans of readList(resourceSpans, 'scopeSpans')) {
+      const scope = ownString(own(scopeSpans, 'scope'), 'name') ?? '';
+      for (const value of readList(scopeSpans, 'spans')) {
         const span = toSpan(value, { resource, scope });
         if (span === undefined) rejected += 1;
         else spans.push(span);

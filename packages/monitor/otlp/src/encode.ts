@@ -13,9 +13,9 @@ export const STATUS_ERROR = 2;
 export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8Array<ArrayBuffer> {
   const resourceSpans = groupByResource(spans).map(({ resource, items }) => ({
     resource,
-    scopeSpans: [...Map.groupBy(items, ({ scope }) => scope)].map(([name, ofScope]) => ({
+    scopeSpans: [...Map.groupBy(items, ({ scope }) => scope)].map(([name, group]) => ({
       scope: { name },
-      spans: ofScope.map((span) => writeSpan(span, encoding)),
+      spans: group.map((span) => writeSpan(span, encoding)),
     })),
   }));
   return encodeMessage('Traces', { resourceSpans }, encoding);

@@ -21,7 +21,7 @@ const MAX_DETOURS = 20;
 const MAX_PATH_CHARS = 4096;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=[\\/]|$)/;
 /** `src/../../x` begins like a path in the project, whereas `../x` hides nothing. */
-const TURNS_BACK = /[^.][\\/]\.\.(?:[\\/]|$)/;
+const BACKTRACKS = /[^.][\\/]\.\.(?:[\\/]|$)/;
 /** `https://example.com@evil.test` hides its host. */
 const HAS_USER = /^https?:\/\/[^/\s]*@/i;
 
@@ -94,7 +94,7 @@ async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''):
       const hasLink = !links.every(isFamiliar);
       if (!hasLink && (base !== current || isInProject(path))) continue;
       if (!hasLink && !(await isLikelyPath(mention, path))) continue;
-      const isDetour = hasLink || TURNS_BACK.test(reading);
+      const isDetour = hasLink || BACKTRACKS.test(reading);
       const isOutside = !isInProject(path);
       places.set(`${isDetour} ${path}`, { text: mention.text, path, isDetour, isOutside });
     }

@@ -58,7 +58,7 @@ function listStrings(text: string): string[] {
   return strings;
 }
 
-function readCommand(line: string, isQuoted = false): Mention[] {
+function readCommand(line: string, { isQuoted = false } = {}): Mention[] {
   const tokens = line.replaceAll('\\\n', '').match(TOKEN) ?? [];
   let expectsProgram = true;
   let expectsFolder = false;
@@ -73,7 +73,7 @@ function readCommand(line: string, isQuoted = false): Mention[] {
     if (isFolder) return [{ text: word, kind: 'folder' }];
     // As in `--output=PATH`, `-oPATH` and `@PATH`.
     const value = word.replace(/^(?:[\w-]+=|-\w)?@?/, '');
-    const script = !isQuoted && word !== token ? readCommand(word, true) : [];
+    const script = !isQuoted && word !== token ? readCommand(word, { isQuoted: true }) : [];
     return [...new Set([word, value])].flatMap(toWord).concat(script);
   });
 }

@@ -423,7 +423,7 @@ describe('installHooks', () => {
     ['gemini-cli', { holdS: 5 }, "doesn't let hooks answer"],
     ['claude-code', { holdS: 3601 }, 'at most 3600 seconds'],
     ['claude-code', { events: ['Stop', 'WorktreeCreate'] }, 'has no hook "WorktreeCreate"'],
-    ['constructor', {}, 'Known are claude-code, codex, gemini-cli'],
+    ['constructor', {}, 'Supported agents: claude-code, codex, gemini-cli'],
   ])('rejects what %s does not support: %o', async (agent, options, message) => {
     await using dir = await home();
     await expect(installHooks(agent, { program, ...options })).rejects.toMatchObject({

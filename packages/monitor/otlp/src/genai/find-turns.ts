@@ -46,7 +46,10 @@ interface Context {
  * @param isComplete whether no more spans are expected. Until then, a span with a missing parent
  *   waits, because that parent can make it part of another turn
  */
-export function findTurns(spans: readonly AgentSpan[], isComplete: boolean): TurnSpans[] {
+export function findTurns(
+  spans: readonly AgentSpan[],
+  { isComplete }: { readonly isComplete: boolean },
+): TurnSpans[] {
   const childrenOf = Map.groupBy(spans, ({ parentSpanId }) => parentSpanId);
   const aboveTokens = findSpansAboveTokens(spans);
   const loose: TurnSpans = { span: undefined, parts: [], usages: [] };

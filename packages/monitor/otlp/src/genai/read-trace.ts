@@ -55,7 +55,7 @@ export function readTrace(
 ): TraceTurn[] {
   const [first] = spans;
   if (first === undefined) return [];
-  const turns = findTurns(spans, isComplete).map((turn) => readTurn(turn, first));
+  const turns = findTurns(spans, { isComplete }).map((turn) => readTurn(turn, first));
   turns.sort((a, b) => (a.steps[0]?.time ?? 0) - (b.steps[0]?.time ?? 0));
 
   // A session that is only a trace cannot continue.
@@ -106,10 +106,10 @@ function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentS
   return { agent, session, steps, countedBy, looseSteps: innerSteps.map(({ id }) => id) };
 }
 
-function readUsage({ span, model }: Usage, modelOfTurn: string | undefined): Call {
+function readUsage({ span, model }: Usage, turnModel: string | undefined): Call {
   // A sum does not say how many requests it took.
   const requests = span.role === 'model' ? 1 : null;
-  const members = { ...span.tokens, model: model ?? modelOfTurn, requests };
+  const members = { ...span.tokens, model: model ?? turnModel, requests };
   return { hook: 'Usage', time: span.endMs, members };
 }
 

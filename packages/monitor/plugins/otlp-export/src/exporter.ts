@@ -36,7 +36,7 @@ export class Exporter {
   /** When the export to this URL was turned on, in milliseconds since 1970. */
   #since = Date.now();
   #forwarder: Forwarder | undefined;
-  #hasWarnedOfFull = false;
+  #hasWarnedAboutFullCapture = false;
 
   constructor(deps: ExporterDeps) {
     const { settings, history, log } = deps;
@@ -75,7 +75,7 @@ export class Exporter {
   start(): void {
     const { history, log, settings } = this.#deps;
     const { signal, url, capture } = settings;
-    log.info({ url, capture }, `this collector exports ${signal} by OTLP`);
+    log.info({ url, capture }, `exporting ${signal} over OTLP`);
     this.#forwarder = new Forwarder({
       history,
       log,
@@ -104,7 +104,7 @@ export class Exporter {
     const { event } = stored;
     // The sender of a trace can export it itself. Sending it on could form a loop.
     if (isFromTraces(event.source) || timeMs(event.time) < this.#since) return undefined;
-    if (capture === 'redacted' && captureOf(event) === 'full') this.#warnOfFull();
+    if (capture === 'redacted' && captureOf(event) === 'full') this.#warnAboutFullCapture();
     const wire = gate(stored, capture);
     return filter?.matches(wire.event) === false ? undefined : wire;
   }
@@ -120,9 +120,9 @@ export class Exporter {
     await this.#sentOffset.save(through);
   }
 
-  #warnOfFull(): void {
-    if (this.#hasWarnedOfFull) return;
-    this.#hasWarnedOfFull = true;
+  #warnAboutFullCapture(): void {
+    if (this.#hasWarnedAboutFullCapture) return;
+    this.#hasWarnedAboutFullCapture = true;
     this.#deps.log.warn(
       { url: this.#deps.settings.url },
       'otlp-capture is redacted, so Events that are stored in full are exported without their text',

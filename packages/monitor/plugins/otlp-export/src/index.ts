@@ -64,7 +64,11 @@ function addMetrics(host: Host, readStates: () => readonly OtlpExportState[]): v
     });
   add('waiting_events', 'Events that are not exported yet.', ({ waiting }) => waiting);
   add('sent_total', 'Spans or log records that the receiver has accepted.', ({ sent }) => sent);
-  add('rejected_total', 'Spans or log records that it has rejected.', ({ rejected }) => rejected);
+  add(
+    'rejected_total',
+    'Spans or log records that the receiver has rejected.',
+    ({ rejected }) => rejected,
+  );
   add('failing', '1 if the last attempt has failed.', ({ error }) => Number(error !== null));
 }
 
@@ -75,8 +79,8 @@ function* examine(state: OtlpExportState): Generator<Finding> {
   if (rejected > 0) {
     yield {
       level: 'warning',
-      text: `${url} has rejected ${formatCount(rejected, item)} since the start`,
-      remedy: 'The log of the collector has its reasons. They are not sent again.',
+      text: `${url} has rejected ${formatCount(rejected, item)} since startup`,
+      remedy: 'See the collector log for the reasons. Rejected items are not retried.',
     };
   }
   if (error !== null) {
@@ -84,10 +88,10 @@ function* examine(state: OtlpExportState): Generator<Finding> {
       level: 'problem',
       text: `cannot export to ${url}: ${error} (${left})`,
       remedy:
-        'Check that the receiver runs, and the settings otlp-export and otlp-headers-file. Events wait until then.',
+        'Make sure the receiver is running, and check otlp-export and otlp-headers-file. Events are queued in the meantime.',
     };
   } else if (sent === 0) {
-    yield { level: 'ok', text: `nothing was exported to ${url} since the start, ${left}` };
+    yield { level: 'ok', text: `nothing was exported to ${url} since startup, ${left}` };
   } else {
     yield { level: 'ok', text: `${url} has accepted ${formatCount(sent, item)}, ${left}` };
   }

@@ -22,8 +22,8 @@ const ADVICE: Readonly<Record<number, string>> = {
   400: 'It rejects everything. Check which headers it needs',
   401: 'Check otlp-headers-file',
   403: 'Check otlp-headers-file',
-  404: 'Check the URL, and whether it takes this signal',
-  415: 'It has to take OTLP over HTTP in protobuf',
+  404: 'Check the URL, and whether it accepts this signal',
+  415: 'It must accept OTLP over HTTP in protobuf',
 };
 
 /** The receiver has taken nothing, so the batch is tried again. */
@@ -32,7 +32,7 @@ class ReceiverError extends CodedError<'batch-rejected'> {
   /** Delay that the receiver asks for, in milliseconds. */
   readonly retryAfterMs: number;
 
-  constructor({ status, message, retryAfterMs }: Answer) {
+  constructor({ status, message, retryAfterMs }: ExportResult) {
     const isRedirect = status >= 300 && status < 400;
     const advice = isRedirect
       ? 'Set otlp-export to the new address, unless that is a login page'
@@ -40,13 +40,13 @@ class ReceiverError extends CodedError<'batch-rejected'> {
     const reason = message === '' ? '' : ` (${message})`;
     super(
       'batch-rejected',
-      `it answered ${status}${reason}. ${advice ?? 'The export tries again'}`,
+      `it answered ${status}${reason}. ${advice ?? 'The export will be retried'}`,
     );
     this.retryAfterMs = retryAfterMs;
   }
 }
 
-interface Answer extends Rejection {
+interface ExportResult extends Rejection {
   readonly status: number;
   readonly retryAfterMs: number;
 }
@@ -76,46 +76,46 @@ export class OtlpClient {
     encode: (items: readonly T[], encoding: Encoding) => Uint8Array,
   ): Promise<void> {
     const parts = items.length === 0 ? [] : [items];
-    const dropped: Answer[] = [];
+    const dropped: ExportResult[] = [];
     let hasAccepted = false;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
-      const answer = await this.#post(encode(part, 'protobuf'));
-      const { status } = answer;
+      const result = await this.#post(encode(part, 'protobuf'));
+      const { status } = result;
       if (status < 300) {
         hasAccepted = true;
-        this.#count(part.length, answer);
+        this.#count(part.length, result);
       } else if (status !== 400 && status !== 413) {
-        throw new ReceiverError(answer);
+        throw new ReceiverError(result);
       } else if (part.length > 1) {
         const middle = Math.floor(part.length / 2);
         parts.push(part.slice(middle), part.slice(0, middle));
       } else {
-        dropped.push(answer);
+        dropped.push(result);
         const isSuspect = parts.length === 0 || dropped.length >= MAX_REJECTED_IN_A_ROW;
         if (status !== 400 || !isSuspect || hasAccepted) continue;
         // An empty request shows whether the receiver rejects everything, as it may without a
         // header. Otherwise a few bad items would stop the export for good.
         hasAccepted = (await this.#post(encode([], 'protobuf'))).status < 300;
-        if (!hasAccepted) throw new ReceiverError(answer);
+        if (!hasAccepted) throw new ReceiverError(result);
       }
     }
-    for (const answer of dropped) this.#count(1, { ...answer, rejected: 1 });
+    for (const result of dropped) this.#count(1, { ...result, rejected: 1 });
   }
 
   /** OTLP forbids to send the rejected items of a partial success again. */
-  #count(items: number, answer: Answer): void {
-    const rejected = Math.min(items, answer.rejected);
+  #count(items: number, result: ExportResult): void {
+    const rejected = Math.min(items, result.rejected);
     this.sent += items - rejected;
     this.rejected += rejected;
 
-    const { status, message: reason } = answer;
+    const { status, message: reason } = result;
     if ((rejected === 0 && reason === '') || reason === this.#lastReason) return;
     this.#lastReason = reason;
     const info = { url: this.#settings.url, status, rejected, reason };
-    this.#log.warn(info, 'the OTLP receiver has not taken everything as it was sent');
+    this.#log.warn(info, 'the OTLP receiver rejected items or returned a warning');
   }
 
-  #post(body: Uint8Array): Promise<Answer> {
+  #post(body: Uint8Array): Promise<ExportResult> {
     const { url, headers } = this.#settings;
     return withDeadline(systemTimers, TIMEOUT_MS, this.#closing, async (signal) => {
       const response = await fetch(url, {

@@ -14,7 +14,7 @@ import { endpointUrl } from '@aepkit/utils/http';
  */
 export const settings = {
   'otlp-export': string({
-    help: 'Base URL of an OpenTelemetry receiver, such as `http://127.0.0.1:4318`. The collector sends it all that happens from now on.',
+    help: 'Base URL of an OpenTelemetry receiver, such as `http://127.0.0.1:4318`. Only activity from now on is exported.',
   }),
   'otlp-signals': list({
     default: ['traces'],
@@ -23,18 +23,18 @@ export const settings = {
   'otlp-capture': choice({
     values: ['none', 'metadata', 'redacted', 'full'],
     default: 'metadata',
-    help: 'The most that `otlp-export` sends of each Event. `metadata` is names and numbers, `redacted` is text without secrets.',
+    help: 'Highest capture level to export. `metadata` sends names and numbers, and `redacted` adds text with secrets removed.',
   }),
   'otlp-filter': string({
-    help: 'Only Events that match this filter become log records, such as `{"severity":"warning"}`. Traces are always whole.',
+    help: 'Filter for the Events exported as log records, such as `{"severity":"warning"}`. Traces are never filtered.',
   }),
   'otlp-headers-file': string({
-    help: 'File with headers for `otlp-export`, one `name=value` on each line.',
+    help: 'File with headers for `otlp-export`, one `name=value` per line.',
   }),
   'otlp-headers': string({
     secret: true,
     flag: false,
-    help: 'Headers for `otlp-export`, in place of a file: `name=value,name=value`. It has no flag, because other users can see command lines.',
+    help: 'Headers for `otlp-export`, as an alternative to a file: `name=value,name=value`. It has no flag, because other users can see command lines.',
   }),
 };
 
@@ -88,7 +88,8 @@ function parseBase(given: string): string {
   if (protocol === 'http:' && !isLoopbackHost(hostname)) {
     throw new Error(`${hostname} is another machine. Use https`);
   }
-  if (search !== '') throw new Error('the URL must have no query. Put keys into otlp-headers-file');
+  if (search !== '')
+    throw new Error('the URL must have no query. Put API keys in otlp-headers-file');
   // Many receivers name their address with the path of a signal.
   return origin + pathname.replace(/(?:\/v1\/(?:traces|logs))?\/?$/, '');
 }

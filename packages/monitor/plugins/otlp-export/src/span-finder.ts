@@ -38,12 +38,12 @@ export class SpanFinder {
    */
   async find(batch: readonly Outgoing[], through: number): Promise<Span[]> {
     const found: Span[][] = [];
-    for (const [key, ofSession] of groupBySession(batch)) {
+    for (const [key, group] of groupBySession(batch)) {
       const known = this.#sessions.get(key);
       // Until the whole batch is added, the state is of no use for another attempt.
       this.#sessions.delete(key);
       const { state, spans } =
-        (await this.#continue(known, ofSession)) ?? (await this.#rebuild(ofSession, through));
+        (await this.#continue(known, group)) ?? (await this.#rebuild(group, through));
       this.#sessions.set(key, state, state.waitingChars);
       found.push(spans);
     }
@@ -83,10 +83,10 @@ function groupBySession(batch: readonly Outgoing[]): Map<string, SessionBatch> {
     const { source, session, seq } = wire.event;
     if (session === undefined || seq === undefined) continue;
     const key = sessionKey({ source, session });
-    const ofSession = sessions.get(key) ?? { source, session, events: [], offsets: new Set() };
-    ofSession.events.push(wire.event);
-    ofSession.offsets.add(offset);
-    sessions.set(key, ofSession);
+    const group = sessions.get(key) ?? { source, session, events: [], offsets: new Set() };
+    group.events.push(wire.event);
+    group.offsets.add(offset);
+    sessions.set(key, group);
   }
   return sessions;
 }

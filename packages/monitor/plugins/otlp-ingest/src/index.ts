@@ -17,7 +17,7 @@ export const otlpIngestPlugin = definePlugin({
     async function loadReceiver(): Promise<Receiver> {
       if (steps === undefined) {
         const message =
-          'collectors that share a database take no traces. Send them to a collector with an uplink';
+          'collectors that share a database cannot receive traces. Send them to a collector with an uplink';
         throw new RouteError(404, 'not-found', message);
       }
       const { Receiver } = await import('./receiver.js');
@@ -26,7 +26,7 @@ export const otlpIngestPlugin = definePlugin({
     }
 
     host.route('/v1/traces', ['POST'], 'emit', async (c, caller) =>
-      (await loadReceiver()).takeTraces(c, caller),
+      (await loadReceiver()).receiveTraces(c, caller),
     );
     for (const signal of ['logs', 'metrics']) {
       host.route(`/v1/${signal}`, ['POST'], 'emit', async (c, caller) =>
@@ -35,7 +35,7 @@ export const otlpIngestPlugin = definePlugin({
     }
     host.metric({
       name: 'aep_otlp_spans_received_total',
-      help: 'Spans that came by OTLP: used, ignored because they are not about an agent, or rejected.',
+      help: 'Spans received over OTLP: used, ignored because they are not about an agent, or rejected.',
       label: 'result',
       read: () => receiver?.counts,
     });

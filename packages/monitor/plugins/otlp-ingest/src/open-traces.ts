@@ -18,7 +18,7 @@ const WARN_EVERY_MS = 60_000;
 const MAX_REPORTED_TURNS = 1000;
 
 /** Why input is not stored. */
-export type Why = Pick<IgnoredInput, 'reason' | 'remedy'>;
+export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
 /** Keeps spans in memory until their trace is due, and then stores its turns. */
 export class OpenTraces {
@@ -119,11 +119,16 @@ export class OpenTraces {
   }
 
   /** A trace is read several times, but each of its turns counts once. */
-  #report({ agent, steps }: TraceTurn, caller: Principal, why: Why): void {
+  #report({ agent, steps }: TraceTurn, caller: Principal, explanation: Explanation): void {
     const key = `${agent} ${steps.at(-1)?.id}`;
     if (this.#reported.has(key)) return;
     this.#reported.set(key, true);
-    this.#host.ignored.add({ sender: senderOf(caller), origin: agent, unit: 'turn', ...why });
+    this.#host.ignored.add({
+      sender: senderOf(caller),
+      origin: agent,
+      unit: 'turn',
+      ...explanation,
+    });
   }
 
   #warn({ agent }: TraceTurn, error: unknown): void {
@@ -133,7 +138,7 @@ export class OpenTraces {
   }
 }
 
-function describeLoss(error: unknown): Why {
+function describeLoss(error: unknown): Explanation {
   return {
     reason: `not stored completely: ${errorCode(error) ?? 'internal-error'}`,
     remedy: "The collector's log has the details.",

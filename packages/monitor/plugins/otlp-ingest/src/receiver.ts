@@ -19,26 +19,26 @@ import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import type { TraceSteps } from '@aepkit/plugin-live';
 import { Slices } from '@aepkit/utils/slices';
 
-import { OpenTraces, type Why } from './open-traces.js';
+import { OpenTraces, type Explanation } from './open-traces.js';
 
 type Context = Parameters<RouteHandler>[0];
 type UseBody = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
 
-const UNKNOWN_SPAN: Why = {
+const UNKNOWN_SPAN: Explanation = {
   reason: 'ignored: not recognized as a turn, a call or a model request',
   remedy:
     "That's fine for HTTP or database spans. For others, set gen_ai.operation.name to invoke_agent, execute_tool or chat.",
 };
-const FORBIDDEN_SPAN: Why = {
+const FORBIDDEN_SPAN: Explanation = {
   reason: 'rejected: the token is for another service.name or session',
   remedy: 'Correct OTEL_SERVICE_NAME in the sender, or give it another token.',
 };
-const INVALID_SPAN: Why = {
+const INVALID_SPAN: Explanation = {
   reason: 'rejected: invalid ids or times',
-  remedy: 'A span needs valid ids, a start, and an end that is not earlier.',
+  remedy: 'A span needs valid ids, a start time, and an end time at or after it.',
 };
 /** The export of aepkit can come back through an OpenTelemetry Collector. */
-const OWN_SPAN: Why = { reason: 'ignored: aepkit has exported them itself' };
+const OWN_SPAN: Explanation = { reason: 'ignored: aepkit has exported them itself' };
 
 /** Dependencies of a {@link Receiver}. */
 interface ReceiverDeps {
@@ -54,7 +54,7 @@ export class Receiver {
   readonly traces: OpenTraces;
   readonly #bodies: BodyReader;
   readonly #ignored: Host['ignored'];
-  readonly #turns = new FairQueue();
+  readonly #queue = new FairQueue();
 
   constructor({ steps, host, maxBodyBytes }: ReceiverDeps) {
     this.traces = new OpenTraces(steps, host);
@@ -63,9 +63,9 @@ export class Receiver {
   }
 
   /** Handles `POST /v1/traces`. */
-  takeTraces(c: Context, caller: Principal): Promise<Response> {
+  receiveTraces(c: Context, caller: Principal): Promise<Response> {
     return this.#respond(c, caller, (bytes, encoding) =>
-      this.#turns.run(caller, () => this.#addSpans(bytes, encoding, caller)),
+      this.#queue.run(caller, () => this.#addSpans(bytes, encoding, caller)),
     );
   }
 
@@ -107,13 +107,13 @@ export class Receiver {
   ): Promise<Rejection | undefined> {
     const { spans, rejected: invalid } = decodeTraces(bytes, encoding);
     const allowed: AgentSpan[] = [];
-    const leftOut: (Why & { origin: string; name: string })[] = [];
+    const skipped: (Explanation & { origin: string; name: string })[] = [];
     const slices = new Slices();
     for (const span of spans) {
       await slices.next();
       const read = readSpan(span);
       const why = findReason(span, read, caller);
-      if (why !== undefined) leftOut.push({ ...why, origin: read.agent, name: span.name });
+      if (why !== undefined) skipped.push({ ...why, origin: read.agent, name: span.name });
       // An unknown span can still connect others.
       if (why === undefined || why === UNKNOWN_SPAN) allowed.push(read);
     }
@@ -121,21 +121,21 @@ export class Receiver {
 
     const common = { sender: senderOf(caller), unit: 'span' };
     this.#ignored.add({ ...common, ...INVALID_SPAN, origin: 'OTLP', count: invalid });
-    for (const { name, ...why } of leftOut) {
+    for (const { name, ...why } of skipped) {
       await slices.next();
       this.#ignored.add({ ...common, ...why, example: toExample(name) });
     }
 
-    const forbidden = leftOut.filter(({ reason }) => reason === FORBIDDEN_SPAN.reason).length;
-    this.counts.used += spans.length - leftOut.length;
-    this.counts.ignored += leftOut.length - forbidden;
+    const forbidden = skipped.filter(({ reason }) => reason === FORBIDDEN_SPAN.reason).length;
+    this.counts.used += spans.length - skipped.length;
+    this.counts.ignored += skipped.length - forbidden;
     this.counts.rejected += invalid + forbidden;
     return describeRejection(invalid, forbidden);
   }
 }
 
 /** Returns why a span gives no Events, or undefined if it does. */
-function findReason({ scope }: Span, read: AgentSpan, caller: Principal): Why | undefined {
+function findReason({ scope }: Span, read: AgentSpan, caller: Principal): Explanation | undefined {
   if (scope === OWN_SCOPE) return OWN_SPAN;
   if (!mayReport(caller, read)) return FORBIDDEN_SPAN;
   return read.role === undefined ? UNKNOWN_SPAN : undefined;
@@ -157,7 +157,8 @@ function mayReport(caller: Principal, { agent, session }: AgentSpan): boolean {
 
 function describeRejection(invalid: number, forbidden: number): Rejection | undefined {
   const reasons: string[] = [];
-  if (invalid > 0) reasons.push('a span needs valid ids, a start, and an end that is not earlier');
+  if (invalid > 0)
+    reasons.push('a span needs valid ids, a start time, and an end time at or after it');
   if (forbidden > 0) reasons.push('the token is for another service.name or session');
   if (reasons.length === 0) return undefined;
   return { rejected: invalid + forbidden, message: reasons.join('; ') };
