@@ -267,6 +267,7 @@ it('each route answers as the description says', async () => {
     session_id: 'ask',
     prompt_id: 'p',
     hook_event_name: 'PermissionRequest',
+    cwd: '/',
     tool_name: 'Bash',
     tool_input: { command: 'make' },
   };

@@ -69,6 +69,7 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
   const hook = postToSocket('/hooks/claude-code', {
     session_id: 's',
     hook_event_name: 'PermissionRequest',
+    cwd: '/',
     tool_name: 'Bash',
     tool_input: { command: 'make deploy' },
   });

@@ -33,6 +33,7 @@ it('a person at the central collector answers the permission prompt of an agent 
     body: JSON.stringify({
       session_id: 'ask',
       hook_event_name: 'PermissionRequest',
+      cwd: '/',
       tool_name: 'Bash',
       tool_input: { command: 'make' },
     }),

@@ -72,7 +72,7 @@ function startHook(name, call) {
 
 function ask(session) {
   const call = { session_id: session, tool_name: 'Bash', tool_input: { command: 'make' } };
-  return startHook('PermissionRequest', call);
+  return startHook('PermissionRequest', { ...call, cwd: project });
 }
 
 async function until(what, find) {

@@ -27,6 +27,7 @@ const asks = (session_id: string): object => ({
   session_id,
   turn_id: 'p',
   hook_event_name: 'PermissionRequest',
+  cwd: '/',
 });
 const requests = (session_id: string): object => ({
   ...CALL,

@@ -333,6 +333,7 @@ describe(
         const call = {
           session_id: `ask-${round}`,
           hook_event_name: 'PermissionRequest',
+          cwd: '/',
           tool_name: 'Bash',
           tool_input: { command: 'make' },
         };

@@ -96,6 +96,7 @@ async function ask(tool: string, input: object, headers: object = {}, members: o
   const payload = {
     session_id: session,
     hook_event_name: 'PermissionRequest',
+    cwd: '/',
     tool_name: tool,
     tool_input: input,
     ...members,

@@ -44,6 +44,7 @@ function hook(url: string, headers: object, payload: object): Promise<Response> 
 const asking = (session: string) => ({
   session_id: session,
   hook_event_name: 'PermissionRequest',
+  cwd: '/',
   tool_name: 'Bash',
   tool_input: { command: 'make' },
 });

@@ -79,7 +79,7 @@ it('page, notifications and discovery stay below the path of public-url (needs n
   const deploy = { tool_name: 'Bash', tool_input: { command: 'make deploy' } };
   await callHook({ hook_event_name: 'UserPromptSubmit', prompt: 'Release the shop' });
   await callHook({ hook_event_name: 'PreToolUse', tool_use_id: 't', ...deploy });
-  const asking = callHook({ hook_event_name: 'PermissionRequest', ...deploy });
+  const asking = callHook({ hook_event_name: 'PermissionRequest', cwd: '/', ...deploy });
   const { url = '', buttons } = (await webhook.next()).json;
   expect(url).toBe(`${root}/s/1`);
 

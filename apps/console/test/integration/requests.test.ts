@@ -63,7 +63,7 @@ it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed w
   page,
 }) => {
   const use = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'make slow' } };
-  const agent = collector.hook('slow', 'PermissionRequest', use);
+  const agent = collector.hook('slow', 'PermissionRequest', { ...use, cwd: '/' });
   await button(page, 'Allow').click();
   await agent;
   await result(page, 'Sending…').waitFor();

@@ -34,11 +34,11 @@ for (const [name, target] of Object.entries(LINKS)) await symlink(target, dir.fi
 
 type Call = [agent: string, tool: string, input: object, members?: object];
 
-async function locate([agent, tool_name, tool_input, members]: Call, folder = shop) {
+async function locate([agent, tool_name, tool_input, members]: Call, folder: string | null = shop) {
   const adapter = (await loadAgent(agent)).adapter.create({ host: 'box' });
   const call = { session_id: 's', hook_event_name: 'PermissionRequest', request_id: 'r' };
   const asked = adapter.read({ ...call, tool_name, tool_input, ...members }, { isWaiting: true });
-  const record = await locateRequest(asked, folder);
+  const record = await locateRequest(asked, folder ?? undefined);
   const { data } = adapter.place(record).at(-1)!.event;
   const detours = record.preview?.detours?.map(({ path }) => path.slice(top.length + 1)) ?? [];
   expect(data?.[HAS_DETOURS] === true).toBe(detours.length > 0);
@@ -170,4 +170,19 @@ it("doesn't mention the working folder if the call can't depend on it", async ()
   const input = { file_path: `${shop}/a`, content: '' };
   const found = await locate(['claude-code', 'Write', input, { cwd: `${shop}/src` }]);
   expect(found.detours).toEqual([]);
+});
+
+it.for<Call>([
+  write('docs/a'),
+  bash('touch docs/a'),
+  ['claude-code', 'Bash', { command: 'touch docs/a' }, { cwd: 'shop' }],
+])('leaves a relative path to the terminal if no folder is known: %s %s %j', async (call) => {
+  expect(await locate(call, null)).toMatchObject({ shownIn: 'terminal' });
+});
+
+it.for<Call>([
+  write(`${shop}/docs/a`),
+  ['claude-code', 'Bash', { command: 'touch docs/a' }, { cwd: shop }],
+])("follows a link that doesn't depend on the session's folder: %s %s %j", async (call) => {
+  expect(await locate(call, null)).toMatchObject({ detours: ['config/autostart/a'] });
 });

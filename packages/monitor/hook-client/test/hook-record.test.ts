@@ -59,6 +59,7 @@ it.each([
   const payload = {
     session_id: createId(),
     hook_event_name: 'PermissionRequest',
+    cwd: '/',
     tool_name: 'Bash',
     tool_input: { command: 'PASSWORD=papaya42 make' },
   };

@@ -116,7 +116,7 @@ export class TestCollector implements AsyncDisposable {
   async askToUse(session: string, tool: string, input: object, members = {}): Promise<string> {
     const turn = digest(JSON.stringify(input));
     const use = { prompt_id: turn, tool_name: tool, tool_input: input, ...members };
-    const routine = { permission_suggestions: [{ type: 'setMode' }] };
+    const routine = { cwd: '/', permission_suggestions: [{ type: 'setMode' }] };
     const output = await this.hook(session, 'PermissionRequest', { ...routine, ...use });
     await this.hook(session, output.includes('"deny"') ? 'Stop' : 'PostToolUse', use);
     return output;

@@ -83,6 +83,9 @@ async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''):
   const mentions = blocks.filter((block) => block !== moved).flatMap(findMentions);
   const usesFolder =
     blocks.some(({ type }) => type === 'command') || mentions.some(({ text }) => !isAbsolute(text));
+  if (usesFolder && !isAbsolute(sessionFolder) && !isAbsolute(folder)) {
+    throw new Error('the working folder is unknown');
+  }
   if (usesFolder && !isSamePath(cwd, start.path)) {
     places.set('', { text: '', path: cwd, isDetour: true, isOutside: !isInProject(cwd) });
   }

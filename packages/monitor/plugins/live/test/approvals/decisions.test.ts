@@ -12,7 +12,12 @@ async function listRequests(live: Live, query = ''): Promise<AgentRequest[]> {
 /** Opens a permission prompt. `output` is what the waiting hook finally gets. */
 async function ask(live: Live) {
   const session = await live.open();
-  const prompt = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'rm -r build' } };
+  const prompt = {
+    prompt_id: 'p',
+    cwd: '/',
+    tool_name: 'Bash',
+    tool_input: { command: 'rm -r build' },
+  };
   const output = session.hook('PermissionRequest', prompt, { headers: { 'aep-hold': '20000' } });
   output.catch(() => undefined);
   const request = await vi.waitUntil(async () => (await listRequests(live))[0], 30_000);

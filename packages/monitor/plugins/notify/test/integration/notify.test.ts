@@ -133,6 +133,7 @@ async function ask(session: string, command: string, key = createId()): Promise<
     session_id: session,
     prompt_id: 'p',
     hook_event_name: 'PermissionRequest',
+    cwd: '/',
     tool_name: 'Bash',
     tool_input: { command },
     permission_suggestions: [{ type: 'setMode' }],

@@ -41,6 +41,7 @@ const CALL = {
 const asks = (members: object = {}): object => ({
   ...CALL,
   hook_event_name: 'PermissionRequest',
+  cwd: '/',
   ...members,
 });
 const RAN = { ...CALL, hook_event_name: 'PostToolUse', tool_use_id: 'u', tool_response: 'done' };

@@ -26,7 +26,7 @@ const RECORDS = { 'content-type': 'application/x-ndjson' };
 const HOLD = { 'aep-hold': '60000' };
 /** Makes the test's own process that of the agent. Only sessions with a process are saved. */
 const WITH_PROCESS = { headers: { 'aep-parent': `${process.pid}@${processScope()}` } };
-const BASH = { tool_name: 'Bash', tool_input: { command: 'make' } };
+const BASH = { cwd: '/', tool_name: 'Bash', tool_input: { command: 'make' } };
 const ASKS = { ...BASH, hook_event_name: 'PermissionRequest' };
 
 const live = await startLive({ capture: 'redacted', hold: ['codex=0', 'qwen-code=55'] });
@@ -183,7 +183,7 @@ describe('a permission prompt', () => {
     const tool_input = { file_path, old_string: 'banana', new_string: 'lychee' };
     const ask = async (as: Poster) => {
       const session = await live.open('claude-code', as);
-      const members = { tool_name: 'Edit', tool_input };
+      const members = { cwd: '/', tool_name: 'Edit', tool_input };
       const response = session.hook('PermissionRequest', members, { headers: HOLD });
       const { id } = await session.waitFor('attention.requested');
       const route = `GET /api/preview?session=${session.name.session}&event=${id}`;
