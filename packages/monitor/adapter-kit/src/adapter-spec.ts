@@ -62,14 +62,18 @@ export interface AdapterSpec extends PayloadNames {
    * undefined or NaN.
    */
   readonly time?: (call: HookCall) => number | undefined;
-  /** Hooks whose output answers a request of the agent. Default: none. */
+  /** Hooks whose output can answer a request. */
   readonly requestHooks?: Readonly<Record<string, RequestHook>>;
 }
 
-/** A hook whose output answers a request of the agent. */
+/** A hook whose output can answer a request. */
 export interface RequestHook {
   readonly terminal: TerminalPrompt;
-  /** When the terminal asks the requests of subagents. Default: the value of `terminal`. */
+  /**
+   * When the terminal shows a subagent's requests.
+   *
+   * @defaultValue the value of `terminal`
+   */
   readonly subagentTerminal?: TerminalPrompt;
   /** Returns false if the agent would ignore the output for this call. */
   readonly accepts?: (call: HookCall) => boolean;

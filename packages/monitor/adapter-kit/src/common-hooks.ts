@@ -129,7 +129,7 @@ export function commonHooks(agent: string, ...names: readonly CommonHook[]): Ada
   return Object.fromEntries(names.map((name) => [name, hooks[name]]));
 }
 
-/** Returns what a hook prints to answer a request, in the form that Claude Code has introduced. */
+/** Formats a hook's response to a request, following Claude Code's convention. */
 export function hookOutput(call: HookCall, members: object): string {
   return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, ...members } });
 }

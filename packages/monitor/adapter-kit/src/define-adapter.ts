@@ -18,7 +18,7 @@ export interface AdapterDefinition extends Pick<
 > {
   /** The hooks that have a mapping. */
   readonly hooks: readonly string[];
-  /** Hooks that can answer a request, and when the terminal asks it. */
+  /** The hooks that can answer a request, and when the terminal shows its own prompt for each. */
   readonly requestHooks: Readonly<Record<string, TerminalPrompt>>;
   /**
    * Maps a hook call without redacting or linking it. `events` overrides the hook's mapping.

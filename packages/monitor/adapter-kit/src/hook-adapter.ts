@@ -14,7 +14,7 @@ import type { SessionRedactor } from './session-secrets.js';
  */
 export type TerminalPrompt = 'meanwhile' | 'afterwards' | 'either';
 
-/** The decision of a person about a request of an agent. */
+/** A person's response to an agent's request. */
 export interface Decision {
   readonly behavior: 'allow' | 'deny';
   /** With `allow`, also saves the rule that the request offered. */
@@ -267,8 +267,9 @@ export interface HookAdapter {
   /** Returns a session's open requests. */
   requests(session: string): readonly RequestState[];
   /**
-   * Returns when the agent's terminal asks the request of a call; undefined if the hook cannot
-   * answer it. Throws {@link AdapterError} `invalid-payload`.
+   * Returns when the terminal prompts for this call, or undefined if the hook can't answer it.
+   *
+   * @throws {@link AdapterError} `invalid-payload` if the payload is malformed
    */
   terminalPrompt(payload: unknown): TerminalPrompt | undefined;
   /**

@@ -145,7 +145,7 @@ function describeResponding(
 ): JsonObject {
   // `oob` means out of band: only the agent's terminal can answer.
   if (terminal === undefined) return { respond_via: ['oob'] };
-  // A request that the terminal shows as well does not expire.
+  // A request that's also showing in the terminal doesn't expire.
   if (terminal === 'meanwhile' || expiresAt === undefined) return { respond_via: ['control'] };
   return { respond_via: ['control'], expires_at: new Date(expiresAt).toISOString() };
 }

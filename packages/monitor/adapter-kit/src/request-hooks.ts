@@ -1,25 +1,25 @@
-// Hooks whose output answers a request of the agent. These functions need no state, so a hook
-// command can use them without an adapter.
+// Hooks whose output answers a request. These functions are stateless, so the hook command can use
+// them without an adapter instance.
 import type { AdapterSpec, RequestHook } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { Decision, TerminalPrompt } from './hook-adapter.js';
 import { type HookCall, parseHookCall } from './hook-call.js';
 import { findDamage } from './parse-payload.js';
 
-/** Returns when the terminal asks the request of a call. Undefined if no hook can answer it. */
+/** Returns when the terminal prompts for this call, or undefined if the hook can't answer it. */
 export function findTerminalPrompt(
   spec: AdapterSpec,
   payload: unknown,
 ): TerminalPrompt | undefined {
   const call = parseHookCall(payload, spec);
-  // Nobody could see all that they would allow, so only the agent's own terminal may ask.
+  // We can't show everything that the user would be allowing, so leave it to the terminal.
   if (findDamage(payload) !== undefined) return undefined;
   const hook = findRequestHook(spec, call);
   const isSubagent = spec.subagent?.(call) !== undefined;
   return isSubagent ? (hook?.subagentTerminal ?? hook?.terminal) : hook?.terminal;
 }
 
-/** Returns what the hook prints for a decision. Throws {@link AdapterError} `invalid-payload`. */
+/** @throws {@link AdapterError} `invalid-payload` if the decision doesn't answer the call */
 export function createOutput(spec: AdapterSpec, payload: unknown, decision: Decision): string {
   const call = parseHookCall(payload, spec);
   const isWhole = findDamage(payload) === undefined;

@@ -11,32 +11,32 @@ import type {
   TranscriptFormat,
 } from '@aepkit/adapter-kit';
 
-/** What the entry of one agent exports. */
+/** What an agent's entry point exports. */
 export interface Agent {
-  /** Turns hook calls of the agent into Events. */
+  /** Turns the agent's hook calls into Events. */
   readonly adapter: AdapterDefinition;
   /** How the agent runs hooks. */
   readonly hookSettings: HookSettings;
-  /** Limits of what aepkit sees of the agent. */
+  /** The gaps in aepkit's support for the agent. */
   readonly coverage: Coverage;
-  /** For an agent that also runs the hooks of others: recognises its calls. */
+  /** Recognizes the agent's calls, if it also runs other agents' hooks. */
   readonly isCaller?: IsCaller;
-  /** Says what the agent does. Without it, only its process is watched. */
+  /** Reports what the agent is doing. Without it, only the process is watched. */
   readonly observe?: Observe;
-  /** How the agent can be stopped and paused. Default: not at all. */
+  /** How to stop and pause the agent, if that's possible. */
   readonly steering?: Steering;
-  /** For an agent with a command in `statusLine` of its settings file: reads its input. */
+  /** Parses the input to the `statusLine` command, if the agent has that setting. */
   readonly readStatusLine?: ReadStatusLine;
-  /** How the next prompt reaches the agent. Default: only through its terminal. */
+  /** How to send the agent its next prompt, if that's possible. */
   readonly replies?: Replies;
-  /** How `aep new` and the page start the agent. Default: they can't. */
+  /** How `aep new` and the page start the agent, if they can. */
   readonly startup?: Startup;
 }
 
-/** An agent, and how to load its entries. */
+/** An agent's name, and lazy loaders for its entry points. */
 export interface AdapterEntry {
   readonly name: string;
-  /** Other agents whose hooks it also runs. Its entry then exports `isCaller`. */
+  /** Other agents whose hooks this one also runs. Requires an `isCaller` export. */
   readonly runsHooksOf?: readonly string[];
   readonly load: () => Promise<Agent>;
   readonly loadTranscript?: () => Promise<{ readonly transcript: TranscriptFormat }>;

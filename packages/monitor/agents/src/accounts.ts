@@ -1,5 +1,5 @@
-// A person can have several accounts of an agent, each with a settings folder of its own. A
-// variable such as `CLAUDE_CONFIG_DIR` chooses one, but the collector has only its own environment.
+// A user can have several accounts for one agent, each with its own settings folder. A variable
+// such as `CLAUDE_CONFIG_DIR` selects one, but the collector only sees its own environment.
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -13,33 +13,33 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { agentFolder, inHome } from './installed-agent.js';
 
-/** The folders of one account. They need not exist. */
+/** An account's folders, which may not exist. */
 export interface Account {
-  /** Folder with the settings. */
+  /** The settings folder. */
   readonly folder: string;
-  /** Folders with transcripts. */
+  /** The transcript folders. */
   readonly transcripts: readonly string[];
 }
 
-/** Folders of an agent, as its adapter declares them. */
+/** An agent's folders, as declared by its adapter. */
 interface Layout {
   readonly settings: HookSettings;
   readonly folders: readonly string[];
 }
 
-/** Maximum number of remembered accounts of an agent that are read. */
+/** How many remembered accounts to read per agent. */
 const MAX_REMEMBERED = 100;
 
 /**
- * Returns the accounts of an agent: that of the environment, the default one, those beside it with
- * a name such as `~/.claude-work`, and those of {@link rememberAccount}. One can come twice.
+ * Returns an agent's accounts: the one that the environment selects, the default, siblings such as
+ * `~/.claude-work`, and any saved by {@link rememberAccount}. May contain duplicates.
  */
 export async function findAccounts(agent: string): Promise<readonly Account[]> {
   const layout = await loadLayout(agent);
   return layout === undefined ? [] : [fromEnvironment(layout), ...(await findKnown(agent, layout))];
 }
 
-/** Returns the accounts that every process of this user finds, whatever its environment. */
+/** Returns the accounts that can be found regardless of the environment. */
 async function findKnown(agent: string, layout: Layout): Promise<readonly Account[]> {
   const folder = defaultFolder(layout.settings);
   const folders = [folder, ...(await findSiblingFolders(folder))];
@@ -47,8 +47,8 @@ async function findKnown(agent: string, layout: Layout): Promise<readonly Accoun
 }
 
 /**
- * Notes the folders that the environment of this process gives to an agent, so that a collector
- * reads their transcripts, too. Returns the folders with transcripts that were not known before.
+ * Saves the account that this process's environment selects, so that the collector reads its
+ * transcripts too. Returns the transcript folders that weren't already known.
  */
 export async function rememberAccount(
   agent: string,
@@ -69,8 +69,8 @@ export async function rememberAccount(
 }
 
 /**
- * Returns the variable that makes an agent use an account. For the default account it's undefined,
- * to be unset: naming that folder can select another login.
+ * Returns the environment variable that selects an account. For the default account, the value is
+ * undefined, meaning "unset": passing that folder explicitly can select a different login.
  */
 export function accountVariables(
   settings: HookSettings,
@@ -113,7 +113,7 @@ function fromEnvironment({ settings, folders }: Layout): Account {
   return { folder, transcripts };
 }
 
-/** Returns the account with a settings folder, if no other variable is set. */
+/** Returns the account for a settings folder, ignoring environment variables. */
 function inFolder({ folders }: Layout, folder: string): Account {
   const transcripts = folders
     .filter((path) => !path.startsWith('$'))
@@ -135,7 +135,7 @@ function accountsFolder(agent: string): string {
   return join(stateFolder(), 'accounts', agent);
 }
 
-/** Skips files that are damaged. */
+/** Skips corrupt files. */
 async function readRemembered(agent: string): Promise<readonly Account[]> {
   const names = await readdir(accountsFolder(agent)).catch((): string[] => []);
   const texts = await Promise.all(

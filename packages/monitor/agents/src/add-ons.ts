@@ -1,4 +1,4 @@
-// An add-on is an entry in the settings of an agent that a person can choose besides the hooks.
+// An add-on is an optional entry in an agent's settings, separate from the hooks.
 import { resolve } from 'node:path';
 
 import type { McpSettings, NoteHook } from '@aepkit/adapter-kit';
@@ -19,31 +19,30 @@ import { readSettings } from './settings-file.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
 /**
- * `status-line`: aepkit reads the limits there. `mcp`: the agent can search the history. `notes`: a
- * reply can wake the agent in any terminal.
+ * - `status-line` lets aepkit read usage limits.
+ * - `mcp` lets the agent search the history.
+ * - `notes` lets a reply wake the agent in any terminal.
  */
 export type AddOnName = 'status-line' | 'mcp' | 'notes';
 
-/** An add-on that an agent can have. */
 export interface AddOnStatus {
   readonly name: AddOnName;
-  /** Its name for people, such as `status line`. */
+  /** The display name, such as `status line`. */
   readonly title: string;
-  /** What it does, in sentences for people. */
+  /** A user-facing explanation. */
   readonly description: string;
   readonly file: string;
   readonly installed: boolean;
 }
 
-/** Options of {@link installAddOn}. */
 export interface AddOnOptions {
-  /** Data folder of the collector. */
+  /** The collector's data folder. */
   readonly data: string;
-  /** File with the whole hook command, as for `installHooks`. */
+  /** The path of the bundled hook command. */
   readonly program: string;
   /** The MCP entry runs the installed copy of this program. */
   readonly installation: Pick<Installation, 'installCopy'>;
-  /** Returns the change without making it. */
+  /** Computes the change without writing it. */
   readonly dryRun?: boolean | undefined;
 }
 
@@ -52,17 +51,17 @@ interface AddOn extends Omit<AddOnStatus, 'file' | 'installed'> {
   readonly isIn: (text: string) => boolean;
   /** Writes the programs that the entry runs. */
   readonly prepare: (options: AddOnOptions) => Promise<void>;
-  /** `original` is the text without any entry of aepkit. */
+  /** `original` is the text without any of aepkit's entries. */
   readonly add: (text: string, original: string, data: string) => string;
   readonly remove: (text: string, original: string | undefined) => string | undefined;
 }
 
-/** Returns the add-ons that an agent can have on this system. */
+/** Returns the add-ons available for an agent on this platform. */
 export async function findAddOns(agent: string): Promise<AddOnStatus[]> {
   const statuses = listAddOns(await loadAgent(agent)).map(async (addOn) => {
     const { name, title, description, target, isIn } = addOn;
     const { file } = target;
-    // If the file cannot be read any more, `aep uninstall` has to try it, and to say why it fails.
+    // If the file is now unreadable, `aep uninstall` should still try it and report the failure.
     const installed = await readSettings(file)
       .then((text) => isIn(text ?? ''))
       .catch(() => isIn(readRecord(recordFolder(agent, file))?.after ?? ''));
@@ -71,7 +70,12 @@ export async function findAddOns(agent: string): Promise<AddOnStatus[]> {
   return await Promise.all(statuses);
 }
 
-/** Adds an add-on to the settings of the user. Throws {@link HookError} and InstallationError. */
+/**
+ * Installs an add-on in the user's settings.
+ *
+ * @throws {@link HookError} if it's unsupported, or the settings can't be edited
+ * @throws InstallationError if aepkit itself can't be installed
+ */
 export async function installAddOn(
   agent: string,
   name: AddOnName,
@@ -84,7 +88,11 @@ export async function installAddOn(
   );
 }
 
-/** Takes back {@link installAddOn}. Throws {@link HookError}. */
+/**
+ * Undoes {@link installAddOn}.
+ *
+ * @throws {@link HookError} if it's unsupported, or the settings can't be edited
+ */
 export async function uninstallAddOn(
   agent: string,
   name: AddOnName,
@@ -175,7 +183,7 @@ function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddO
     prepare: ({ installation }) => installation.installCopy(),
     add(text, original, data) {
       const { node, main } = installPaths();
-      // Some agents pass only a few variables on, so the entry names the data folder.
+      // Some agents filter the environment, so the entry sets the data folder explicitly.
       const entry = settings.entry(node, [main, 'mcp'], { AEP_DATA: resolve(data) });
       const isCurrent = JSON.stringify(format.find(text, member)) === JSON.stringify(entry);
       return isCurrent ? text : format.add(original, member, entry);

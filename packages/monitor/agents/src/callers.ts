@@ -1,34 +1,34 @@
-// Some programs also run the hooks in the settings of another agent, mostly those of Claude Code.
-// So the command line of a hook does not say who calls. The environment does not say it either: one
-// agent can run in the terminal of another. Only the payload does.
+// Some programs also run another agent's hooks, usually Claude Code's, so the command line doesn't
+// identify the caller. Nor does the environment, since one agent can run inside another's terminal.
+// Only the payload does.
 import type { IsCaller } from '@aepkit/adapter-kit';
 import { ADAPTERS } from '@aepkit/adapters';
 import { isObject, ownString } from '@aepkit/utils';
 
-/** A program that runs the hooks of another agent. It has no `name` if it has no adapter. */
+/** A program that runs another agent's hooks. It only has a `name` if it has an adapter. */
 interface Guest {
   readonly name?: string;
   readonly isCaller: IsCaller | undefined;
 }
 
-/** Programs without an adapter. Their calls would make empty sessions, or count as lost. */
+/** Calls from these programs would create empty sessions, or be counted as lost. */
 const WITHOUT_ADAPTER: readonly Guest[] = [
-  // Droid offers to copy the hooks of Claude Code.
+  // Droid offers to copy Claude Code's hooks.
   {
     isCaller: (payload) =>
       /[\\/]\.factory[\\/]sessions[\\/]/.test(ownString(payload, 'transcript_path') ?? ''),
   },
-  // Grok Build runs those of Claude Code and Cursor.
+  // Grok Build runs Claude Code's and Cursor's hooks.
   { isCaller: (payload) => 'hookEventName' in payload && 'workspaceRoot' in payload },
 ];
 
 const guests = new Map<string, Promise<readonly Guest[]>>();
 
 /**
- * Returns the name of the agent that has made a hook call. Undefined if it is a program without an
- * adapter: drop that call.
+ * Returns the agent that made a hook call. Undefined means that the caller has no adapter, and that
+ * the call should be dropped.
  *
- * @param hooksOf the agent that the command line of the hook names
+ * @param hooksOf the agent named on the hook's command line
  */
 export async function findCaller(hooksOf: string, payload: unknown): Promise<string | undefined> {
   if (!isObject(payload)) return hooksOf;
@@ -38,7 +38,7 @@ export async function findCaller(hooksOf: string, payload: unknown): Promise<str
   return guest === undefined ? hooksOf : guest.name;
 }
 
-/** Returns whether an agent also runs the hooks of others, so that its calls can come twice. */
+/** Returns whether an agent also runs other agents' hooks, so its calls may arrive twice. */
 export function runsForeignHooks(agent: string): boolean {
   return ADAPTERS.some(({ name, runsHooksOf }) => name === agent && runsHooksOf !== undefined);
 }

@@ -1,4 +1,4 @@
-// Changes a settings file of an agent, so that the change can be taken back to the byte.
+// Edits an agent's settings file in a way that can be undone byte for byte.
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
@@ -15,40 +15,37 @@ import {
 } from './install-record.js';
 import { readSettings, replaceSettings, type SettingsChange } from './settings-file.js';
 
-/** Change of a settings file. `after` equals `before` if there is nothing to do. */
+/** A change to a settings file. `after` equals `before` if there's nothing to do. */
 export interface HookChange extends Omit<SettingsChange, 'mode'> {
   readonly file: string;
-  /** Copy of the file from before the change. */
+  /** The path of a copy made before the change. */
   readonly backup?: string | undefined;
 }
 
-/** A settings file, and how to recognise the entries of aepkit in it. */
+/** A settings file, and how to recognize aepkit's entries in it. */
 export interface SettingsTarget {
   readonly agent: string;
   readonly file: string;
-  /** Folder of the project. Missing for the settings of the user. */
+  /** The project folder, or undefined for user settings. */
   readonly project?: string | undefined;
   readonly hasOurs: (text: string) => boolean;
   /**
-   * Removes our entries from a text that somebody has changed since. `earlier` is the text from
-   * before they were added. Undefined removes the file.
+   * Removes our entries from a file that's been edited since we added them. `earlier` is its text
+   * before installation. Return undefined to delete the file.
    */
   readonly removeOurs: (text: string, earlier: string) => string | undefined;
 }
 
 /**
- * Returns the new text of a settings file, from its `current` text and from `original`, the text
- * without our entries. Undefined stands for no file.
+ * Computes a file's new text from its `current` text and its `original`, without our entries. In
+ * all three, undefined means that there's no file.
  */
 type SettingsEdit = (
   current: string | undefined,
   original: string | undefined,
 ) => string | undefined;
 
-/**
- * Changes the settings file of an agent. It saves a copy first, and records how to take the change
- * back.
- */
+/** Backs up a settings file, applies an edit, and records how to undo it. */
 export async function changeSettings(
   target: SettingsTarget,
   { dryRun }: { readonly dryRun?: boolean | undefined },
@@ -83,9 +80,7 @@ export async function changeSettings(
   }
 }
 
-/**
- * Returns the text of a settings file without our entries. Undefined if it was created for them.
- */
+/** Returns a file's text without our entries, or undefined if it only exists to hold them. */
 function findOriginal(
   { hasOurs, removeOurs }: SettingsTarget,
   text: string | undefined,

@@ -1,5 +1,4 @@
-// Edits JSON text without changing its comments or layout. Callers put the path of the file before
-// each error message.
+// Edits JSON while preserving comments and formatting. Callers prefix errors with the file's path.
 import {
   applyEdits,
   createScanner,
@@ -15,14 +14,15 @@ import {
 import { HookError } from './errors.js';
 
 /**
- * Parses JSON that may contain comments and trailing commas. Throws {@link HookError}
- * `invalid-settings` with the place of the first error.
+ * Parses JSON that may contain comments and trailing commas.
+ *
+ * @throws {@link HookError} `invalid-settings` if it's malformed, with the first error's position
  */
 export function parseJson(text: string): Node {
   const errors: ParseError[] = [];
   let root: Node | undefined;
   try {
-    // The parser does not know byte order marks. The space keeps the offsets.
+    // The parser rejects a byte order mark. Replacing it with a space preserves offsets.
     root = parseTree(text.replace(/^\ufeff/, ' '), errors, { allowTrailingComma: true });
   } catch {
     // The parser collects syntax errors in `errors`. It throws only if the stack overflows.
@@ -40,8 +40,8 @@ export function parseJson(text: string): Node {
 }
 
 /**
- * Adds a value at the end of a list, or a member at the end of an object, in the layout of the
- * text. The library's own `modify` formats the lines around it as well, and moves comments.
+ * Appends to an array or object, matching the existing formatting. jsonc-parser's own `modify`
+ * would reformat nearby lines and move comments.
  */
 export function appendChild(text: string, container: Node, value: unknown, name?: string): string {
   const last = container.children?.at(-1);
@@ -60,14 +60,13 @@ export function appendChild(text: string, container: Node, value: unknown, name?
   return applyEdits(text, edits);
 }
 
-/** A new child of a list or an object. */
 interface NewChild {
   readonly value: unknown;
-  /** Text between the last child of the container and its closing bracket. */
+  /** The text between the container's last child and its closing bracket. */
   readonly tail: string;
 }
 
-/** Returns the JSON of a new child and the white space around it, in the layout of the text. */
+/** Formats a new child and its surrounding whitespace to match the file. */
 function layOutChild(
   text: string,
   container: Node,
@@ -93,8 +92,8 @@ function layOutChild(
 }
 
 /**
- * Returns whether each child of a container has a line of its own. An empty container becomes such
- * a block if the file has several lines, or is only `{}`.
+ * Returns whether a container has one child per line. An empty container counts if the file is
+ * multiline, or is just `{}`.
  */
 function isBlock(text: string, container: Node): boolean {
   const first = container.children?.[0];
@@ -102,10 +101,7 @@ function isBlock(text: string, container: Node): boolean {
   return text.slice(container.offset, first.offset).includes('\n');
 }
 
-/**
- * Removes an element or a member with its comma and the white space before it: takes back
- * {@link appendChild}. Comments stay.
- */
+/** Undoes {@link appendChild}, including the comma and leading whitespace. Keeps comments. */
 export function removeAt(text: string, root: Node, path: JSONPath): string {
   const value = findNodeAtLocation(root, path);
   const child = value?.parent?.type === 'property' ? value.parent : value;
@@ -147,7 +143,7 @@ function endOf(node: Node): number {
   return node.offset + node.length;
 }
 
-/** Returns the white space at the start of a line. */
+/** Returns the indentation of the line containing `offset`. */
 function indentAt(text: string, offset: number): string {
   return /^[ \t]*/.exec(text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset))?.[0] ?? '';
 }

@@ -1,17 +1,17 @@
-// No library edits TOML and keeps its comments. So callers edit lines, and check the result.
+// No TOML library preserves comments, so callers edit the text directly and verify the result.
 import { ignoreErrors } from '@aepkit/utils';
 import { parse } from 'smol-toml';
 
 import { HookError } from './errors.js';
 
-/** Returns the content of a TOML file. Throws {@link HookError} `invalid-settings`. */
+/** @throws {@link HookError} `invalid-settings` if the text isn't valid TOML */
 export function parseToml(text: string): Readonly<Record<string, unknown>> {
   const settings = ignoreErrors(() => parse(text.replace(/^\ufeff/, '')));
   if (settings === undefined) throw new HookError('invalid-settings', 'is not valid TOML');
   return settings;
 }
 
-/** Adds tables at the end, after an empty line, and with the line ends of the file. */
+/** Appends tables after a blank line, matching the file's line endings. */
 export function appendTables(text: string, tables: string): string {
   if (text === '') return tables;
   const added = `${text.endsWith('\n') ? '' : '\n'}\n${tables}`;
@@ -19,10 +19,10 @@ export function appendTables(text: string, tables: string): string {
 }
 
 /**
- * Returns a pattern for all tables with a header. A match has the empty line before the table, and
- * goes up to the next empty line, comment or table.
+ * Returns a pattern for every table with this header. A match includes the preceding blank line,
+ * and ends at the next blank line, comment or table.
  *
- * @param header source of a regular expression
+ * @param header regular expression source
  */
 export function matchTables(header: string): RegExp {
   return new RegExp(

@@ -4,7 +4,7 @@ import { CodedError } from '@aepkit/utils';
 export type HookErrorCode =
   'unsupported' | 'invalid-settings' | 'unreadable' | 'unwritable' | 'changed';
 
-/** Hooks cannot be installed, checked or removed. The settings file is unchanged. */
+/** Thrown when hooks can't be installed, checked or removed. The settings file is unchanged. */
 export class HookError extends CodedError<HookErrorCode> {
   override readonly name = 'HookError';
 }

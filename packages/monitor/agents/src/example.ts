@@ -1,5 +1,5 @@
-// Entry `@aepkit/agents/example`: the agent that help texts use. No app names an agent itself.
-// It loads no adapter, because every command imports it.
+// Apps never hard-code an agent, so help text takes its example from here. Every command imports
+// this entry point, so it must not load any adapter.
 
-/** An agent for examples: its name in commands, and its name for people. */
+/** The command-line name and display name of the agent used in examples. */
 export const EXAMPLE_AGENT = { name: 'claude-code', title: 'Claude Code' } as const;

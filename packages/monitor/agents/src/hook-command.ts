@@ -1,4 +1,4 @@
-// Writes and recognises the command line that an agent runs to reach aepkit.
+// Builds and parses the command line that an agent runs to reach aepkit.
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
@@ -10,51 +10,47 @@ import { HookError } from './errors.js';
 import { PROGRAM_NAME } from './hook-folder.js';
 
 /**
- * Reads standard input to its end. Hooks run outside the sandbox, so they look nothing up on the
- * agent's PATH, which can include its project. NixOS has no `/bin/cat`, and fish no `command -p`.
+ * Drains stdin. Hooks run outside the sandbox, so they must not use the agent's PATH, which can
+ * include its project. NixOS has no `/bin/cat`, and fish has no `command -p`.
  */
 export const DISCARD_INPUT = "/bin/sh -c 'command -p cat' >/dev/null";
 
 /**
- * End of a command line. If the launcher is broken, dash (the `sh` of Debian) ends with 2. For
- * agents that means "block this call". `cat` ends with 0 instead. It also reads standard input,
- * since an agent that cannot write the hook call there reports a broken hook.
+ * If the launcher is broken, dash (Debian's `sh`) exits with 2, which agents take to mean "block
+ * this call". This exits with 0 instead. It also drains stdin, since agents report a hook as broken
+ * if they can't write its payload.
  */
 const FALLBACK = ` 2>/dev/null || ${DISCARD_INPUT}`;
 
 /**
- * The default hook folder, for every user. With `~` for `$HOME` and no HOME set, dash would look
- * for a folder named `~` in the project.
+ * The default hook folder, for any user. It avoids `~` because, if HOME is unset, dash would look
+ * for a folder of that name in the project.
  */
 const SHARED_FOLDER = '$HOME/.local/share/aepkit/hook';
 
-/** Options for {@link hookCommand}. */
 export interface HookCommandOptions {
-  /** Name of the agent. */
   readonly agent: string;
-  /** Folder that `writeHookFolder` has written. */
+  /** A folder prepared by `writeHookFolder`. */
   readonly folder: string;
-  /**
-   * Whether other machines get the same settings, as with those of a project. Then `folder` has to
-   * be the default one.
-   */
+  /** Whether other machines use these settings, as in a project. Requires the default `folder`. */
   readonly shared: boolean;
   /** How the agent runs shared settings on Windows. */
   readonly onWindows?: HookSettings['onWindows'];
-  /** Longest wait for the decision about a permission prompt, in seconds. Default: no wait. */
+  /** How long to wait for a decision on a permission prompt, if at all, in seconds. */
   readonly approvalWaitS?: number | undefined;
   /**
-   * Replaces `approvalWaitS` if a subagent asks, because the terminal may show that prompt only
-   * after the wait. Needs `approvalWaitS`. Default: no wait.
+   * The wait for a subagent's prompts, which the terminal may not show until it's over. Requires
+   * `approvalWaitS`. If omitted, subagents don't wait.
    */
   readonly subagentApprovalWaitS?: number | undefined;
-  /** See `HookSettings.getsHereDocument`. Default false. */
+  /** Whether the payload may arrive as a here-document. */
   readonly getsHereDocument?: boolean | undefined;
 }
 
 /**
- * Returns the command line that an agent runs for each hook call. Throws {@link HookError}
- * `unsupported` for a path on Windows that no shell can be given.
+ * Returns the command line that an agent runs for each hook call.
+ *
+ * @throws {@link HookError} `unsupported` if a Windows path can't be quoted safely
  */
 export function hookCommand(
   options: HookCommandOptions,
@@ -70,15 +66,14 @@ export function hookCommand(
   }
 
   const launcher = shared ? `"${SHARED_FOLDER}/launch"` : quoteWord(`${folder}/launch`);
-  // An empty launcher would succeed without reading the call. `test` is part of the shell, so it
-  // starts no process.
+  // An empty launcher would succeed without reading the call. `test` is a builtin, so it's cheap.
   const line = `test -s ${launcher} && /bin/sh ${launcher} ${call}${FALLBACK}`;
-  // Without the braces, only `cat` would get the here-document. Other agents do not get them,
-  // because they may run the line in fish.
+  // Without the braces, only `cat` would get the here-document. They're omitted for other agents,
+  // which may run the line in fish.
   return options.getsHereDocument === true ? `{ ${line}; }` : line;
 }
 
-/** Returns the members that a hook in shared settings needs for Windows, besides its command. */
+/** Returns the extra fields that a hook in shared settings needs on Windows. */
 export function windowsMembers(options: HookCommandOptions): Readonly<Record<string, string>> {
   const { shared, onWindows } = options;
   if (!shared || typeof onWindows !== 'object') return {};
@@ -86,7 +81,7 @@ export function windowsMembers(options: HookCommandOptions): Readonly<Record<str
   const node = '"$HOME/.local/lib/aepkit/node.exe"';
   const program = `"${SHARED_FOLDER}/${PROGRAM_NAME}"`;
   const run = `& ${node} ${program} hook ${formatCall(options)}`;
-  // Without aepkit, the line reads the call and does nothing, as on other systems.
+  // If aepkit isn't installed, just drain stdin, as on other platforms.
   const line = `if (Test-Path -LiteralPath ${program}) { ${run} } else { $null = [Console]::In.ReadToEnd() }`;
   return { [onWindows.powerShellMember]: line };
 }
@@ -99,11 +94,11 @@ function formatCall({ agent, approvalWaitS, subagentApprovalWaitS }: HookCommand
 }
 
 /**
- * Returns a path that cmd, PowerShell and Git Bash all read alike. PowerShell does not run a line
- * that starts with a quote, so only single parts are quoted: `C:/Users/"Jo Ann"/node.exe`.
+ * Quotes a path so that cmd, PowerShell and Git Bash all agree on it. PowerShell won't run a line
+ * that starts with a quote, so segments are quoted individually: `C:/Users/"Jo Ann"/node.exe`.
  */
 function quoteForWindows(path: string): string {
-  // One of the shells would replace these, even inside of quotes.
+  // At least one of the shells interprets these even inside quotes.
   if (/[$`%“”„]/.test(path)) {
     const advice = 'Choose a folder without $, ` and % in its path';
     throw new HookError('unsupported', `hooks on Windows cannot run ${path}. ${advice}`);
@@ -112,19 +107,15 @@ function quoteForWindows(path: string): string {
   return parts.map((part) => (/^[\w.:-]*$/.test(part) ? part : `"${part}"`)).join('/');
 }
 
-/** Parts of a command line that runs our hook. */
 export interface ParsedHookCommand {
-  /** Programs and files that it needs. */
+  /** The programs and files that the command depends on. */
   readonly files: readonly string[];
-  /** Folder of the launcher that it runs. Missing if it runs the hook command directly. */
+  /** The launcher's folder, unless the hook command is run directly. */
   readonly folder?: string;
   readonly approvalWaitS: number | undefined;
 }
 
-/**
- * Parses a command line that runs our hook for this agent. It also accepts handwritten ones.
- * Undefined for all others.
- */
+/** Parses a command line, generated or handwritten, if it runs our hook for this agent. */
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
   // Remove the braces, the check before the call, and the fallback after it.
   const line = /^\{ (.*); \}$/s.exec(command)?.[1] ?? command;
@@ -139,13 +130,13 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
   if (hold === null) return undefined;
   const approvalWaitS = hold[1] === undefined ? undefined : Number(hold[1]);
 
-  // The usual form: `/bin/sh FOLDER/hook/launch`. Line feeds join the words, since a path may
-  // contain spaces.
+  // The usual form is `/bin/sh FOLDER/hook/launch`. Join with newlines, since paths can have
+  // spaces.
   const folder = /^(?:\/bin\/)?sh\n(.*\/hook)\/launch$/.exec(program.join('\n'))?.[1];
   if (folder !== undefined) {
     return { files: [join(folder, 'launch'), join(folder, PROGRAM_NAME)], folder, approvalWaitS };
   }
-  // The other forms: `aep hook`, with at most one word before it, such as `node`.
+  // Otherwise accept `aep hook`, optionally preceded by one word such as `node`.
   const isProgram =
     program.length <= 3 &&
     program.at(-1) === 'hook' &&
@@ -153,7 +144,7 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
   return isProgram ? { files: program.slice(0, -1), approvalWaitS } : undefined;
 }
 
-/** Returns the words of a command line, or none if it does more than run one program. */
+/** Splits a simple command into words. Returns none if it does more than run one program. */
 export function splitWords(line: string): string[] {
   // A word consists of quoted and plain parts. Any other character, such as `|` or an open quote,
   // matches alone.

@@ -1,10 +1,9 @@
-// Finds, adds and removes our hooks in settings of this form:
+// Finds, adds and removes our hooks in settings of this shape:
 //
 //     { hooks: { EVENT: [{ matcher, hooks: [{ command, timeout }] }] } }
 //
-// `group` is an index in the outer list, and `handler` in the inner one. In the flat form, the
-// outer list has the entries themselves, and `handler` is 0. Callers put the path of the file
-// before each error message.
+// `group` indexes the outer array, and `handler` the inner one. In the flat format, the outer array
+// holds the entries directly and `handler` is 0. Callers prefix errors with the file's path.
 import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
 import { elementsOf, isObject } from '@aepkit/utils';
 import { findNodeAtLocation, getNodeValue, type JSONPath, type Node } from 'jsonc-parser';
@@ -15,18 +14,19 @@ import { parseHookCommand } from './hook-command.js';
 
 /** A hook to install. */
 export interface WantedHook extends Pick<InstalledHook, 'event' | 'command' | 'timeout'> {
-  /** Further members of its entry. */
+  /** Extra fields for its entry. */
   readonly members?: Readonly<Record<string, string>>;
 }
 
-/** Returns the members of a JSON object. Empty for any other value. */
+/** Treats anything other than an object as empty. */
 export function asObject(value: unknown): Readonly<Record<string, unknown>> {
   return isObject(value) ? value : {};
 }
 
 /**
- * Parses a settings file. An empty one counts as an empty object. Throws {@link HookError}
- * `invalid-settings`.
+ * Parses a settings file to a syntax tree, treating a blank file as `{}`.
+ *
+ * @throws {@link HookError} `invalid-settings` if it's malformed
  */
 export function parseSettings(text: string): Node {
   const root = parseJson(text.trim() === '' ? '{}' : text);
@@ -42,7 +42,7 @@ export function parseSettings(text: string): Node {
   return root;
 }
 
-/** Parsers differ in which of two members with the same name counts. */
+/** Parsers disagree on which duplicate wins. */
 function rejectDuplicateMembers(object: Node): void {
   const names = (object.children ?? []).map((member) => String(member.children?.[0]?.value));
   const twice = names.find((name, index) => names.indexOf(name) !== index);
@@ -51,24 +51,23 @@ function rejectDuplicateMembers(object: Node): void {
   }
 }
 
-/** Returns the content of a settings file. Throws {@link HookError} `invalid-settings`. */
+/** Like {@link parseSettings}, but returns plain values. */
 export function readSettingsText(text: string): Readonly<Record<string, unknown>> {
   return asObject(getNodeValue(parseSettings(text)));
 }
 
-/** Returns the hooks of aepkit, in the order of the file. */
+/** Returns aepkit's hooks in file order. */
 export function findHooks(text: string, agent: string): readonly InstalledHook[] {
   return findEntries(text, isHookOf(agent));
 }
 
-/** Says whether a command line is one that we look for. */
 type IsWanted = (command: string) => boolean;
 
 function isHookOf(agent: string): IsWanted {
   return (command) => parseHookCommand(command, agent) !== undefined;
 }
 
-/** Returns the hooks with some commands, in the order of the file. */
+/** Returns the hooks whose command matches, in file order. */
 export function findEntries(text: string, isWanted: IsWanted): readonly InstalledHook[] {
   const found: InstalledHook[] = [];
   for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
@@ -99,10 +98,7 @@ function findHooksInGroup(
   });
 }
 
-/**
- * Adds hooks after the existing ones, so that those keep their indexes. Codex remembers by index
- * which hooks it trusts.
- */
+/** Appends hooks, so that existing ones keep their indexes, which Codex uses to track trust. */
 export function addHooks(
   text: string,
   wanted: readonly WantedHook[],
@@ -135,14 +131,14 @@ export function addHooks(
 }
 
 /**
- * Removes the hooks of aepkit. It also removes lists and objects that become empty, unless
- * `original`, the file before the installation, had them.
+ * Removes aepkit's hooks, along with any containers that become empty and weren't in the `original`
+ * file.
  */
 export function removeHooks(text: string, agent: string, original = ''): string {
   return removeEntries(text, isHookOf(agent), original);
 }
 
-/** As {@link removeHooks}, for the hooks with some commands. */
+/** Like {@link removeHooks}, for any hooks whose command matches. */
 export function removeEntries(text: string, isWanted: IsWanted, original = ''): string {
   const before = parseSettings(original);
   // Start at the end, so that the indexes of the other hooks stay valid.
@@ -152,10 +148,7 @@ export function removeEntries(text: string, isWanted: IsWanted, original = ''): 
   }, text);
 }
 
-/**
- * Returns the path of the hook, or of the outermost list or object that contains nothing else and
- * is new.
- */
+/** Returns the path of the hook, or of the outermost container that we added just for it. */
 function removablePath(
   { event, group, handler }: InstalledHook,
   root: Node,

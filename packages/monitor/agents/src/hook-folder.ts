@@ -11,20 +11,21 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 import { HookError } from './errors.js';
 import { AGENTS } from './list.js';
 
-/** Name of the hook command in the hook folder. */
+/** The hook command's file name. */
 export const PROGRAM_NAME = 'aep.mjs';
-/** Folder with the plugins of all agents that need one. The build bundles them. */
+/** The agent plugins, bundled at build time. */
 const PLUGINS = new URL('../dist/plugins/', import.meta.url);
-/** Longest wait for the name of a group, in milliseconds. */
+/** The timeout for looking up a group's name. */
 const MAX_LOOKUP_MS = 5000;
 
 /**
- * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link
- * to Node. They stay there if aepkit is moved or removed. Agents may run them at the same
- * time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
+ * Writes everything that installed hooks run: the launcher, hook command, plugins and a link to
+ * Node. These keep working if aepkit is moved or removed. Agents may be running them, so each file
+ * is replaced atomically.
  *
- * @param folder a folder of `hookFolder` in `@aepkit/config/folders`
- * @param program file with the whole hook command
+ * @param folder the result of `hookFolder` from `@aepkit/config/folders`
+ * @param program the path of the bundled hook command
+ * @throws {@link HookError} `unwritable` if the folder can't be written, or others can change it
  */
 export async function writeHookFolder(folder: string, program: string): Promise<void> {
   try {
@@ -38,7 +39,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
       await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
     }
     await writeScript(folder, 'status-line');
-    // Last: the launcher may need the new hook command.
+    // The launcher goes last, since it may depend on the new hook command.
     await writeScript(folder, 'launch');
   } catch (error) {
     throw new HookError(
@@ -58,9 +59,8 @@ async function writeScript(folder: string, name: string): Promise<void> {
 }
 
 /**
- * Rejects if another user could put a folder of their own at this path: agents would run their
- * launcher. The home folder and its parents are not checked: a user who can change them can also
- * change the settings of the agents.
+ * Throws if another user could swap in their own folder, and so their own launcher. The home folder
+ * and its ancestors are exempt, since anyone who controls those controls the agents' settings too.
  */
 async function rejectShared(folder: string): Promise<void> {
   // Root, this user, and the owner of the home folder, who may differ under sudo.
@@ -94,9 +94,9 @@ async function isWritableByOthers({ mode, uid, gid }: Stats): Promise<boolean> {
 }
 
 /**
- * Returns whether a group is that of root, or the primary group of a user with the same name.
- * Systems with the umask 002 give each user such a group. Node cannot look up groups. `id` can,
- * also those of a directory service: it prints `uid=1000(kim) gid=1000(kim) …`.
+ * Returns whether a group is root's, or a user private group, as on systems with umask 002. Node
+ * can't look up groups, so we parse `uid=1000(kim) gid=1000(kim) …` from `id`, which also covers
+ * directory services.
  */
 async function isPrivateGroup(uid: number, gid: number): Promise<boolean> {
   if (gid === 0) return true;
@@ -106,7 +106,7 @@ async function isPrivateGroup(uid: number, gid: number): Promise<boolean> {
 }
 
 async function linkNode(path: string): Promise<void> {
-  // On Windows, only administrators can create links. The launcher runs there in Git Bash.
+  // Symlinks need admin rights on Windows, so write a wrapper script for Git Bash instead.
   if (process.platform === 'win32') {
     const node = quoteWord(nodePath().replaceAll('\\', '/'));
     return replaceFile(path, `#!/bin/sh\nexec ${node} "$@"\n`);
@@ -118,9 +118,8 @@ async function linkNode(path: string): Promise<void> {
 }
 
 /**
- * Removes the programs from a hook folder, and nothing else: in a data folder that the user has
- * chosen, `hook` can have other files. A running agent still calls its removed hooks, which then do
- * nothing and can't start the collector again.
+ * Removes only our programs, since a custom data folder's `hook` may contain other files. Running
+ * agents keep calling their hooks, which then do nothing and can't restart the collector.
  */
 export async function removeHookPrograms(folder: string): Promise<void> {
   const plugins = [...AGENTS.keys()].map((name) => `${name}.mjs`);

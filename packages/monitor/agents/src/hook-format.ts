@@ -1,5 +1,4 @@
-// The formats in which agents list their hooks. Callers put the path of the file before each error
-// message.
+// The file formats that agents use for hooks. Callers prefix errors with the file's path.
 import { isDeepStrictEqual } from 'node:util';
 
 import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
@@ -18,24 +17,26 @@ import {
   type WantedHook,
 } from './hook-entries.js';
 
-/** Edits the hooks in one format. Each method throws {@link HookError} `invalid-settings`. */
+/**
+ * Edits hooks in one format.
+ *
+ * @throws {@link HookError} `invalid-settings` from any method, if the file is malformed
+ */
 export interface HookFormat {
-  /** Returns the content of a file. */
   read(text: string): Readonly<Record<string, unknown>>;
-  /** Returns the hooks of aepkit, in the order of the file. */
+  /** Returns aepkit's hooks in file order. */
   find(text: string, agent: string): readonly InstalledHook[];
   /** Adds hooks after the existing ones. */
   add(text: string, wanted: readonly WantedHook[], settings: HookSettings): string;
-  /** Removes the hooks of aepkit. `earlier` is the text from before they were added. */
+  /** Removes aepkit's hooks. `earlier` is the text from before they were added. */
   remove(text: string, agent: string, earlier: string): string;
 }
 
-/** Returns whether an agent has its hooks in TOML. Otherwise they are in JSON, or are a plugin. */
+/** Other agents use JSON, or load a plugin. */
 export function hasTomlHooks({ file }: HookSettings): boolean {
   return file.endsWith('.toml');
 }
 
-/** Returns the format of the hooks of an agent. */
 export function findHookFormat(settings: HookSettings): HookFormat {
   return hasTomlHooks(settings) ? TOML : JSON_FORMAT;
 }
@@ -47,10 +48,10 @@ const JSON_FORMAT: HookFormat = {
   remove: removeHooks,
 };
 
-/** TOML does not allow tables `[[hooks]]` beside this line. */
+/** TOML doesn't allow `[[hooks]]` tables alongside `hooks = []`. */
 const EMPTY_LIST = /^hooks *= *\[ *\] *(?:\r?\n|$)/m;
 
-/** A table `[[hooks]]` for each hook, with `event`, `command` and `timeout`. */
+/** One `[[hooks]]` table per hook, with `event`, `command` and `timeout`. */
 const TOML: HookFormat = {
   read: parseToml,
 
@@ -69,7 +70,7 @@ const TOML: HookFormat = {
 
   remove(text, agent) {
     const isOurs = (table: unknown): boolean => toOurHook(table, agent) !== undefined;
-    // An agent that saves its settings drops comments, so only the command marks a table as ours.
+    // Agents drop comments when they save settings, so only the command marks a table as ours.
     const edited = text.replace(matchTables(String.raw`\[\[hooks\]\]`), (table) =>
       elementsOf(ignoreErrors(() => parseToml(table).hooks)).some(isOurs) ? '' : table,
     );
@@ -94,9 +95,9 @@ function toOurHook(
   };
 }
 
-/** Returns `edited` if it has the expected content. */
+/** Returns `edited` after verifying that it parses to `expected`. */
 function checkEdit(edited: string, expected: object): string {
-  // A clone has the usual prototypes, which the tables of the parser may lack.
+  // Cloning normalizes prototypes, which parsed tables may lack.
   const found = ignoreErrors(() => structuredClone({ hooks: [], ...parseToml(edited) }));
   if (isDeepStrictEqual(found, structuredClone(expected))) return edited;
   throw new HookError(

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { installPaths } from '@aepkit/installation';
 
 /**
- * Returns the Node that runs the hook command of a hook folder: the link in that folder, or on
- * Windows the installed Node. If that is missing, it is `node` on the search path.
+ * Returns the Node executable for a hook folder: its link or, on Windows, the installed copy. Falls
+ * back to `node` on the PATH.
  */
 export function findHookNode(folder: string): string {
   const node = process.platform === 'win32' ? installPaths().node : join(folder, 'node');

@@ -18,19 +18,18 @@ import { acceptsHook, isOlder, loadsPlugin } from './installed-agent.js';
 import { parseSettings } from './permissions.js';
 import { pluginParts } from './plugin-file.js';
 
-/** Installed hooks, and what decides whether they work. */
 interface CheckedHooks {
   readonly name: string;
   readonly settings: HookSettings;
   readonly file: string;
   readonly text: string;
   readonly hooks: readonly InstalledHook[];
-  /** Version of the agent, if it is known. */
+  /** The agent's version, if known. */
   readonly version: string | undefined;
   readonly place: AgentPlace;
 }
 
-/** Returns the reasons why installed hooks do not work. */
+/** Returns every reason why the installed hooks won't work. */
 export async function hookProblems(checked: CheckedHooks): Promise<readonly HookProblem[]> {
   return [
     ...findOldVersion(checked),
@@ -41,7 +40,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly Hook
   ];
 }
 
-/** Returns a problem as one line for people, with its remedy if it has one. */
+/** Formats a problem and its remedy as one line. */
 export function describeProblem({ message, remedy }: HookProblem): string {
   return remedy === undefined ? message : `${message}. ${remedy}`;
 }
@@ -62,9 +61,7 @@ function findIgnoredFile(checked: CheckedHooks): HookProblem[] {
   return [{ ...reason, message }];
 }
 
-/**
- * Switches are settings that can turn hooks off. If several files have one, the last one counts.
- */
+/** Finds settings that disable hooks. If several files set one, the last wins. */
 async function findOffSwitches({
   settings,
   file,
@@ -99,7 +96,7 @@ async function findOffSwitches({
   return [...problems, ...(settings.problems?.(situation) ?? [])];
 }
 
-/** Returns the value of a setting in each file that has one of its dotted names. */
+/** Looks up a setting in each file, under any of its dotted names. */
 function findValues(
   contents: ReadonlyMap<string, unknown>,
   names: readonly string[],
@@ -135,9 +132,8 @@ async function findMissingPrograms({
   }
 
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
-    // The folder of the launcher can have its own `node`.
     if (await exists(findHookNode(folder))) continue;
-    // The launcher reaches a running collector with Perl alone. A plugin always needs Node.
+    // The launcher only needs Perl to reach a running collector, but a plugin always needs Node.
     const when = isPlugin ? '' : ' while the collector is not running';
     problems.push({
       code: 'missing-program',
@@ -147,7 +143,7 @@ async function findMissingPrograms({
   return problems;
 }
 
-/** Without a timeout, agents wait this many seconds. */
+/** What agents use if a hook has no timeout. */
 const DEFAULT_TIMEOUT_S = 60;
 const MAX_TIMEOUT_S = 86_400;
 
@@ -168,13 +164,12 @@ function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): HookProblem
 /** Returns why the agent ignores its whole settings file, if it does. */
 function reasonToIgnore({ settings, text, version }: CheckedHooks): HookProblem | undefined {
   if (settings.isLenient === true) return undefined;
-  // Our own parser has accepted the text. Beyond JSON, it allows only comments and trailing commas.
+  // Our lenient parser accepted the text, so a failure here means comments or trailing commas.
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) {
     return { code: 'invalid-settings', message: 'it contains comments or trailing commas' };
   }
   for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
-    // Some tools turn a hook off by renaming it, for example to "_Stop". No version of the agent
-    // knows such a name.
+    // Some tools disable a hook by renaming it to something like "_Stop", which no version knows.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
     const invalid = isName ? invalidPart(groups, settings) : undefined;
     if (invalid !== undefined) {
@@ -193,8 +188,8 @@ function reasonToIgnore({ settings, text, version }: CheckedHooks): HookProblem 
 }
 
 /**
- * Returns the path of the first invalid part in the list of a hook, such as `[0].matcher`. The path
- * is empty if it is not a list.
+ * Returns the path of the first invalid part of a hook's array, such as `[0].matcher`, or an empty
+ * path if it isn't an array.
  */
 function invalidPart(groups: unknown, { acceptsNull = false }: HookSettings): string | undefined {
   const isMissing = (value: unknown): boolean =>
@@ -216,8 +211,8 @@ function invalidPart(groups: unknown, { acceptsNull = false }: HookSettings): st
 }
 
 /**
- * Returns the content of JSON and TOML files, and of the JSON files in folders. A file that cannot
- * be read is empty, and an invalid one undefined.
+ * Parses JSON and TOML files, expanding folders to their JSON files. Unreadable files map to an
+ * empty object, and invalid ones to undefined.
  */
 async function readSwitches(paths: readonly string[]): Promise<ReadonlyMap<string, unknown>> {
   const contents = new Map<string, unknown>();
@@ -240,7 +235,7 @@ async function listSwitchFiles(path: string): Promise<string[]> {
     .map((name) => path + name);
 }
 
-/** Returns whether there is a file that is not empty, or a program on the search path. */
+/** Checks for a non-empty file at an absolute path, or else on the PATH. */
 async function exists(word: string): Promise<boolean> {
   const folders = isAbsolute(word) ? [''] : (process.env.PATH ?? '').split(delimiter);
   const names = process.platform === 'win32' ? [word, `${word}.exe`, `${word}.cmd`] : [word];

@@ -25,39 +25,39 @@ import { type Agent, loadAgent } from './list.js';
 import { findPlugin } from './plugin-file.js';
 import { readSettings } from './settings-file.js';
 
-/** Options of {@link hookStatus}. */
 export interface StatusOptions extends HookOptions {
   /**
-   * Folder in which the agent runs. The settings of that project can turn hooks off, too. Default:
-   * `project`.
+   * The folder that the agent runs in, whose project settings can also disable hooks.
+   *
+   * @defaultValue the value of `project`
    */
   readonly folder?: string | undefined;
 }
 
-/** Hooks of aepkit in one settings file. */
+/** The state of aepkit's hooks in one settings file. */
 export interface HookStatus {
-  /** Name of the agent for people. */
+  /** The agent's display name. */
   readonly title: string;
   readonly file: string;
-  /** Whether the folder of the agent exists. Agents create it when they run for the first time. */
+  /** Whether the agent's folder exists, as it does once the agent has run. */
   readonly found: boolean;
-  /** A plugin counts as one hook with the name `plugin`. */
+  /** A plugin appears as a single hook named `plugin`. */
   readonly hooks: readonly InstalledHook[];
-  /** Names of hooks that an installation would add. */
+  /** The hooks that reinstalling would add. */
   readonly missing: readonly string[];
-  /** Whether {@link installHooks} would add hooks, or replace some by better ones. */
+  /** Whether {@link installHooks} would add or upgrade any hooks. */
   readonly outdated: boolean;
   /** The `holdS` that the hooks were installed with. Pass it to {@link installHooks} to keep it. */
   readonly holdS?: number | undefined;
-  /** Reasons why hooks do not work. */
+  /** Why the hooks won't work. */
   readonly problems: readonly HookProblem[];
-  /** Other information for people. */
+  /** Other advice for the user. */
   readonly notes: readonly string[];
 }
 
 /**
- * Returns which hooks are installed, and whether they can work. A file that cannot be read is a
- * problem.
+ * Checks which hooks are installed and whether they work. An unreadable file is reported in
+ * `problems`.
  */
 export async function hookStatus(name: string, options: StatusOptions = {}): Promise<HookStatus> {
   const agent = await loadAgent(name);
@@ -68,7 +68,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   const about = { title: settings.title, file, found };
   const none = { ...about, hooks: [], missing: [], outdated: false, problems: [], notes: [] };
 
-  // In the home folder, the file of a project would be that of the user.
+  // In the home folder, the user's file would be mistaken for a project's.
   if (options.project !== undefined && settings.isUserOnly === true) return none;
 
   try {
@@ -105,7 +105,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   }
 }
 
-/** Returns what the user gains by installing the hooks again, if anything. */
+/** Explains what the user would gain by reinstalling, if anything. */
 function suggestUpgrade(
   { adapter, hookSettings, steering }: Agent,
   hooks: readonly InstalledHook[],
@@ -117,7 +117,7 @@ function suggestUpgrade(
   if (canUseLauncher && parsed.some(({ folder }) => folder === undefined)) {
     return `newer hooks take less time. Run: aep agents connect ${name}`;
   }
-  // `meanwhile`: the terminal shows the prompt while the hook waits, so waiting costs nothing.
+  // If the terminal prompts while the hook waits, waiting costs nothing.
   const neverWaits = parsed.some(
     ({ event, approvalWaitS }) =>
       requestHooks[event] === 'meanwhile' && approvalWaitS === undefined,
@@ -143,7 +143,7 @@ function warnOfUnknownVersion(
   return `cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings if they find an unknown hook`;
 }
 
-/** Returns the wait that the user chose. Only a hook that delays the terminal's prompt has it. */
+/** Recovers the user's chosen wait, which only applies to hooks that delay the terminal. */
 function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): number | undefined {
   const waiting = hooks.find(({ event }) => adapter.requestHooks[event] === 'afterwards');
   if (waiting === undefined) return undefined;
@@ -151,15 +151,12 @@ function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): 
   return seconds === undefined ? undefined : Math.min(seconds, MAX_APPROVAL_WAIT_S);
 }
 
-/** Returns the hooks in the user's settings, and in those of the project in a folder. */
+/** Checks both the user's settings and those of the project in `folder`. */
 export async function hookStatuses(
   agent: string,
   folder: string | undefined,
 ): Promise<{ readonly user: HookStatus; readonly project: HookStatus }> {
-  // With `folder`, `hookStatus` reads the hooks of the user, and checks whether the project in that
-  // folder turns them off.
   const user = await hookStatus(agent, { folder });
-  // Without a folder, there is no project, and so no second set of hooks.
   const project =
     folder === undefined
       ? { ...user, hooks: [], problems: [], notes: [], outdated: false }

@@ -1,4 +1,4 @@
-// Entry `@aepkit/agents/hooks`: installs, checks and removes the hooks of aepkit.
+// Installs, checks and removes aepkit's hooks.
 export { findAddOns, installAddOn, uninstallAddOn } from './add-ons.js';
 export { HookError } from './errors.js';
 export { removeHookPrograms, writeHookFolder } from './hook-folder.js';

@@ -15,49 +15,54 @@ import { addNoteHook, hasNoteHook, removeNoteHook } from './note-entries.js';
 import { isOurPlugin, pluginText } from './plugin-file.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
-/** Which settings of an agent to use. */
+/** Selects which of an agent's settings files to use. */
 export interface HookOptions {
-  /** Folder of a project. Default: the settings of the user. */
+  /** A project folder. Omit it for the user's settings. */
   readonly project?: string | undefined;
 }
 
-/** Options of {@link uninstallHooks}. */
 export interface UninstallOptions extends HookOptions {
-  /** Returns the change without making it. */
+  /** Computes the change without writing it. */
   readonly dryRun?: boolean | undefined;
 }
 
-/** Options of {@link installHooks}. */
 export interface InstallOptions extends UninstallOptions {
-  /** File with the whole hook command. Hooks run a copy of it; see {@link writeHookFolder}. */
+  /** The path of the bundled hook command, which {@link writeHookFolder} copies. */
   readonly program: string;
-  /** The aepkit that runs. With it, hooks get a Node that lasts. Default: they use this one. */
+  /** Gives hooks a permanent copy of Node. Without it, they use the running one. */
   readonly installation?: Pick<Installation, 'installForHooks'> | undefined;
   /**
-   * Data folder of the collector that gets the calls. Default: that of the user. Settings of a
-   * project always name the default one.
+   * The collector's data folder. Ignored for projects, which always use the default.
+   *
+   * @defaultValue the user's data folder
    */
   readonly data?: string | undefined;
   /**
-   * How long a permission prompt waits for an answer in aepkit before the terminal shows it, in
-   * seconds, at most 3600. Default: no wait. It does not apply to prompts that you can answer in
-   * both places at the same time. It becomes the flag `--hold`.
+   * How many seconds, up to 3600, a permission prompt waits for a decision in aepkit before the
+   * terminal shows it. Becomes `--hold`. Doesn't apply to prompts that show in both places at once.
+   *
+   * @defaultValue no wait
    */
   readonly holdS?: number | undefined;
-  /** Names of the hooks to install. Default: all except the optional ones. */
+  /**
+   * The hooks to install.
+   *
+   * @defaultValue all but the optional ones
+   */
   readonly events?: readonly string[] | undefined;
 }
 
-/** Time in which a hook has to end, in seconds. */
+/** The timeout for hooks that don't wait. */
 const TIMEOUT_S = 5;
-/** Time that a hook has after the wait for a decision, in seconds. */
+/** Extra time for a waiting hook to finish before the agent kills it. */
 const APPROVAL_MARGIN_S = 10;
-/** Longest wait for a decision, in seconds. */
 export const MAX_APPROVAL_WAIT_S = 3600;
 
 /**
- * Adds the hooks of aepkit to the settings of an agent, or replaces them. Nothing else in the file
- * changes. Throws {@link HookError} and InstallationError.
+ * Adds or replaces aepkit's hooks in an agent's settings, leaving the rest of the file untouched.
+ *
+ * @throws {@link HookError} if an option is unsupported, or the settings can't be edited
+ * @throws InstallationError if Node can't be installed for the hooks
  */
 export async function installHooks(name: string, options: InstallOptions): Promise<HookChange> {
   const agent = await loadAgent(name);
@@ -73,7 +78,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
     await writeHookFolder(chooseHookFolder(options), options.program);
     await rememberAccount(name);
   }
-  // Only now, because on Windows a command names the installed Node.
+  // This must follow the installation, because Windows commands include Node's installed path.
   const wanted = events.map((event) => createHook(agent, event, options));
   return changeSettings(target, options, (current, original) => {
     if (emptyPlugin === undefined) {
@@ -93,7 +98,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   });
 }
 
-/** Adds the add-ons that are in the `current` settings to new ones. */
+/** Carries add-ons over from the `current` settings. */
 function keepAddOns(
   { adapter: { agent }, replies }: Agent,
   text: string,
@@ -105,8 +110,10 @@ function keepAddOns(
 }
 
 /**
- * Removes the hooks and the status line of aepkit from the settings of an agent. If nothing else
- * has changed, the file is as it was, to the byte. Throws {@link HookError}.
+ * Removes aepkit's hooks and status line from an agent's settings. If nothing else has changed, the
+ * file is restored byte for byte.
+ *
+ * @throws {@link HookError} if the settings can't be edited
  */
 export async function uninstallHooks(
   name: string,
@@ -119,15 +126,11 @@ export async function uninstallHooks(
   );
 }
 
-/**
- * Returns the folder with the programs that hooks run. A project always uses the default folder, so
- * that its settings work for everyone who shares them.
- */
+/** Projects always use the default folder, so that shared settings work for everyone. */
 function chooseHookFolder({ project, data }: InstallOptions): string {
   return hookFolder(project === undefined ? data : undefined);
 }
 
-/** Returns the names of the hooks that an installation adds by default. */
 export function defaultHooks(
   { adapter, hookSettings }: Agent,
   version: string | undefined,
@@ -183,7 +186,7 @@ function createHook(
     getsHereDocument: hookSettings.getsHereDocument,
     ...waits,
   };
-  // A usual call at a pause point is as quick as any other: the launcher has its own limit.
+  // A long timeout doesn't slow down ordinary calls, since the launcher has its own.
   const waitS = steering?.pausePoints?.[event]?.pauses === true ? MAX_PAUSE_S : waits.approvalWaitS;
   const timeoutS =
     waitS === undefined
@@ -204,8 +207,8 @@ function chooseWaits(
 ): Pick<HookCommandOptions, 'approvalWaitS' | 'subagentApprovalWaitS'> {
   if (terminal === 'afterwards') return { approvalWaitS: chosenS };
   if (terminal !== 'meanwhile') return {};
-  // If the terminal asks at the same time, a long wait does not delay the agent. But for a
-  // subagent, the terminal may show the prompt only after the wait.
+  // If the terminal prompts at the same time, a long wait is harmless. For a subagent, though, it
+  // may not prompt until the wait is over.
   return { approvalWaitS: MAX_APPROVAL_WAIT_S, subagentApprovalWaitS: chosenS };
 }
 
@@ -223,7 +226,7 @@ function isInstalled(text: string, agent: Agent, wanted: readonly WantedHook[]):
   return found.length === wanted.length && wanted.every(isThere);
 }
 
-/** Returns the file with our hooks. Our part of the status line is in the same file. */
+/** Describes the file that holds our hooks, along with the status line and note add-ons. */
 export function hooksTarget({ adapter, hookSettings }: Agent, project?: string): SettingsTarget {
   const { agent } = adapter;
   if (project !== undefined && hookSettings.isUserOnly === true) {
@@ -240,7 +243,7 @@ export function hooksTarget({ adapter, hookSettings }: Agent, project?: string):
   const hasHooks = (text: string): boolean => format.find(text, agent).length > 0;
   const removeHooks = (text: string, earlier: string): string =>
     format.remove(text, agent, earlier);
-  // Add-ons are only in JSON.
+  // Those add-ons only exist in JSON settings.
   if (hasTomlHooks(hookSettings)) return { ...place, hasOurs: hasHooks, removeOurs: removeHooks };
   return {
     ...place,

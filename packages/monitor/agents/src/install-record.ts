@@ -1,5 +1,4 @@
-// Records how to restore a settings file. Error messages have no subject: callers start them with
-// the path of the file.
+// Records how to restore a settings file. Callers prefix errors with the file's path.
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
@@ -11,25 +10,21 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
 
-/** Name of the file with an {@link InstallRecord}. */
 export const RECORD_FILE = 'record.json';
 
-/**
- * Change that an installation made to a settings file. With it, uninstalling restores the file
- * exactly.
- */
+/** What an installation changed, so that uninstalling can restore the file exactly. */
 export interface InstallRecord {
-  /** Text from before. Null if there was no file. */
+  /** The original text, or null if there was no file. */
   readonly before: string | null;
-  /** Text that was written. */
+  /** The text that we wrote. */
   readonly after: string;
-  /** Outermost folder that was created. */
+  /** The outermost folder that we created. */
   readonly folder?: string | undefined;
-  /** Folder of the project. Missing for the settings of the user. */
+  /** The project folder, or undefined for user settings. */
   readonly project?: string | undefined;
 }
 
-/** Returns the folder with the {@link InstallRecord} and the latest backup of a settings file. */
+/** Returns the folder for a settings file's {@link InstallRecord} and latest backup. */
 export function recordFolder(agent: string, file: string): string {
   const hash = createHash('sha256').update(file).digest('hex').slice(0, 16);
   return join(stateFolder(), 'hooks', `${agent}-${hash}`);
@@ -44,8 +39,9 @@ export function readRecord(folder: string): InstallRecord | undefined {
 }
 
 /**
- * Creates a {@link recordFolder}. Call it before the settings change. Throws {@link HookError}
- * `unwritable`.
+ * Creates a {@link recordFolder}. Call it before changing the settings.
+ *
+ * @throws {@link HookError} `unwritable` if the folder can't be written
  */
 export async function makeRecordFolder(folder: string): Promise<void> {
   try {
@@ -65,7 +61,7 @@ export async function saveIn(folder: string, name: string, text: string): Promis
   return join(folder, name);
 }
 
-/** Returns the folders of the projects in which this user has installed hooks of an agent. */
+/** Returns the project folders where this user has installed an agent's hooks. */
 export async function hookedProjects(agent: string): Promise<readonly string[]> {
   const root = join(stateFolder(), 'hooks');
   const names = (await readdir(root).catch((): string[] => [])).filter(

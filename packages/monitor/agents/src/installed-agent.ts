@@ -7,7 +7,7 @@ import { runProgram } from '@aepkit/installation/programs';
 
 const XDG_FOLDERS = { XDG_CONFIG_HOME: '.config/', XDG_DATA_HOME: '.local/share/' };
 
-/** Returns the folder in which an agent keeps the settings and sessions of this user. */
+/** Returns the folder where an agent keeps this user's settings and sessions. */
 export function agentFolder({
   file,
   folder = dirname(file),
@@ -18,33 +18,31 @@ export function agentFolder({
   return chosen === undefined || chosen === '' ? inHome(folder) : join(chosen, subfolder);
 }
 
-/** Returns whether an agent has run for this user, as far as its folders show. */
+/** Returns whether this user has run an agent, judging by its folders. */
 export function isInstalled(settings: HookSettings): boolean {
   const folders = settings.foundIn?.map(inHome) ?? [agentFolder(settings)];
   return folders.some((folder) => existsSync(folder));
 }
 
-/** Returns whether an agent loads a plugin in place of hook commands. */
+/** Returns whether an agent loads a plugin instead of running hook commands. */
 export function loadsPlugin({ emptyPlugin }: HookSettings): boolean {
   return emptyPlugin !== undefined;
 }
 
-/** Returns the file that gets our hooks: that of a project, or else that of the user. */
+/** Returns the file for our hooks: the project's if given, or else the user's. */
 export function settingsFile(
   settings: HookSettings,
   project: string | undefined,
   account: string = agentFolder(settings),
 ): string {
   const { file, folder = dirname(file), projectFile = file } = settings;
-  // `file` starts with the default folder of the agent, which a variable may have moved.
+  // `file` starts with the agent's default folder, which the account may override.
   return project === undefined
     ? join(account, relative(`/${folder}`, `/${file}`))
     : join(project, projectFile);
 }
 
-/**
- * Returns the absolute form of a path in the home folder. The XDG variables can move its beginning.
- */
+/** Resolves a path against the home folder, honoring the XDG variables. */
 export function inHome(path: string): string {
   for (const [variable, start] of Object.entries(XDG_FOLDERS)) {
     const moved = process.env[variable] ?? '';
@@ -59,10 +57,7 @@ export function inHome(path: string): string {
  */
 const MAX_WAIT_MS = 30_000;
 
-/**
- * Returns the version of the installed agent. Undefined if the version cannot be found, or if the
- * agent has no `versions`, so that it does not matter.
- */
+/** Returns the installed agent's version, or undefined if it's unknown or doesn't matter. */
 export async function agentVersion({ versions }: HookSettings): Promise<string | undefined> {
   if (versions === undefined) return undefined;
   const running = runProgram(versions.program, ['--version'], { timeoutMs: MAX_WAIT_MS });
@@ -70,8 +65,8 @@ export async function agentVersion({ versions }: HookSettings): Promise<string |
 }
 
 /**
- * Returns whether an agent reads a settings file with this hook. If the version is unknown, we
- * assume a recent agent, which accepts all hooks.
+ * Returns whether it's safe to list this hook. An unknown version is assumed to be recent enough to
+ * accept any.
  */
 export function acceptsHook(
   { strictVersions }: HookSettings,
@@ -79,14 +74,14 @@ export function acceptsHook(
   version: string | undefined,
 ): boolean {
   if (strictVersions === undefined || version === undefined) return true;
-  // Versions older than `before` ignore the whole file if it has a hook that they do not know.
+  // Versions older than `before` ignore the whole file if it lists an unknown hook.
   if (!isOlder(version, strictVersions.before)) return true;
   return Object.entries(strictVersions.hooks).some(
     ([since, hooks]) => hooks.includes(event) && !isOlder(version, since),
   );
 }
 
-/** Returns whether a version such as `1.2.10` came before another. */
+/** Compares dotted versions such as `1.2.10`. */
 export function isOlder(version: string, other: string): boolean {
   return version.localeCompare(other, 'en', { numeric: true }) < 0;
 }

@@ -1,5 +1,5 @@
-# Passes a hook call of a coding agent to the collector of aepkit.
-# `aep agents connect` and each start of the collector write this file anew, and set aep_path above.
+# Forwards a coding agent's hook call to the aepkit collector.
+# `aep agents connect` and the collector, on startup, rewrite this file, and set aep_path above.
 # Usage: sh launch AGENT [--hold SECONDS [--hold-subagents SECONDS]] < call
 
 # This runs outside the agent's sandbox, and the agent's variables can lead into its project.

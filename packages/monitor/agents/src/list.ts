@@ -6,14 +6,14 @@ import { HookError } from './errors.js';
 export type { Agent };
 
 /**
- * The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the adapter of
- * one agent, so that a hook call loads no other.
+ * The supported agents, by the name in `aep hook <name>`. Adapters load lazily, so a hook call only
+ * pays for its own.
  */
 export const AGENTS: ReadonlyMap<string, () => Promise<Agent>> = new Map(
   ADAPTERS.map(({ name, load }) => [name, load]),
 );
 
-/** Loads the adapter of an agent. Rejects with `HookError` `unsupported` if the name is unknown. */
+/** @throws {@link HookError} `unsupported` if the agent is unknown */
 export async function loadAgent(name: string): Promise<Agent> {
   const agent = await AGENTS.get(name)?.();
   if (agent === undefined) {
@@ -27,7 +27,7 @@ export async function loadAgent(name: string): Promise<Agent> {
 
 const UNTRIED = 'This integration is based on documentation. We have not tried it yet.';
 
-/** Returns whether an agent has any way to be stopped, and any to be paused. */
+/** Returns whether an agent can be stopped, and whether it can be paused. */
 export function findAbilities({ steering = {} }: Agent): { stops: boolean; pauses: boolean } {
   const { plugin = false, stopKeys, server } = steering;
   const pausePoints = Object.values(steering.pausePoints ?? {});
@@ -38,7 +38,7 @@ export function findAbilities({ steering = {} }: Agent): { stops: boolean; pause
   };
 }
 
-/** Returns what aepkit cannot see of an agent, as sentences for people. */
+/** Returns user-facing sentences about the gaps in aepkit's support for an agent. */
 export function describeLimits({ recordedVersion, missing, partly }: Coverage): string[] {
   const untried = recordedVersion === undefined ? [UNTRIED] : [];
   // One sentence can explain several limits.

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { ignoreErrors, isCount, serial } from '@aepkit/utils';
 
-/** The count of lost calls starts again after this long without a loss, in milliseconds. */
+/** The count resets after this long without a loss. */
 const WEEK_MS = 7 * 86_400_000;
-/** The file keeps this size, so that a change needs no new room on a full disk. */
+/** The file has a fixed size, so that it can be updated on a full disk. */
 const FILE_BYTES = 1024;
 
 /** Hook calls that a collector or a hook command could not store. */
@@ -14,14 +14,11 @@ export interface LostCalls {
   readonly count: number;
   /** Time of the last loss, in milliseconds since 1970. */
   readonly time: number;
-  /** Cause of the last loss, for people. It does not quote the call. */
+  /** A human-readable cause of the last loss. It never quotes the call. */
   readonly reason: string;
 }
 
-/**
- * Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for
- * a week.
- */
+/** Returns a hook folder's lost calls, or undefined if there have been none for a week. */
 export function lostCalls(folder: string): LostCalls | undefined {
   return parse(ignoreErrors(() => readFileSync(join(folder, 'lost.json'), 'utf8')));
 }
@@ -31,7 +28,7 @@ function parse(text = ''): LostCalls | undefined {
   return isCount(lost?.count) && Date.now() - lost.time < WEEK_MS ? lost : undefined;
 }
 
-/** Creates the file of {@link lostCalls} while the disk has room. Never throws. */
+/** Preallocates the file for {@link lostCalls} while the disk has space. Never throws. */
 export function prepareLostCalls(folder: string): void {
   ignoreErrors(() =>
     writeFileSync(join(folder, 'lost.json'), '{}'.padEnd(FILE_BYTES), { mode: 0o600, flag: 'wx' }),
@@ -46,7 +43,7 @@ export function countLostCalls(folder: string, count: number, reason: string): P
   return inOrder(async () => {
     const before = parse(await readFile(file, 'utf8').catch(() => undefined));
     const lost: LostCalls = { count: count + (before?.count ?? 0), time: Date.now(), reason };
-    // Without O_TRUNC, which would give the room away.
+    // O_TRUNC would release the preallocated space.
     const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: 0o600 };
     await writeFile(file, JSON.stringify(lost).padEnd(FILE_BYTES), options).catch(() => undefined);
   });

@@ -1,5 +1,5 @@
-// Adds and removes the MCP server `aepkit` in the settings of an agent, which are JSON or TOML.
-// Callers put the path of the file before each error message.
+// Adds and removes the `aepkit` MCP server in an agent's JSON or TOML settings. Callers prefix
+// errors with the file's path.
 import { isDeepStrictEqual } from 'node:util';
 
 import { ignoreErrors, isObject, own } from '@aepkit/utils';
@@ -13,7 +13,11 @@ import { asObject, parseSettings, readSettingsText } from './hook-entries.js';
 
 const SERVER = 'aepkit';
 
-/** Edits one format. `member` has the servers by name. Each method throws {@link HookError}. */
+/**
+ * Edits one format. `member` is the field that maps names to servers.
+ *
+ * @throws {@link HookError} `invalid-settings` from any method, if the file can't be edited
+ */
 export interface McpFormat {
   /** Returns our entry, or undefined. */
   find(text: string, member: string): unknown;
@@ -23,7 +27,6 @@ export interface McpFormat {
   remove(text: string, member: string, earlier: string): string;
 }
 
-/** Returns the format of a file. */
 export function findMcpFormat(file: string): McpFormat {
   return file.endsWith('.toml') ? TOML : JSON_FORMAT;
 }
@@ -64,7 +67,7 @@ const TOML: McpFormat = {
   },
 };
 
-/** Returns `edited` if it differs from `text` only in our entry. */
+/** Returns `edited` after verifying that only our entry changed. */
 function checkRest(edited: string, text: string, member: string): string {
   const readRest = (each: string): unknown => {
     const settings = parseToml(each);

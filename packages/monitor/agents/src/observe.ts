@@ -1,5 +1,5 @@
-// Gives the function `observe` of an adapter its sources. They are read synchronously: the files
-// are small, and a call through the thread pool would cost several times as much.
+// Provides the sources for an adapter's `observe`. Reads are synchronous, because the files are
+// small and going through the thread pool would cost several times as much.
 import { closeSync, constants, lstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 
@@ -11,22 +11,26 @@ import { type Agent, AGENTS } from './list.js';
 import { findCommands } from './process.js';
 
 const MAX_FILE_BYTES = 262_144;
-/** Limits of the files that an observer remembers: their number, and their characters. */
+/** Limits for each observer's file cache. */
 const MAX_FILES = 1000;
 const MAX_CHARS = 8 * MAX_FILE_BYTES;
 
-/** What is known of a session before it is observed. */
+/** What we already know about the session to observe. */
 export interface ObservedSession extends Pick<Sources, 'session' | 'pid' | 'turn'> {
-  /** Whether a request is open. Only then are the commands of the agent looked at. */
+  /** Whether a request is open. The agent's child processes are only inspected if so. */
   readonly isAsking: boolean;
-  /** Settings folder of the session's account. Default: that of the environment. */
+  /**
+   * The settings folder of the session's account.
+   *
+   * @defaultValue the one that the environment selects
+   */
   readonly account?: string | undefined;
 }
 
-/** Says what an agent does in a session. Never throws. */
+/** Reports what an agent is doing in a session. Never throws. */
 export type Observer = (session: ObservedSession) => Observation;
 
-/** Creates the {@link Observer} of an agent. It reads a file again only if that has changed. */
+/** Creates an {@link Observer} that only rereads files when they change. */
 export function createObserver({ observe, hookSettings }: Agent): Observer {
   if (observe === undefined) return () => UNKNOWN;
   const ownFolder = agentFolder(hookSettings);
@@ -56,12 +60,12 @@ export function createObserver({ observe, hookSettings }: Agent): Observer {
         isAsking && pid !== undefined ? findCommands(pid, variable) : undefined,
     };
     const observation = ignoreErrors(() => observe(sources)) ?? UNKNOWN;
-    // The clock was set back, or the time has another unit.
+    // A future time means that the clock was set back, or that the unit is wrong.
     return observation.since > Date.now() ? UNKNOWN : observation;
   };
 }
 
-/** Returns the name of a session, if its agent keeps that outside of the transcript. */
+/** Returns a session's name, if its agent stores that outside the transcript. */
 export async function readSessionName(
   agent: string,
   session: string,
@@ -78,7 +82,7 @@ export async function readSessionName(
   }).name;
 }
 
-/** Returns the end of a file in an agent's settings folder. Undefined if it cannot be read. */
+/** Returns the tail of a file in an agent's settings folder, or undefined if it's unreadable. */
 export function readAgentFile(
   settings: Agent['hookSettings'],
   name: string,
@@ -89,7 +93,7 @@ export function readAgentFile(
 }
 
 function readEnd(path: string, { size }: Stats): string {
-  // The file may have become a link or a pipe since it was looked at.
+  // The file may have been replaced by a symlink or a pipe since `lstat`.
   const file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const buffer = Buffer.allocUnsafe(Math.min(size, MAX_FILE_BYTES));

@@ -1,4 +1,4 @@
-// Reads what an agent may do without a question, and keeps it from reading the files of aepkit.
+// Reads and adds an agent's allow rules, and stops it from reading aepkit's files.
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
@@ -15,17 +15,14 @@ import { agentFolder, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { readSettings, replaceSettings } from './settings-file.js';
 
-/** A rule that lets an agent run shell commands without a question. */
+/** A rule that lets an agent run shell commands without asking. */
 export interface AllowRule {
   readonly file: string;
   /** Such as `git *`. */
   readonly command: string;
 }
 
-/**
- * Returns the rules of the user, and those of a project. It skips files that it cannot read, and
- * agents whose rules aepkit does not know.
- */
+/** Returns the user's and the project's rules, skipping unreadable files and unsupported agents. */
 export async function findAllowRules(name: string, project?: string): Promise<AllowRule[]> {
   const { hookSettings } = await loadAgent(name);
   const { permissions } = hookSettings;
@@ -42,7 +39,11 @@ export async function findAllowRules(name: string, project?: string): Promise<Al
   return rules;
 }
 
-/** Returns the content of a JSON or TOML file. Throws `HookError` `invalid-settings`. */
+/**
+ * Parses JSON or TOML, depending on the file's extension.
+ *
+ * @throws {@link HookError} `invalid-settings` if it's malformed
+ */
 export function parseSettings(file: string, text: string): Readonly<Record<string, unknown>> {
   return file.endsWith('.toml') ? parseToml(text) : readSettingsText(text);
 }
@@ -56,16 +57,15 @@ async function listFiles(pattern: string): Promise<string[]> {
     .map((name) => join(dirname(pattern), name));
 }
 
-/** Options of {@link hideFolders}. */
 export interface HideOptions {
   readonly folders: readonly string[];
-  /** Returns the change without making it. */
+  /** Computes the change without writing it. */
   readonly dryRun?: boolean | undefined;
 }
 
 /**
- * Returns whether an agent has all the rules of {@link hideFolders}. Undefined if it has no such
- * rules, or its settings are invalid.
+ * Returns whether every rule from {@link hideFolders} is in place, or undefined if the agent
+ * doesn't support them or its settings are invalid.
  */
 export async function areFoldersHidden(
   name: string,
@@ -76,14 +76,20 @@ export async function areFoldersHidden(
 }
 
 /**
- * Adds rules to the settings of the user that keep an agent from reading folders. Hooks still work,
- * because agents run them outside of their sandbox. Throws {@link HookError}.
+ * Adds user-level rules that stop an agent from reading folders. Hooks still work, because they run
+ * outside the sandbox.
+ *
+ * @throws {@link HookError} if the agent has no such rules, or its settings can't be edited
  */
 export function hideFolders(name: string, options: HideOptions): Promise<HookChange> {
   return changeHideRules(name, options, addItem);
 }
 
-/** Removes the rules of {@link hideFolders}, and no others. Throws {@link HookError}. */
+/**
+ * Removes only the rules that {@link hideFolders} adds.
+ *
+ * @throws {@link HookError} if the agent has no such rules, or its settings can't be edited
+ */
 export function unhideFolders(name: string, options: HideOptions): Promise<HookChange> {
   return changeHideRules(name, options, removeItem);
 }
@@ -107,15 +113,15 @@ async function changeHideRules(
   );
 }
 
-/** Words that mean the same to every shell, and to the rules of every agent. */
+/** Words that mean the same in every shell and every agent's rules. */
 const PLAIN_COMMAND = /^[\w./][\w./-]*(?: [\w./:=@+,-]+)*$/;
 const MAX_COMMAND_CHARS = 200;
-/** With a rule for `aep`, an agent would be one step closer to answering itself. */
+/** Allowing `aep` would bring an agent one step closer to approving its own requests. */
 const OWN_COMMAND = /\baep(?:kit)?\b/i;
 
 /**
- * Returns the agent's own rule that allows a command. Undefined if aepkit cannot write one for this
- * agent, or if the command has quotes, wildcards, variables or several parts.
+ * Returns a rule that allows a command, in the agent's own syntax. Undefined if the agent isn't
+ * supported, or the command has quotes, wildcards, variables or several parts.
  */
 export function createRule({ hookSettings }: Agent, command: string): string | undefined {
   const isPlain = command.length <= MAX_COMMAND_CHARS && PLAIN_COMMAND.test(command);
@@ -123,7 +129,11 @@ export function createRule({ hookSettings }: Agent, command: string): string | u
   return hookSettings.permissions?.allow?.toRule(command.split(' '));
 }
 
-/** Adds the result of {@link createRule} to the settings of the user. Throws {@link HookError}. */
+/**
+ * Adds the rule from {@link createRule} to the user's settings.
+ *
+ * @throws {@link HookError} if there's no such rule, or the settings can't be edited
+ */
 export async function allowCommand(
   name: string,
   command: string,
@@ -152,7 +162,7 @@ function addLine(text: string, line: string): string {
   return `${text}${separator}${line}\n`;
 }
 
-/** Changes a file, and saves a copy first. `aep uninstall` leaves such a change as it is. */
+/** Backs up and edits a file. Unlike `changeSettings`, it keeps no record for undoing that. */
 async function editFile(
   { agent: name, file }: { readonly agent: string; readonly file: string },
   options: Pick<HideOptions, 'dryRun'>,
@@ -173,7 +183,7 @@ async function editFile(
   }
 }
 
-/** Adds an item to the list at a path, unless it is there. Creates the list if it is missing. */
+/** Adds an item to the array at `path` if it's missing, creating the array as needed. */
 function addItem(given: string, path: readonly string[], item: string): string {
   const text = given.trim() === '' ? '{}\n' : given;
   let node = parseJson(text);
@@ -194,7 +204,7 @@ function addItem(given: string, path: readonly string[], item: string): string {
   throw new HookError('invalid-settings', `has a member "${path.join('.')}" that is not a list`);
 }
 
-/** Removes an item from the list at a path, and whatever that leaves empty. */
+/** Removes an item from the array at `path`, along with any containers left empty. */
 function removeItem(text: string, path: readonly string[], item: string): string {
   if (text.trim() === '') return text;
   const root = parseJson(text);

@@ -1,4 +1,4 @@
-// Writes and recognises the file that an agent loads as a plugin.
+// Generates and recognizes the file that an agent loads as a plugin.
 import { homedir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 
@@ -8,15 +8,14 @@ import { HookError } from './errors.js';
 import type { ParsedHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
 
-/** Beginning of every plugin file of aepkit. */
+/** Every plugin file that we write starts with this. */
 const MARK = '// Reports to aepkit';
 
 /**
- * Returns the file that an agent loads as a plugin. It only loads the real one from the hook
- * folder, which upgrades renew. A path in the home folder is relative, so that the file of a
- * project works on every machine.
+ * Returns the source of a stub that loads the real plugin from the hook folder, where upgrades
+ * replace it. Paths under the home folder are relative, so a project's stub works on any machine.
  *
- * @param emptyPlugin JavaScript of a plugin that does nothing, for the case that aepkit is gone
+ * @param emptyPlugin the source of a no-op plugin, used if aepkit has been removed
  */
 export function pluginText(agent: string, folder: string, emptyPlugin: string): string {
   const plugin = join(folder, `${agent}.mjs`);
@@ -33,19 +32,19 @@ export { plugin as default };
 `;
 }
 
-/** Returns whether aepkit has written a file. */
 export function isOurPlugin(text: string | undefined): boolean {
   return text?.startsWith(MARK) === true;
 }
 
 /**
- * Returns the plugin that a file loads, as a hook with its path as command. Nothing if the file is
- * not ours. Throws {@link HookError} `invalid-settings`.
+ * Describes our stub as a hook whose command is the real plugin's path. Empty for other files.
+ *
+ * @throws {@link HookError} `invalid-settings` if the stub no longer loads the plugin
  */
 export function findPlugin(text: string, agent: string): readonly InstalledHook[] {
   if (!isOurPlugin(text)) return [];
   try {
-    // The formatter of a project may have changed the quotes.
+    // A project's formatter may have changed the quotes.
     const path = /resolve\(\s*homedir\(\),\s*["'](.+)["']/.exec(text)?.[1];
     // Without a path, the empty string fails to parse.
     const command = resolve(homedir(), JSON.parse(path === undefined ? '' : `"${path}"`) as string);
@@ -58,7 +57,7 @@ export function findPlugin(text: string, agent: string): readonly InstalledHook[
   }
 }
 
-/** Returns what the plugin at a path needs. */
+/** Returns the files that a plugin depends on. */
 export function pluginParts(path: string): ParsedHookCommand {
   return {
     files: [path, join(dirname(path), PROGRAM_NAME)],

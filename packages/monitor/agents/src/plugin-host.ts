@@ -15,42 +15,37 @@ import { addListener, BoundedMap, own, ownString, systemTimers, within } from '@
 import { findHookNode } from './hook-node.js';
 
 /**
- * Silence after which the hook command may end, in milliseconds. The next call starts a new one. It
- * stays while a session listens for messages.
+ * The hook command exits after being idle this long, unless a session is listening for messages.
+ * The next call restarts it.
  */
 const IDLE_MS = 60_000;
-/**
- * Maximum size of the calls that wait in the agent's memory, in characters. Further calls are
- * dropped.
- */
+/** How much to buffer in the agent's memory before dropping calls. */
 const MAX_WAITING_CHARS = 33_554_432;
-/** Sessions that listen for messages. The one that has been silent for longest gives way. */
+/** How many sessions can listen for messages. The least recently active is evicted. */
 const MAX_LISTENING = 32;
-/** Longest time that `flush` delays the agent, in milliseconds. */
+/** How long `flush` can delay the agent. */
 const MAX_FLUSH_MS = 1000;
 /**
- * Some agents run on Bun instead of Node. It collects smaller writes until the next tick, and loses
- * them if the agent exits before.
+ * Some agents run on Bun, which buffers smaller writes until the next tick and loses them on exit.
  */
 const BUN_BUFFER_BYTES = 16_384;
 /** Commands that a guardrail may hold. A message from the collector would come too late. */
 const RISKY_GIT = /\b(?:add|stage|commit|reset|restore|checkout|switch|stash|clean|rm)\b/;
 
 /**
- * Creates the host of a plugin. The host writes calls to a hook command, a separate process that
- * ends only after it has passed all calls on. So the agent waits neither for the collector nor for
- * the disk, and can exit at any time.
+ * Creates a plugin's host. It pipes calls to a hook command in a separate process, which only exits
+ * once it has delivered them all. The agent therefore never waits for the collector or the disk,
+ * and can exit at any time.
  *
- * @param url URL of the plugin file. It is in the hook folder, beside the hook command `aep.mjs`
- *   and a link to Node
+ * @param url the plugin file's URL. It's in the hook folder, next to `aep.mjs` and a link to Node
  */
 export function createPluginHost(agent: string, url: string): PluginHost {
   const outputListeners = new Set<(output: never) => Promise<void>>();
   const messageListeners = new Set<(message: PluginMessage) => Promise<void>>();
   const listening = new BoundedMap<true>(MAX_LISTENING);
-  /** By session. Each time its pause point is armed, it gets a new object. */
+  /** Armed pause points, by session. Rearming creates a new object, so it can be detected. */
   const armed = new BoundedMap<{ readonly ticket: string }>(MAX_LISTENING);
-  /** By ticket: the verdict for which tool calls wait. A string is why they must not run. */
+  /** Pending verdicts, by ticket. A string is the reason for refusing the waiting calls. */
   const verdicts = new Map<string, PromiseWithResolvers<string | undefined>>();
   let input: Writable | undefined;
   let idle: NodeJS.Timeout | undefined;
@@ -72,7 +67,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     }
   });
 
-  /** Without a hook command, no verdict can come. */
+  /** Once the hook command is gone, no verdict can arrive. */
   const releaseAll = (): void => {
     for (const { resolve } of verdicts.values()) resolve(undefined);
   };
@@ -92,7 +87,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
 
   const send = guard((session: string, payload: Readonly<Record<string, unknown>>) => {
     write(payload);
-    // As `formatTicket` of `@aepkit/hook-client` makes it for a plugin.
+    // Must match `formatTicket` in `@aepkit/hook-client`.
     if (isRiskyCall(payload)) {
       armed.set(session, { ticket: `${agent}//${encodeURIComponent(session)}` });
     }
@@ -123,7 +118,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     return passPausePoint(session);
   };
 
-  // Fill the buffer of Bun, so that it writes the last calls.
+  // Fill Bun's buffer to force out the last calls.
   if ('bun' in process.versions) {
     process.once('exit', () => {
       if (input?.writable === true) input.write(' '.repeat(BUN_BUFFER_BYTES));
@@ -150,7 +145,7 @@ function isRiskyCall({
 }
 
 function toLine(value: unknown): string {
-  // For `node:readline`, U+2028 and U+2029 end a line, too.
+  // `node:readline` also treats U+2028 and U+2029 as line breaks.
   const json = JSON.stringify(value);
   return `${json.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
 }
@@ -161,17 +156,17 @@ function startHookCommand(
   receive: (line: string) => Promise<void>,
 ): Writable {
   const resolvePath = (name: string): string => fileURLToPath(new URL(name, url));
-  // Not `process.execPath`: that is the agent itself, if it is one compiled file.
+  // `process.execPath` would be the agent itself if that's a single-file executable.
   const node = findHookNode(resolvePath('.'));
   const child = startProgram(node, [resolvePath('aep.mjs'), 'hook', agent, '--lines'], {
     stdio: ['pipe', 'pipe', 'ignore'],
-    // Ctrl-C in the agent's terminal must not end the hook command.
+    // Ctrl-C in the agent's terminal must not kill the hook command.
     detached: true,
   });
   const { stdin, stdout } = child as { stdin: Writable; stdout: Readable };
   child.on('error', ignore).on('close', () => stdin.destroy());
   child.unref();
-  // The pipes of Bun cannot be unreferenced.
+  // Bun's pipes have no `unref`.
   for (const pipe of [stdin, stdout]) (pipe.on('error', ignore) as Partial<Socket>).unref?.();
   createInterface({ input: stdout })
     .on('error', ignore)
@@ -187,7 +182,7 @@ function guard<Args extends unknown[]>(
     try {
       await handler(...args);
     } catch {
-      // An error in a plugin can end the agent's turn, and output would damage its screen.
+      // Throwing could end the agent's turn, and logging would corrupt its screen.
     }
   };
 }

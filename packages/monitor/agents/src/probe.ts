@@ -1,5 +1,4 @@
-// A probe is a hook call that shows whether calls arrive. It takes the way of a real one, but the
-// collector stores nothing for it.
+// A probe is a test hook call. It takes the same route as a real one, but nothing is stored.
 import { randomUUID } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 
@@ -17,24 +16,22 @@ const PROBE_PREFIX = 'aepkit-probe-';
 /** Time limit for the hook command, long enough for a busy machine. */
 const MAX_WAIT_MS = 30_000;
 
-/** Returns whether the session of a hook call is that of a probe. */
 export function isProbe(session: string): boolean {
   return session.startsWith(PROBE_PREFIX);
 }
 
-/** Options of {@link sendProbe}. */
 export interface ProbeOptions {
-  /** The settings file that has the hook. */
+  /** The settings file that contains the hook. */
   readonly file: string;
-  /** Whether it belongs to a project. */
+  /** Whether that file belongs to a project. */
   readonly isOfProject: boolean;
   /** The hook folder of the user's collector. */
   readonly ownFolder: string;
 }
 
 /**
- * Runs an installed hook with a probe, as its agent would. Returns the session of the probe, which
- * the collector reports as `lastProbe` once it has arrived. Undefined if the hook is not trusted.
+ * Sends a probe through an installed hook, as its agent would. Returns the probe's session id,
+ * which the collector reports as `lastProbe` on arrival, or undefined if the hook isn't trusted.
  */
 export async function sendProbe(
   agent: string,
@@ -44,15 +41,15 @@ export async function sendProbe(
   const { hookSettings } = await loadAgent(agent);
   const isPlugin = loadsPlugin(hookSettings);
   const folder = isPlugin ? dirname(command) : findFolder(command, agent);
-  // An agent can name any program in a file of its project. Variables such as `CODEX_HOME` and
-  // `AEP_DATA` can move the user's file and the hook folder there, too.
+  // An agent can put any command in its project's settings. Variables such as `CODEX_HOME` and
+  // `AEP_DATA` can also redirect the user's file and the hook folder into the project.
   const isUsers = !isOfProject && checkPath(resolve(file)) === undefined;
   const isOwn = isSamePath(folder ?? '', ownFolder) && checkPath(ownFolder) === undefined;
   if (!isUsers && !isOwn) return undefined;
 
   const session = PROBE_PREFIX + randomUUID();
   const call = JSON.stringify({ session_id: session, hook_event_name: 'Probe' });
-  // An untrusted command is written anew, so that nothing else on its line runs.
+  // Rebuild an untrusted command, so that nothing else on its line runs.
   if (isPlugin || !isUsers) await runInFolder(agent, String(folder), call);
   else await run(command, [], { input: call, shell: true });
   return session;
@@ -64,7 +61,7 @@ function findFolder(command: string, agent: string): string | undefined {
   return folder ?? (process.platform === 'win32' ? dirname(files.at(-1) ?? '') : undefined);
 }
 
-/** Runs the hook command of a hook folder, as a plugin does. */
+/** Runs a hook folder's command directly, as a plugin does. */
 function runInFolder(agent: string, folder: string, call: string): Promise<void> {
   return run(findHookNode(folder), [join(folder, PROGRAM_NAME), 'hook', agent], { input: call });
 }

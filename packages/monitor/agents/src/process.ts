@@ -1,5 +1,5 @@
-// Finds the process of an agent, and tells whether it still runs. Linux has `/proc` for that, and
-// macOS has `ps`. On Windows, no process is found.
+// Finds an agent's process and checks whether it's still running, using `/proc` on Linux and `ps`
+// on macOS. Windows isn't supported.
 import { uptime } from 'node:os';
 import { basename } from 'node:path';
 
@@ -17,10 +17,10 @@ import {
   readProcessStat,
 } from '@aepkit/utils/proc';
 
-/** Programs between an agent and its hook. */
+/** Shells that can sit between an agent and its hook. */
 const SHELL = /^-?(?:(?:ba|da|z|a|k|mk|fi|c|tc)?sh|busybox|pwsh|nu)$/;
 const MAX_SHELLS = 8;
-/** Longest wait for `ps`, in milliseconds. The agent waits meanwhile. */
+/** The timeout for `ps`, kept short because the agent is blocked. */
 const MAX_PS_MS = 500;
 /** `/proc` counts time in hundredths of a second on all architectures that Node supports. */
 const TICK_MS = 10;
@@ -28,9 +28,8 @@ const TICK_MS = 10;
 let ownScope: string | undefined;
 
 /**
- * Returns where the ids of processes have the meaning that they have for this one: the boot of the
- * machine, and the namespace. So a container has another scope. Empty on systems other than Linux.
- * `launch.sh` makes the same string.
+ * Identifies the boot and PID namespace in which our process ids are valid, so a container has a
+ * different scope. Empty except on Linux. `launch.sh` must produce the same string.
  */
 export function processScope(): string {
   if (ownScope === undefined) {
@@ -40,23 +39,23 @@ export function processScope(): string {
   return ownScope;
 }
 
-/** Returns the value of the header `AEP-Parent` for a hook call of this process: `ID@SCOPE`. */
+/** Returns the `AEP-Parent` header for this process's hook calls: `ID@SCOPE`. */
 export function describeParent(): string {
   return `${process.ppid}@${processScope()}`;
 }
 
 /**
- * Returns the process that runs a hook, as `ID@SCOPE@START`: the nearest ancestor that is no shell.
- * Undefined if the hook runs in another scope, or has ended. Never rejects.
+ * Returns a hook's nearest non-shell ancestor as `ID@SCOPE@START`, or undefined if it has exited or
+ * is in another scope. Never rejects.
  *
- * @param parent result of {@link describeParent} in the hook
+ * @param parent the hook's {@link describeParent}
  */
 export async function findAgentProcess(parent: string): Promise<string | undefined> {
   const { pid: first, scope } = parseProcess(parent);
   if (scope !== processScope()) return undefined;
 
   let pid = first;
-  // A process whose parent has ended becomes a child of process 1.
+  // Stop at process 1, which adopts orphans.
   for (let shells = 0; shells <= MAX_SHELLS && pid > 1; shells += 1) {
     const info =
       process.platform === 'linux'
@@ -69,26 +68,30 @@ export async function findAgentProcess(parent: string): Promise<string | undefin
   return undefined;
 }
 
-/** Names a process as {@link findAgentProcess} does. On Linux, it throws if there is none. */
+/**
+ * Identifies a process in the same format as {@link findAgentProcess}.
+ *
+ * @throws Error on Linux, if the process doesn't exist
+ */
 export function identifyProcess(pid: number): string {
   const start = process.platform === 'linux' ? readProcessStat(pid).start : 0;
   return `${pid}@${processScope()}@${start}`;
 }
 
-/** Returns the parts of a result of {@link findAgentProcess}. The id is 0 if it is invalid. */
+/** Parses `ID@SCOPE@START`. An invalid id becomes 0. */
 export function parseProcess(name: string): { pid: number; scope: string; start: number } {
   const [id = '', scope = '', start] = name.split('@');
   return { pid: /^\d{1,9}$/.test(id) ? Number(id) : 0, scope, start: Number(start) };
 }
 
-/** Returns whether a result of {@link findAgentProcess} still runs. Undefined: nobody can tell. */
+/** Returns whether an identified process is still running, or undefined if we can't tell. */
 export function isRunning(name: string): boolean | undefined {
   const { pid, scope, start } = parseProcess(name);
   if (pid === 0 || scope !== processScope() || !Number.isInteger(start)) return undefined;
   try {
     if (process.platform !== 'linux') return process.kill(pid, 0);
     const info = readProcessStat(pid);
-    // With another start time, the id belongs to a new process.
+    // A different start time means that the pid was reused.
     return info.start === start && !info.hasExited;
   } catch (error) {
     const code = errorCode(error);
@@ -96,23 +99,20 @@ export function isRunning(name: string): boolean | undefined {
   }
 }
 
-/** Returns the arguments of a result of {@link findAgentProcess}. Empty except on Linux. */
+/** Returns an identified process's arguments. Empty except on Linux. */
 export function readArguments(name: string): readonly string[] {
   if (process.platform !== 'linux') return [];
   return readProcessCommand(parseProcess(name).pid).slice(1);
 }
 
-/** Returns whether a process of this machine is from before its last start. */
+/** Returns whether a process on this machine predates the last reboot. */
 export function isFromEarlierBoot(name: string): boolean {
   const [boot = ''] = parseProcess(name).scope.split('/');
   const [ownBoot = ''] = processScope().split('/');
   return boot !== '' && ownBoot !== '' && boot !== ownBoot;
 }
 
-/**
- * Returns the children of a process that have an environment variable. Undefined if the system does
- * not list children, as only Linux does.
- */
+/** Returns the child processes that have an environment variable. Undefined except on Linux. */
 export function findCommands(pid: number, variable: string): readonly RunningCommand[] | undefined {
   const bootedAt = Date.now() - uptime() * 1000;
   return listChildProcesses(pid)?.flatMap((child) => {
@@ -123,7 +123,7 @@ export function findCommands(pid: number, variable: string): readonly RunningCom
   });
 }
 
-/** Asks `ps`. Without a start time, a reused id only makes an agent seem to run for longer. */
+/** There's no start time here, but a reused pid only makes an agent seem to run for longer. */
 async function readWithPs(
   pid: number,
 ): Promise<Pick<ProcessStat, 'program' | 'parent' | 'start'> | undefined> {

@@ -1,4 +1,4 @@
-// People paste this command into a shell, and any sender of Events chooses its parts.
+// Users paste this command into a shell, but any sender of Events controls its inputs.
 import { isTrusted, LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
 import { withTilde } from '@aepkit/config/folders';
 import { checkPath } from '@aepkit/installation/programs';
@@ -15,18 +15,18 @@ export interface ResumedSession {
   readonly session: string;
   /** The sender that the history has stored for it. */
   readonly sender: string;
-  /** Absolute, or with `~` for the home folder. Null if it is unknown. */
+  /** Absolute or starting with `~`, or null if unknown. */
   readonly folder: string | null;
 }
 
-/** A terminal would obey control characters, and others can hide a part of the line. */
+/** Terminals act on control characters, and other invisible ones can hide part of the line. */
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
 
 /**
- * Returns a line for sh, bash, zsh and fish that continues a session, in the account that has it:
- * `cd ~/shop && claude --resume ID`. It has no `cd` if the folder is unknown, redacted, on Windows,
- * or has invisible characters. Undefined if the agent has no such command, the id is strange,
- * or the sender isn't trusted to choose a folder.
+ * Returns a command for sh, bash, zsh and fish that resumes a session in its own account, such as
+ * `cd ~/shop && claude --resume ID`. The `cd` is omitted if the folder is unknown, redacted, a
+ * Windows path, or contains invisible characters. Returns undefined if the agent can't resume, the
+ * id is unsafe, or the sender isn't trusted to choose a folder.
  */
 export async function resumeCommand({
   agent,
@@ -34,8 +34,8 @@ export async function resumeCommand({
   sender,
   folder,
 }: ResumedSession): Promise<string | undefined> {
-  // An agent obeys the settings of the folder in which it starts, and a sandboxed one can read the
-  // keys of local programs.
+  // An agent obeys the settings in its start folder, and even a sandboxed agent can read the keys
+  // that local programs use.
   if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
   const settings = (await AGENTS.get(agent)?.())?.hookSettings;
   if (settings?.resumeCommand === undefined || !isPlainId(session)) return undefined;
@@ -54,13 +54,13 @@ export async function resumeCommand({
 function toPrefix([name, value]: readonly [name: string, value: string | undefined]): string {
   if (process.platform === 'win32') return '';
   if (value === undefined) return `env -u ${name} `;
-  // The hook that started the collector passed on this variable, and a project can set it.
+  // The collector inherited this variable from a hook, so a project could have set it.
   if (value === process.env[name] && checkPath(value) !== undefined) return '';
   const path = quoteFolder(withTilde(value));
   return path === undefined ? '' : `${name}=${path} `;
 }
 
-/** Returns whether no shell changes a session's id, and no agent takes it for a flag or a path. */
+/** Returns whether an id is safe in any shell, and can't be mistaken for a flag or a path. */
 export function isPlainId(session: string): boolean {
   return /^\w[\w.-]{0,199}$/.test(session);
 }
@@ -68,7 +68,7 @@ export function isPlainId(session: string): boolean {
 function quoteFolder(folder: string): string | undefined {
   if (INVISIBLE.test(folder) || folder.includes('[REDACTED')) return undefined;
   if (folder === '~') return folder;
-  // In quotes, `~` would not stand for the home folder.
+  // `~` isn't expanded inside quotes.
   if (folder.startsWith('~/')) return `~/${quoteWord(folder.slice(2))}`;
   return folder.startsWith('/') ? quoteWord(folder) : undefined;
 }

@@ -1,5 +1,5 @@
-// Entry `@aepkit/agents/running-agent`: finds out whether an agent has started this process. It
-// loads no adapter, because every command asks. It also knows agents that have no adapter.
+// Detects whether an agent started this process, including agents that have no adapter. Every
+// command checks this, so it must not load any adapter.
 import { isatty } from 'node:tty';
 
 import { ignoreErrors } from '@aepkit/utils';
@@ -7,18 +7,18 @@ import { readProcessEnvironment, readProcessFolder, readProcessStat } from '@aep
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** How to recognise the commands of an agent. */
+/** How to recognize commands run by an agent. */
 interface Marks {
   readonly title: string;
   /** Variables that the agent sets for its commands. */
   readonly variables: readonly string[];
-  /** A variable that editors also set in the terminals of people. It counts without a terminal. */
+  /** A variable that editors also set in users' terminals, so it only counts without a TTY. */
   readonly weakVariable?: string;
-  /** Variables of the terminal that the agent offers to people. There the others do not count. */
+  /** Variables that mark the agent's built-in terminal for users. They override the others. */
   readonly exceptions?: readonly string[];
-  /** Names of its process on Linux. */
+  /** Its process names on Linux. */
   readonly programs?: readonly string[];
-  /** Whether one process can serve several projects, so that its own folder says nothing. */
+  /** Set if one process serves several projects, which makes its working folder meaningless. */
   readonly isServer?: true;
 }
 
@@ -35,14 +35,14 @@ const MARKS: readonly Marks[] = [
     programs: ['codex'],
     isServer: true,
   },
-  // Kilo also sets the variable of OpenCode, so it comes first.
+  // Kilo also sets OpenCode's variable, so it comes first.
   { title: 'Kilo', variables: ['KILO'], exceptions: ['KILO_TERMINAL'] },
   {
     title: 'OpenCode',
     variables: ['OPENCODE'],
     exceptions: ['OPENCODE_TERMINAL', 'KILO_TERMINAL'],
   },
-  // It sets no variable.
+  // Kimi Code sets no variable.
   { title: 'Kimi Code', variables: [], programs: ['kimi-code'] },
   { title: 'Gemini CLI', variables: ['GEMINI_CLI'] },
   { title: 'Qwen Code', variables: ['QWEN_CODE'] },
@@ -56,30 +56,30 @@ const MARKS: readonly Marks[] = [
 
 const MAX_ANCESTORS = 64;
 
-/** All variables by which an agent is recognised. Tests that play a person remove them. */
+/** Every variable that identifies an agent. Tests unset these to act as a person. */
 export const AGENT_VARIABLES: readonly string[] = MARKS.flatMap(({ variables, weakVariable }) =>
   variables.concat(weakVariable ?? []),
 );
 
-/** An agent that has started this process. */
+/** The agent that started this process. */
 export interface RunningAgent {
-  /** Its name for people. */
+  /** Its display name. */
   readonly title: string;
-  /** How it was recognised, such as `CODEX_THREAD_ID is set`. */
+  /** How it was detected, such as `CODEX_THREAD_ID is set`. */
   readonly evidence: string;
 }
 
 /**
- * Returns the agent that has started this process, by its variables. On Linux it also looks at the
- * parent processes, so removing a variable is not enough. Never throws.
+ * Detects the agent that started this process from the environment. On Linux it also checks
+ * ancestor processes, so unsetting a variable isn't enough to hide. Never throws.
  *
- * This is not a sandbox: an agent that may run any program can detach from its parents.
+ * This isn't a sandbox: an agent that can run arbitrary programs can detach from its ancestors.
  */
 export function findRunningAgent(): RunningAgent | undefined {
   return findAgentByVariables() ?? findAgentAmongAncestors();
 }
 
-/** Returns the working folder of the agent's process, if that shows its project. Linux only. */
+/** Returns the agent process's working folder, if that identifies its project. Linux only. */
 export function findAgentFolder(): string | undefined {
   for (const { pid, program } of listAncestors()) {
     const marks = MARKS.find(({ programs }) => programs?.includes(program));
@@ -123,7 +123,7 @@ function* listAncestors(): Generator<{ pid: number; program: string; env: Enviro
     const { parent = 0, program = '' } = ignoreErrors(() => readProcessStat(pid)) ?? {};
     // A process can't change the environment that it started with.
     const env = Object.fromEntries(readProcessEnvironment(pid));
-    // With another home folder, this is not the aepkit that watches the agent. Tests run so.
+    // With a different home folder, as in tests, we aren't the aepkit that watches this agent.
     if (env.HOME === process.env.HOME) yield { pid, program, env };
     pid = parent;
   }

@@ -1,5 +1,4 @@
-// Reads and replaces settings files. Error messages have no
-// subject: callers start them with the path of the file.
+// Reads and replaces settings files. Callers prefix errors with the file's path.
 import { constants } from 'node:fs';
 import { access, chown, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -9,12 +8,12 @@ import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 import { HookError } from './errors.js';
 
-/** Maximum size of a settings file in bytes. */
 const MAX_SETTINGS_BYTES = 1_048_576;
 
 /**
- * Returns the text of a settings file, or undefined if there is none. Throws {@link HookError}
- * `unreadable`.
+ * Returns a settings file's text, or undefined if it doesn't exist.
+ *
+ * @throws {@link HookError} `unreadable` if it's inaccessible, too large or not UTF-8
  */
 export async function readSettings(path: string): Promise<string | undefined> {
   try {
@@ -23,7 +22,7 @@ export async function readSettings(path: string): Promise<string | undefined> {
     if (stats.size > MAX_SETTINGS_BYTES) {
       throw new Error(`it is larger than ${MAX_SETTINGS_BYTES} bytes`);
     }
-    // The text is written back later, so no byte may get lost. `ignoreBOM` keeps a byte order mark.
+    // The text is written back later, so decode it losslessly. `ignoreBOM` keeps a byte order mark.
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path));
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined;
@@ -33,22 +32,20 @@ export async function readSettings(path: string): Promise<string | undefined> {
   }
 }
 
-/** New text of a settings file. */
 export interface SettingsChange {
-  /** Text that was read. Undefined if there was no file. */
+  /** The text that was read, or undefined if there was no file. */
   readonly before: string | undefined;
-  /** New text. Undefined removes the file. */
+  /** The new text, or undefined to delete the file. */
   readonly after: string | undefined;
-  /** Permissions of a new file. An existing file keeps its permissions. */
+  /** The mode for a new file. An existing file keeps its own. */
   readonly mode?: number;
 }
 
 /**
- * Replaces or removes a settings file. Follows symbolic links, and keeps the owner of the file.
- * Returns the outermost folder that it had to create.
+ * Replaces or deletes a settings file, following symlinks and preserving its owner. Returns the
+ * outermost folder that it had to create.
  *
- * Throws {@link HookError} `unwritable`, or `changed` if the text is no longer the one that was
- * read.
+ * @throws {@link HookError} `changed` if the file no longer matches `before`, or `unwritable`
  */
 export async function replaceSettings(
   path: string,
@@ -75,7 +72,7 @@ export async function replaceSettings(
       sync: true,
       check,
     });
-    // With sudo, the file has to stay the user's.
+    // Under sudo, the user must remain the owner.
     if (stats !== undefined) await chown(target, stats.uid, stats.gid).catch(() => undefined);
     return created;
   } catch (error) {
@@ -87,7 +84,7 @@ export async function replaceSettings(
   }
 }
 
-/** Follows links, of which the last may lead to a file that does not exist yet. */
+/** Like `realpath`, but the final target doesn't have to exist. */
 async function resolveLinks(path: string): Promise<string> {
   try {
     return await realpath(path);
@@ -98,7 +95,7 @@ async function resolveLinks(path: string): Promise<string> {
   }
 }
 
-/** Returns a change as a unified diff. Empty if there is none. */
+/** Formats a change as a unified diff, which is empty if nothing changed. */
 export function textDiff({
   file,
   before,

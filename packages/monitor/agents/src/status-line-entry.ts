@@ -1,6 +1,6 @@
-// Adds and removes our part of `statusLine` in the settings of an agent. There is only one such
-// command, so ours contains the user's own. That also runs if the files of aepkit are gone.
-// Callers put the path of the file before each error message.
+// Adds and removes our part of an agent's `statusLine` setting. There's only one such command, so
+// ours wraps the user's, which keeps working if aepkit is deleted. Callers prefix errors with the
+// file's path.
 import { join } from 'node:path';
 
 import { own, ownString, quoteWord } from '@aepkit/utils';
@@ -12,7 +12,7 @@ import { DISCARD_INPUT, splitWords } from './hook-command.js';
 import { parseSettings, readSettingsText } from './hook-entries.js';
 
 const MEMBER = 'statusLine';
-/** Seconds between two runs of our line. An own line may be slow, so it keeps its pace. */
+/** Only applies if the user has no status line, since theirs may be too slow for this. */
 const REFRESH_S = 5;
 const ALONE =
   /^test -s (.+\/status-line'?) && exec (?:\/bin\/)?sh \1 [\w-]+; (?:cat|\/bin\/sh -c 'command -p cat') >\/dev\/null$/s;
@@ -26,9 +26,9 @@ export function hasStatusLine(text: string): boolean {
 }
 
 /**
- * Adds our script to settings that do not have it.
+ * Adds our script to settings that don't have it yet.
  *
- * @param folder folder that `writeHookFolder` has written
+ * @param folder a folder prepared by `writeHookFolder`
  */
 export function addStatusLine(text: string, agent: string, folder: string): string {
   const script = quoteWord(join(folder, 'status-line'));
@@ -53,7 +53,7 @@ export function addStatusLine(text: string, agent: string, folder: string): stri
   return setCommand(text, `aep_own=${quoteWord(ownCommand)}; ${call} "$aep_own"; eval "$aep_own"`);
 }
 
-/** Takes back {@link addStatusLine}. A status line without our script stays as it is. */
+/** Undoes {@link addStatusLine}, leaving any other status line alone. */
 export function removeStatusLine(text: string): string {
   const command = readCommand(text) ?? '';
   if (ALONE.test(command)) return removeAt(text, parseSettings(text), [MEMBER]);

@@ -1,15 +1,15 @@
-# Passes the input of an agent's status line to the collector of aepkit, and runs the user's own line.
-# `aep agents connect` and each start of the collector write this file anew, and set aep_path above.
+# Forwards the status line's input to the aepkit collector, and runs the user's own line.
+# `aep agents connect` and the collector, on startup, rewrite this file, and set aep_path above.
 # Usage: sh status-line AGENT [OWN-COMMAND] < input
 
-# The own command must get the environment as it was. So our variables have a prefix, and are not exported.
+# The user's command needs an unchanged environment, so our variables are prefixed and not exported.
 # Our programs come from aep_path, because the agent's PATH can lead into its project.
 aep_input=$(PATH=$aep_path; cat)
 # Version managers put slow wrappers on the path.
 aep_perl=/usr/bin/perl
 [ -x $aep_perl ] || aep_perl=perl
 
-# An own line may not run again for hours. So `dated` asks for the time beside our note.
+# The user's own line may not refresh for hours, so `dated` adds a timestamp to our note.
 aep_note=$(PATH=$aep_path; unset LD_PRELOAD LD_AUDIT LD_LIBRARY_PATH PERL5OPT PERL_UNICODE PERLIO; printf %s "$aep_input" | LC_ALL=C $aep_perl -e '
   my ($path, $target) = @ARGV;
   alarm 1; # ends this process if the collector hangs

@@ -6,30 +6,30 @@ import zlib from 'node:zlib';
 const CHUNK_BYTES = 262_144;
 const NEWLINE = 0x0a;
 
-/** Some lines of a transcript. */
+/** A batch of transcript lines. */
 export interface TranscriptLines {
   readonly lines: readonly string[];
-  /** Offset of the first byte after them. */
+  /** The byte offset just past these lines. */
   readonly end: number;
-  /** Without lines: how far the file was read, in the middle of a long line. */
+  /** For an empty batch in the middle of a long line, how far the file has been read. */
   readonly reached?: number;
-  /** Only at the end of a file without a last line break: the text after `end`. */
+  /** The text after `end`, if the file doesn't end with a newline. */
   readonly unfinished?: string;
 }
 
 /**
- * Reads the lines of a transcript, a few at a time. A last line without a line break comes as
- * `unfinished`: the agent may still write it. Lines of any length are read in little memory,
- * because long strings in them are cut. Such strings are usually images.
+ * Streams a transcript in batches of lines. An unterminated last line is yielded as `unfinished`,
+ * since the agent may still be writing it. Memory use is bounded, because very long strings
+ * (usually images) are truncated.
  *
- * A file that ends in `.zst` is unpacked, from Node.js 22.15 on, and always read from its
- * beginning. Rejects with the error of the file system or of zlib.
+ * `.zst` files are decompressed, which needs Node.js 22.15, and are always read from the start.
  *
- * @param from offset of the first line to read. Pass 0 for a `.zst` file
+ * @param from the byte offset of the first line to read. Pass 0 for a `.zst` file
+ * @throws Error if reading or decompressing fails
  */
 export async function* readTranscript(path: string, from = 0): AsyncGenerator<TranscriptLines> {
-  // A link could lead out of the folder that was searched, and a pipe would wait for a writer.
-  // Windows lacks the last two flags: `undefined` counts as 0.
+  // A symlink could escape the searched folder, and a pipe would block. On Windows, the last two
+  // flags are undefined and have no effect.
   const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const line = new PartialLine();
@@ -70,24 +70,18 @@ async function* readChunks(file: FileHandle, from: number): AsyncGenerator<Buffe
 }
 
 function decompress(file: FileHandle): AsyncIterable<Buffer> {
-  // Errors reach the loop that reads the result.
+  // Errors surface when the result is iterated.
   return pipeline(file.createReadStream(), zlib.createZstdDecompress(), () => undefined);
 }
 
-/** Lines up to this size are read as they are, in bytes. In longer ones, long strings are cut. */
+/** Lines up to this size are read verbatim. In longer ones, long strings are truncated. */
 const MAX_WHOLE_BYTES = 1_048_576;
-/**
- * Strings are cut after this many bytes. By default, an adapter keeps less of a string anyway: see
- * `maxContentBytes`.
- */
+/** Adapters keep less than this by default anyway (`maxContentBytes`). */
 const MAX_STRING_BYTES = 300_000;
-/**
- * Maximum size of a line after its strings were cut, in bytes. A longer line comes as an empty
- * string.
- */
+/** A line that's still larger than this after truncation becomes an empty string. */
 const MAX_LINE_BYTES = 8_388_608;
 
-/** Returns a line from elsewhere as {@link readTranscript} would give it. */
+/** Truncates a line from another source the same way as {@link readTranscript}. */
 export function shortenLine(text: string): string {
   if (text.length <= MAX_WHOLE_BYTES) return text;
   const bytes = Buffer.from(text);
@@ -104,11 +98,11 @@ const LETTER_U = 0x75;
 /** Bytes after the backslash of the longest escape sequence, such as `\u00e4`. */
 const ESCAPE_BYTES = 5;
 
-/** Place in the JSON of a long line. */
+/** The JSON scanner's state between chunks. */
 interface ScanState {
-  /** Size of the line at which the open string is cut. Outside of strings it is infinite. */
+  /** The offset at which to truncate the current string, or Infinity outside strings. */
   readonly limit: number;
-  /** Maximum number of bytes that are left of an escape sequence. */
+  /** How many bytes of the current escape sequence may remain. */
   readonly escapeRest: number;
   readonly isCut: boolean;
 }
@@ -116,11 +110,11 @@ interface ScanState {
 const SCAN_START: ScanState = { limit: Infinity, escapeRest: 0, isCut: false };
 
 /**
- * Collects a line of JSON that spans chunks. All lines use the same memory: otherwise a large file
- * leaves garbage faster than it is freed.
+ * Accumulates a JSON line that spans chunks. The buffer is reused, since a large file would
+ * otherwise create garbage faster than it's collected.
  */
 export class PartialLine {
-  /** Size of the line so far, without what was cut. */
+  /** The line's size so far, after truncation. */
   bytes = 0;
   #buffer: Buffer | undefined;
   /** Undefined while the line is short. */
@@ -131,7 +125,7 @@ export class PartialLine {
     const buffer = this.#reserve(Math.min(this.bytes + part.length, MAX_LINE_BYTES));
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
     else this.#shorten(part, buffer, this.bytes);
-    // The line has just become long: shorten what is there, in place. That sets `#scan`.
+    // The line just crossed the threshold, so truncate it in place, which also sets `#scan`.
     if (this.#scan === undefined && this.bytes > MAX_WHOLE_BYTES) {
       this.#shorten(buffer.subarray(0, this.bytes), buffer, 0);
     }
@@ -158,8 +152,8 @@ export class PartialLine {
   }
 
   /**
-   * Copies JSON without the ends of long strings. It never cuts inside an escape sequence. Bytes
-   * that do not fit into `target` are lost, but still count in `bytes`.
+   * Copies JSON while truncating long strings, but never inside an escape sequence. Bytes that
+   * overflow `target` are dropped, but still counted in `bytes`.
    */
   #shorten(source: Buffer, target: Buffer, start: number): void {
     let { limit, escapeRest, isCut } = this.#scan ?? SCAN_START;

@@ -24,32 +24,37 @@ export const TRANSCRIPT_FORMATS: ReadonlyMap<string, () => Promise<TranscriptFor
 /** A file in which an agent keeps a session. */
 export interface Transcript {
   readonly agent: string;
-  /** Absolute path, without links. */
+  /** The absolute path, with symlinks resolved. */
   readonly path: string;
-  /** Settings folder of the account that has written it. Default: that of the environment. */
-  readonly account?: string;
   /**
-   * Id of the session, if the file is a database with many. Size and time are then those of the
-   * session.
+   * The settings folder of the account that wrote it.
+   *
+   * @defaultValue the one that the environment selects
    */
+  readonly account?: string;
+  /** The session's id, if the file is a database. `bytes` and `modifiedAt` are then per session. */
   readonly session?: string;
-  /** Index of the schema that has this session, in `database` of the format. Default 0. */
+  /**
+   * Which of the format's `database` schemas holds this session.
+   *
+   * @defaultValue 0
+   */
   readonly schema?: number;
   readonly bytes: number;
   /** When the agent last wrote it, in milliseconds since 1970. */
   readonly modifiedAt: number;
 }
 
-/** Why a place is not read. `unsupported`: see `TranscriptFormat.unsupportedFiles`. */
+/** Why a path was skipped. `unsupported` means that it matches the format's `unsupportedFiles`. */
 export type SkipReason = 'link' | 'unreadable' | 'unsupported';
 
-/** Gets a file or folder that may have transcripts, but is not read. */
+/** Called for each skipped file or folder that may contain transcripts. */
 export type SkipListener = (path: string, reason: SkipReason) => void;
 
 /**
- * Returns the transcripts of all accounts of an agent, sorted by `modifiedAt`, oldest first.
- * Folders that do not exist or cannot be read count as empty. Links are not followed: they could
- * lead out of the agent's folder.
+ * Returns the transcripts from all of an agent's accounts, least recently modified first. Missing
+ * and unreadable folders are treated as empty. Symlinks aren't followed, since they could lead
+ * outside the agent's folder.
  */
 export async function findTranscripts(
   agent: string,
@@ -58,12 +63,12 @@ export async function findTranscripts(
   const store = await findStore(agent);
   const { format, roots } = store;
   const found: Transcript[] = [];
-  // The folder of one account can be inside that of another.
+  // One account's folder can be nested inside another's.
   const seen = new Set<string>();
   for (const root of roots) {
     const isTranscript = (path: string): boolean =>
       format?.files.test(nameIn(root.path, path)) === true;
-    // The folders beside a database have copies of whole projects, so they are not searched.
+    // The folders next to a database hold copies of whole projects, so don't search them.
     const recursive = format?.database === undefined;
     const listing = await listFolder(root.path, { recursive });
     if (onSkipped !== undefined) await reportSkipped(store, root.path, listing, onSkipped);
@@ -81,10 +86,10 @@ export async function findTranscripts(
 }
 
 /**
- * Returns the newest file of a session, in any account. Undefined if it's gone, or if the agent
- * doesn't name its files after sessions.
+ * Returns a session's newest file in any account, or undefined if it's gone or the agent doesn't
+ * name files after sessions.
  *
- * @param sessions ids, of which the first with a file counts
+ * @param sessions candidate ids, in order of preference
  */
 export async function findSessionTranscript(
   agent: string,
@@ -108,7 +113,7 @@ export async function findSessionTranscript(
   return undefined;
 }
 
-/** Returns the settings folder of the account that holds a session, if there are several. */
+/** If there are several accounts, returns the settings folder of the one with this session. */
 export async function findSessionAccount(
   agent: string,
   session: string,
@@ -141,15 +146,16 @@ async function isFolder(path: string): Promise<boolean> {
   return stats?.isDirectory() === true;
 }
 
-/** The target of a link that stays inside is found under its own name. */
+/** A link that stays inside loses nothing, since its target is found directly. */
 async function leadsOutside(link: string, store: Store): Promise<boolean> {
   const target = await realpath(link).catch(() => undefined);
   return target !== undefined && !isInside(target, store);
 }
 
 /**
- * Reads a whole transcript of any kind as lines, a few at a time. If the file is unreadable, the
- * error has `code` and `errno`.
+ * Streams any kind of transcript in batches of lines.
+ *
+ * @throws Error with `code` and `errno` if the file is unreadable
  */
 export async function* transcriptLines({
   agent,
@@ -176,13 +182,10 @@ export async function* transcriptLines({
   }
 }
 
-/** Maximum size of a file that contains one path, in bytes. */
+/** The size limit for a `cwdFile`. */
 const MAX_PATH_BYTES = 4096;
 
-/**
- * Returns the working folder of a transcript, if its agent writes that into another file. Links are
- * not followed.
- */
+/** Reads a transcript's working folder from its `cwdFile`, if any. Doesn't follow symlinks. */
 export async function readCwd({ agent, path }: Transcript): Promise<string | undefined> {
   const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
   const file =
@@ -194,8 +197,7 @@ export async function readCwd({ agent, path }: Transcript): Promise<string | und
 }
 
 /**
- * An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so
- * every cause gets -5, which is EIO.
+ * Imports detect unreadable files by `errno`. SQLite and JSON errors have none, so use EIO (-5).
  */
 function throwUnreadable(path: string, cause: unknown): never {
   throw Object.assign(new Error(`cannot read ${path}`, { cause }), {
@@ -206,8 +208,8 @@ function throwUnreadable(path: string, cause: unknown): never {
 }
 
 /**
- * Returns the transcript of a session, for agents whose hooks do not name it. Undefined for others,
- * or if it is missing.
+ * Finds a session's transcript, for agents whose hooks don't report its path. Returns undefined for
+ * other agents, or if it's missing.
  */
 export async function followedTranscript(
   agent: string,
@@ -221,17 +223,14 @@ export async function followedTranscript(
   return found === undefined ? undefined : await findInStore(store, found);
 }
 
-/** Returns the paths that a name below a folder stands for. Its first part can be a star. */
+/** Resolves `name` against `root`, expanding a leading `*` segment. */
 async function expandWildcard(root: string, name: string): Promise<readonly string[]> {
   if (!name.startsWith('*/')) return [join(root, name)];
   const folders = await readdir(root).catch(() => []);
   return folders.map((folder) => join(root, folder, name.slice(2)));
 }
 
-/**
- * Returns the transcript with a path that a hook call has named. Undefined unless it is a file
- * inside the folder of one of the agent's accounts.
- */
+/** Resolves a path from a hook call, but only to a transcript in one of the agent's accounts. */
 export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
   return await findInStore(await findStore(agent), path);
 }
@@ -240,8 +239,7 @@ async function findInStore(
   { agent, format, roots }: Store,
   path: string,
 ): Promise<Transcript | undefined> {
-  // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as
-  // this user.
+  // Any sender can supply the path, and Windows would authenticate to `\\host\share` as this user.
   const isKnownHost = roots.some((root) => parse(root.path).root === parse(path).root);
   if (/^[\\/][\\/?]/.test(path) && !isKnownHost) return undefined;
   const real = await realpath(path).catch(() => undefined);
@@ -254,10 +252,7 @@ async function findInStore(
   return file === undefined ? undefined : { ...file, account: root.account };
 }
 
-/**
- * Returns the transcripts of a session's subagents, at the place from
- * `TranscriptReader.subagents`. Looks only inside the agent's own folders.
- */
+/** Finds the files described by `TranscriptReader.subagents`, within the agent's own folders. */
 export async function findSubagentTranscripts(
   { agent, path }: Pick<Transcript, 'agent' | 'path'>,
   { folder, ids = [''] }: SubagentFiles,
@@ -267,7 +262,7 @@ export async function findSubagentTranscripts(
   if (!isInside(start, store)) return [];
 
   const { files } = await listFolder(start, { recursive: true });
-  // Without ids, all files count: each name includes the empty string.
+  // The default id, an empty string, matches every file.
   const named = files.filter((file) => ids.some((id) => basename(file).includes(id)));
   const transcripts = await Promise.all(named.map((file) => findInStore(store, file)));
   return transcripts.filter((transcript) => transcript !== undefined);
@@ -277,7 +272,7 @@ export async function findSubagentTranscripts(
 interface Store {
   readonly agent: string;
   readonly format: TranscriptFormat | undefined;
-  /** The folders with transcripts that exist, without links, each with its settings folder. */
+  /** The real paths of the existing transcript folders, each with its account's settings folder. */
   readonly roots: readonly { readonly path: string; readonly account: string }[];
 }
 
@@ -299,7 +294,7 @@ function isInside(path: string, { roots }: Store): boolean {
   return roots.some((root) => (path + sep).startsWith(root.path + sep));
 }
 
-/** Returns a transcript for each session of a database. Any other file is one transcript. */
+/** Expands a database to one transcript per session. Other files pass through. */
 async function sessionsIn(
   file: Transcript,
   format: TranscriptFormat | undefined,
@@ -308,8 +303,8 @@ async function sessionsIn(
   const results = await Promise.allSettled(
     format.database.map(({ sessions }) => Array.fromAsync(queryRows(file.path, sessions))),
   );
-  // A query fails if the database lacks its schema. If all fail, return the file itself. The import
-  // then fails to read it, and counts it as unreadable.
+  // A query fails if the database lacks its schema. If they all fail, return the file itself, so
+  // that the import reports it as unreadable.
   if (results.every(({ status }) => status === 'rejected')) return [file];
 
   const latest = new Map<string, Transcript>();
@@ -335,10 +330,10 @@ async function statTranscript(agent: string, path: string): Promise<Transcript |
     : undefined;
 }
 
-/** Paths in a folder. `unreadable`: folders that exist, but cannot be listed. */
+/** `unreadable` holds folders that exist but can't be listed. */
 type Listing = Readonly<Record<'files' | 'links' | 'unreadable', string[]>>;
 
-/** The `recursive` of `readdir` would give up at the first folder that it cannot read. */
+/** `readdir`'s own `recursive` option would give up at the first unreadable folder. */
 async function listFolder(
   start: string,
   { recursive }: { readonly recursive: boolean },
@@ -361,12 +356,11 @@ async function listFolder(
   return listing;
 }
 
-/** Maximum size of the JSON files of one session in bytes. They are parsed whole. */
+/** Limits across all of a session's JSON files, which are parsed in full. */
 const MAX_DOCUMENT_BYTES = 67_108_864;
-/** Maximum number of values in them. */
 const MAX_DOCUMENT_VALUES = 4_000_000;
 
-/** Returns the rows of a query. The agent may write to its database meanwhile. */
+/** Opens the database read-only, since the agent may be writing to it. */
 async function* queryRows(
   path: string,
   query: string,
@@ -384,7 +378,7 @@ async function* queryRows(
   }
 }
 
-/** Returns the JSON files in the folder of a transcript, parsed. Links are not followed. */
+/** Parses the JSON files in a transcript's folder, skipping symlinks. */
 async function readSiblingDocuments(path: string): Promise<readonly unknown[]> {
   const documents: unknown[] = [];
   const names = await readdir(dirname(path));

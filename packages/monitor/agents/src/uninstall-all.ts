@@ -9,8 +9,8 @@ export type Removal = { readonly agent: string; readonly what: string } & (
 );
 
 /**
- * Removes the hooks and add-ons of every agent, including the hooks that were installed in projects
- * on this machine. It yields each change and each failure, and carries on after a failure.
+ * Removes every agent's hooks and add-ons, including hooks installed in projects on this machine.
+ * Yields each change or failure, and keeps going after failures.
  */
 export async function* uninstallAll(): AsyncGenerator<Removal> {
   for (const agent of AGENTS.keys()) {

@@ -1,5 +1,5 @@
-// An agent can state totals that include requests without a line of their own, such as compactions.
-// They also include its subagents, whose answers are in other files.
+// An agent's totals can include requests that have no line of their own, such as compactions. They
+// also include subagents, whose responses are in other files.
 import {
   ownTime,
   readUsageEvent,
@@ -18,22 +18,24 @@ import { findSubagentTranscripts, type Transcript, TRANSCRIPT_FORMATS } from './
 type TranscriptFile = Pick<Transcript, 'agent' | 'path'>;
 
 /**
- * A subagent in the background can answer this long after the last line of its session, in
- * milliseconds. In doubt, its tokens are taken off: they must not count twice.
+ * A background subagent can respond this long after its session's last line. When in doubt, we
+ * subtract its tokens rather than risk counting them twice.
  */
 const LATE_MS = 3_600_000;
 
-/** By the reader of a session: ids of the steps in the files of its latest subagents. */
+/** Caches the step ids in recent subagent files, for each session's reader. */
 const ownSteps = new WeakMap<TranscriptReader, BoundedMap<ReadonlySet<string>>>();
 const MAX_SUBAGENTS = 50;
 
 /**
- * Turns the `surplus` of steps into Events, without the tokens that the transcripts of subagents
- * have. If one of these is unreadable, the surplus is left out. Drops a step with `copyOf` if the
- * transcript of that subagent has it. Looks up when the turns of `rewoundFrom` began. Other steps
- * stay as they are.
+ * Resolves the steps that depend on other files, and passes the rest through:
  *
- * @param reader the reader of `file` that has made the steps
+ * - A `surplus` becomes a usage Event, minus the subagents' tokens. It's dropped if any of their
+ *   transcripts is unreadable.
+ * - A `copyOf` step is dropped if the subagent's own transcript has it.
+ * - A `rewoundFrom` step is given the time at which the undone turns began.
+ *
+ * @param reader the reader that produced the steps from `file`
  */
 export async function completeSteps(
   file: TranscriptFile,
@@ -105,7 +107,7 @@ async function sumSubagents(
   return sums.models;
 }
 
-/** Yields the steps of the subagents with these ids, or of all, that have worked since a time. */
+/** Yields the steps of subagents that were active after `since`, optionally filtered by id. */
 async function* readSubagents(
   file: TranscriptFile,
   parent: TranscriptReader,

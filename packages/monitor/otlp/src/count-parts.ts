@@ -1,19 +1,22 @@
-// An empty span takes two bytes in a body, and some hundred once it is decoded. So a body is
-// counted first, which allocates nothing.
+// An empty span is two bytes on the wire but hundreds once decoded, so we count a body's parts
+// before allocating anything for them.
 import { JsonLimitError, type JsonValue, parseBoundedJson } from '@aepkit/utils';
 import protobuf from 'protobufjs';
 
 import { OtlpError } from './errors.js';
 
-/** Enough for a usual batch of 512 spans with 128 attributes each. */
+/** Enough for a typical batch of 512 spans with 128 attributes each. */
 const MAX_MESSAGES = 200_000;
 /** JSON has no schema, so all of its values are counted. */
 const MAX_JSON_VALUES = 2 * MAX_MESSAGES;
-/** The limit of protobufjs. It also bounds the recursion of those who read the result. */
+/** Matches protobufjs's limit, and also bounds recursion in code that reads the result. */
 const MAX_DEPTH = 100;
 const LENGTH_DELIMITED = 2;
 
-/** Throws {@link OtlpError} if a body exceeds the limits, and another error if it is broken. */
+/**
+ * @throws {@link OtlpError} if the body exceeds the limits
+ * @throws Error if it's malformed
+ */
 export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void {
   const reader = protobuf.Reader.create(bytes);
   let parts = 0;
@@ -42,7 +45,10 @@ export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void
   walk(type, bytes.length, 1);
 }
 
-/** Throws {@link OtlpError} if the text exceeds the limits, and SyntaxError if it is not JSON. */
+/**
+ * @throws {@link OtlpError} if the text exceeds the limits
+ * @throws SyntaxError if it isn't JSON
+ */
 export function parseOtlpJson(text: string): JsonValue {
   try {
     return parseBoundedJson(text, { maxValues: MAX_JSON_VALUES, maxDepth: MAX_DEPTH });

@@ -8,25 +8,24 @@ import { decodeMessage, type Encoding, readId } from './messages.js';
 import { isValidId, type Span } from './span.js';
 import { NANOS_PER_MS, readAttributes, readInteger } from './values.js';
 
-/** Two bits in the flags of a span: "it is known whether the parent is remote", and "it is". */
+/** The span flags `CONTEXT_HAS_IS_REMOTE` and `CONTEXT_IS_REMOTE`. */
 const REMOTE_PARENT = 0x300;
 const MAX_NANOS = 2n ** 63n;
 
-/** Result of {@link decodeTraces}. */
 export interface DecodedTraces {
   readonly spans: readonly Span[];
-  /** Number of spans that are left out, because an id or a time is invalid. */
+  /** How many spans were dropped for an invalid id or time. */
   readonly rejected: number;
 }
 
 /**
- * Reads the body of `POST /v1/traces`. It may have 200,000 nested messages, on 100 levels.
+ * Decodes the body of `POST /v1/traces`.
  *
- * @throws {@link OtlpError}
+ * @throws {@link OtlpError} if it's malformed, or exceeds 200,000 messages or 100 levels
  */
 export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTraces {
   const message = decodeMessage('Traces', bytes, encoding);
-  // OTLP lets a receiver skip unknown members, but a request with nothing else is a mistake.
+  // OTLP lets receivers skip unknown fields, but a request with nothing else must be a mistake.
   const isEmpty = encoding === 'json' ? isDeepStrictEqual(message, {}) : bytes.length === 0;
   const given = own(message, 'resourceSpans');
   const hasList = encoding === 'json' ? given !== undefined : elementsOf(given).length > 0;
@@ -48,7 +47,7 @@ export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTrac
   return { spans, rejected };
 }
 
-/** If a list with the wrong shape or name counted as empty, its spans would be lost silently. */
+/** Treating a malformed or misnamed list as empty would silently lose its spans. */
 function readList(message: unknown, name: string): readonly unknown[] {
   if (!isObject(message)) throw missingList(name);
   const hasAnyList = Object.values(message).some((member) => elementsOf(member).length > 0);
@@ -96,7 +95,7 @@ function readTime(value: unknown): number | undefined {
   return nanos > 0n && nanos < MAX_NANOS ? Number(nanos / NANOS_PER_MS) : undefined;
 }
 
-/** OTLP asks for the number. Generic JSON writers of protobuf send the name. */
+/** OTLP requires the numeric code, but generic protobuf-to-JSON encoders send its name. */
 function readError(status: unknown): string | undefined {
   const code = own(status, 'code');
   const hasFailed = code === STATUS_ERROR || code === 'STATUS_CODE_ERROR';

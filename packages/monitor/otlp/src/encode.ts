@@ -6,10 +6,10 @@ import { OWN_SCOPE, type Span, type SpanLink } from './span.js';
 import { NANOS_PER_MS, writeAttributes, writeValue } from './values.js';
 
 const KIND_INTERNAL = 1;
-/** `code` in the status of a span that has failed. */
+/** A failed span's status code. */
 export const STATUS_ERROR = 2;
 
-/** Returns the body of `POST /v1/traces`. JSON is on one line. */
+/** Encodes the body of `POST /v1/traces`. JSON output is a single line. */
 export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8Array<ArrayBuffer> {
   const resourceSpans = groupByResource(spans).map(({ resource, items }) => ({
     resource,
@@ -21,7 +21,7 @@ export function encodeTraces(spans: readonly Span[], encoding: Encoding): Uint8A
   return encodeMessage('Traces', { resourceSpans }, encoding);
 }
 
-/** Returns the body of `POST /v1/logs` (AEP-0005 summary §3e). JSON is on one line. */
+/** Encodes the body of `POST /v1/logs` (AEP-0005 summary §3e). JSON output is a single line. */
 export function encodeLogs(
   records: readonly LogRecord[],
   encoding: Encoding,
@@ -75,7 +75,7 @@ function writeRecord(record: LogRecord, encoding: Encoding): object {
   };
 }
 
-/** A time that does not fit into 64 bits without a sign becomes 0, "unknown" (G-O-09). */
+/** A time that doesn't fit in a uint64 becomes 0, meaning "unknown" (G-O-09). */
 function writeTime(nanos: bigint): string {
   return BigInt.asUintN(64, nanos) === nanos ? String(nanos) : '0';
 }

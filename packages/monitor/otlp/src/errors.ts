@@ -1,9 +1,9 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * A body that cannot be decoded. The message never quotes it.
+ * Thrown when a body can't be decoded. The message never quotes the body.
  *
- * - `invalid-body`: it is not valid in its encoding, or is nested too deeply.
+ * - `invalid-body`: it's malformed, or nested too deeply.
  * - `too-many-parts`: decoding it would take too much memory.
  */
 export class OtlpError extends CodedError<'invalid-body' | 'too-many-parts'> {

@@ -1,4 +1,4 @@
-// Entry `@aepkit/otlp/genai`: Events to the spans of OpenTelemetry's GenAI conventions, and back.
+// Converts between Events and spans that follow OpenTelemetry's GenAI conventions.
 export { type AgentSpan, readSpan } from './genai/read-span.js';
 export { readTrace, type TraceTurn } from './genai/read-trace.js';
 export { SessionSpans } from './genai/session-spans.js';

@@ -18,7 +18,7 @@ import { NANOS_PER_MS } from './values.js';
 export interface LogRecord {
   /** Nanoseconds since 1970. */
   readonly time_unix_nano: bigint;
-  /** `dev.aep.` and the type of the Event. */
+  /** The Event's type, prefixed with `dev.aep.`. */
   readonly event_name: string;
   readonly severity_text: string;
   readonly severity_number: number;
@@ -28,13 +28,16 @@ export interface LogRecord {
   readonly trace_id?: string;
   readonly span_id?: string;
   readonly flags?: number;
-  /** The payload without its `gen_ai.*` members. Missing if nothing is left. */
+  /** The payload without its `gen_ai.*` fields, or undefined if nothing is left. */
   readonly body?: JsonObject;
 }
 
-/** Options of {@link toLogRecord}. */
 export interface LogRecordOptions {
-  /** An Event above this level loses its whole payload (AEP-0005 §3.3). Default `metadata`. */
+  /**
+   * Events above this level lose their entire payload (AEP-0005 §3.3).
+   *
+   * @defaultValue 'metadata'
+   */
   readonly maxCapture?: Capture | undefined;
 }
 
@@ -49,8 +52,8 @@ const LEVELS: Readonly<Record<Severity, { text: string; number: number; last: nu
 };
 
 /**
- * Returns the log record of an Event (AEP-0005 §3.2). To keep the names and numbers of an Event
- * above the ceiling, lower it first with `gate` of `@aepkit/taxonomy` (G-O-08).
+ * Converts an Event to a log record (AEP-0005 §3.2). To keep the metadata of an Event above the
+ * ceiling, lower it first with `gate` from `@aepkit/taxonomy` (G-O-08).
  */
 export function toLogRecord(
   event: AepEvent,
@@ -92,7 +95,7 @@ export function toLogRecord(
   });
 }
 
-/** Returns the severity for a number of OTLP (AEP-0005 §3.4). Undefined outside 1 to 24. */
+/** Maps an OTLP severity number back to a severity (AEP-0005 §3.4). Undefined outside 1 to 24. */
 export function fromSeverityNumber(number: number): Severity | undefined {
   return number < 1 ? undefined : SEVERITIES.find((name) => number <= LEVELS[name].last);
 }

@@ -1,4 +1,4 @@
-// Both encodings of OTLP have the same messages. Only ids differ: hex in JSON, bytes in protobuf.
+// OTLP's two encodings share the same messages. Only ids differ: hex in JSON, bytes in protobuf.
 import { isObject } from '@aepkit/utils';
 
 import { checkProtobufParts, parseOtlpJson } from './count-parts.js';
@@ -14,27 +14,28 @@ export const CONTENT_TYPES: Readonly<Record<Encoding, string>> = {
   json: 'application/json',
 };
 
-/** Returns the encoding that a `Content-Type` header names, or undefined. */
+/** Returns the encoding for a `Content-Type` header, if it's supported. */
 export function findEncoding(contentType: string | null | undefined): Encoding | undefined {
   const type = contentType?.split(';', 1)[0]?.trim().toLowerCase();
   if (type === CONTENT_TYPES.json) return 'json';
   return type === CONTENT_TYPES.protobuf ? 'protobuf' : undefined;
 }
 
-/** Returns the bytes of a message. Its ids have to come from {@link writeId}. */
+/** The message's ids must come from {@link writeId}. */
 export function encodeMessage(
   name: MessageName,
   message: object,
   encoding: Encoding,
 ): Uint8Array<ArrayBuffer> {
   if (encoding === 'json') return Buffer.from(JSON.stringify(message));
-  // Its buffer is never shared, which `fetch` needs to know.
+  // The buffer is never a SharedArrayBuffer, which `fetch`'s types need to know.
   return findType(name).encode(message).finish() as Uint8Array<ArrayBuffer>;
 }
 
 /**
- * Returns a message, whose members are not checked yet. Bytes that are not UTF-8 become U+FFFD.
- * Throws {@link OtlpError}.
+ * Decodes a message without validating its fields. Invalid UTF-8 becomes U+FFFD.
+ *
+ * @throws {@link OtlpError} if the body is malformed or exceeds the limits
  */
 export function decodeMessage(name: MessageName, bytes: Uint8Array, encoding: Encoding): unknown {
   try {
@@ -48,12 +49,12 @@ export function decodeMessage(name: MessageName, bytes: Uint8Array, encoding: En
     return type.decode(bytes);
   } catch (error) {
     if (error instanceof OtlpError) throw error;
-    // The error of a parser can quote the body.
+    // Parser errors can quote the body, so don't pass them on.
     throw new OtlpError('invalid-body', `the body is not valid OTLP in ${encoding}`);
   }
 }
 
-/** Generic JSON writers of protobuf keep the names of the schema, such as `resource_spans`. */
+/** Generic protobuf-to-JSON encoders keep the schema's field names, such as `resource_spans`. */
 function toCamelCase(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toCamelCase);
   if (!isObject(value)) return value;
@@ -63,14 +64,14 @@ function toCamelCase(value: unknown): unknown {
   );
 }
 
-/** Returns a hex id in the form of an encoding. */
+/** Converts a hex id to an encoding's representation. */
 export function writeId(id: string | undefined, encoding: Encoding): string | Buffer | undefined {
   return id === undefined || encoding === 'json' ? id : Buffer.from(id, 'hex');
 }
 
-/** Returns an id of either encoding as lower-case hex. Empty if there is none. */
+/** Converts an id in either encoding to lowercase hex, or an empty string if it's missing. */
 export function readId(id: unknown): string {
-  // Generic JSON writers use base64. For 8 and 16 bytes it is padded, so it cannot be hex.
+  // Generic encoders use base64, which is always padded for 8 or 16 bytes and so can't be hex.
   if (typeof id === 'string') {
     return id.endsWith('=') ? Buffer.from(id, 'base64').toString('hex') : id.toLowerCase();
   }

@@ -1,10 +1,10 @@
 import protobuf from 'protobufjs';
 
-/** The fields of OTLP 1.x that aepkit uses, under their JSON names. A decoder skips all others. */
+/** The OTLP 1.x fields that aepkit uses, under their JSON names. The decoder skips the rest. */
 const SCHEMA = `
 edition = "2023";
 option features.field_presence = IMPLICIT;
-// Length limits of SDKs cut strings inside a character, and senders never repeat a rejected batch.
+// SDKs truncate strings mid-character, and senders never retry a rejected batch.
 option features.utf8_validation = NONE;
 
 message Traces { repeated ResourceSpans resourceSpans = 1; }
@@ -70,7 +70,7 @@ export type MessageName = 'Traces' | 'Logs' | 'Response' | 'Failure';
 
 let root: protobuf.Root | undefined;
 
-/** Returns the type of a message. */
+/** Parses the schema on first use. */
 export function findType(name: MessageName): protobuf.Type {
   if (root === undefined) {
     root = protobuf.parse(SCHEMA).root;

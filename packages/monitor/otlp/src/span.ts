@@ -1,6 +1,6 @@
 import type { JsonObject } from '@aepkit/envelope';
 
-/** Instrumentation scope of all that aepkit exports. A receiver of aepkit skips it. */
+/** The instrumentation scope on everything that aepkit exports. Our own receiver skips it. */
 export const OWN_SCOPE = 'aepkit';
 
 /** A span with plain values. Ids are lower-case hex. Times are in milliseconds since 1970. */
@@ -13,35 +13,35 @@ export interface Span extends SpanLink {
   readonly startMs: number;
   readonly endMs: number;
   readonly attributes: JsonObject;
-  /** The message of the status "error". It can be empty. Missing for any other status. */
+  /** The status message, possibly empty, if the status is "error". */
   readonly error?: string | undefined;
   readonly events?: readonly SpanEvent[] | undefined;
-  /** They are written, but not read. */
+  /** Links are encoded, but not decoded. */
   readonly links?: readonly SpanLink[] | undefined;
-  /** Attributes of the sender, such as `service.name`. */
+  /** The sender's attributes, such as `service.name`. */
   readonly resource: JsonObject;
   /** Name of the instrumentation scope. */
   readonly scope: string;
 }
 
-/** Names a span. `traceId` has 32 hex digits, and `spanId` has 16. */
+/** Identifies a span. `traceId` has 32 hex digits, and `spanId` has 16. */
 export interface SpanLink {
   readonly traceId: string;
   readonly spanId: string;
 }
 
-/** Something that has happened during a span. */
+/** Something that happened during a span. */
 export interface SpanEvent {
   readonly name: string;
   readonly attributes: JsonObject;
 }
 
-/** Returns whether an id has this many hex digits, and not only zeros, which mean "none". */
+/** An id of all zeros means "none", and so isn't valid. */
 export function isValidId(id: string, digits: 16 | 32): boolean {
   return id.length === digits && /^[0-9a-f]+$/.test(id) && /[^0]/.test(id);
 }
 
-/** Returns the span and flags that a W3C `traceparent` names. Undefined if it names none. */
+/** Parses a W3C `traceparent`, or returns undefined if its ids are invalid. */
 export function parseTraceparent(text = ''): (SpanLink & { readonly flags: number }) | undefined {
   const [, traceId = '', spanId = '', flags = ''] = text.split('-');
   if (!isValidId(traceId, 32) || !isValidId(spanId, 16)) return undefined;

@@ -2,14 +2,13 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
-/** Nanoseconds in a millisecond. */
 export const NANOS_PER_MS = 1_000_000n;
 
-/** Receivers stop at 100 levels, and one level of an object takes up to four. */
+/** Receivers allow 100 levels, and each level of an object encodes to as many as four. */
 const MAX_DEPTH = 20;
 const INT64_LIMIT = 2 ** 63;
 
-/** Returns attributes as a list of `KeyValue`. */
+/** Encodes attributes as a `KeyValue` list. */
 export function writeAttributes(attributes: JsonObject, depth = 0): object[] {
   return Object.entries(attributes).map(([key, value]) => ({
     key,
@@ -17,7 +16,7 @@ export function writeAttributes(attributes: JsonObject, depth = 0): object[] {
   }));
 }
 
-/** Returns a value as an `AnyValue`. A value that is too deep becomes JSON text. */
+/** Encodes an `AnyValue`. Anything nested too deeply becomes a JSON string. */
 export function writeValue(value: JsonValue | undefined, depth = 0): object {
   if (value === null || value === undefined) return {};
   if (typeof value === 'string') return { stringValue: value };
@@ -31,7 +30,7 @@ export function writeValue(value: JsonValue | undefined, depth = 0): object {
   return { arrayValue: { values: value.map((item) => writeValue(item, depth + 1)) } };
 }
 
-/** Returns a list of `KeyValue` as an object. Anything else gives an empty one. */
+/** Decodes a `KeyValue` list, treating anything else as empty. */
 export function readAttributes(list: unknown): JsonObject {
   // `fromEntries` defines members. Assigning would let the key `__proto__` set the prototype.
   return Object.fromEntries(
@@ -55,7 +54,7 @@ function readValue(any: unknown): JsonValue {
   return isObject(object) ? readAttributes(own(object, 'values')) : null;
 }
 
-/** Returns an integer of 64 bits. JSON has it as a string or a number, protobufjs in two halves. */
+/** Decodes a 64-bit integer: a string or number in JSON, or two halves from protobufjs. */
 export function readInteger(value: unknown): bigint | undefined {
   if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : undefined;
   if (typeof value === 'string') return /^-?\d{1,20}$/.test(value) ? BigInt(value) : undefined;

@@ -35,10 +35,8 @@ import { inProject } from '../shared.js';
 import { findDenial } from './denials.js';
 import { findSuggestion, mayHaveWarning, permissions } from './permissions.js';
 
-/** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
 export const AGENT = 'claude-code';
 
-/** Limits of what aepkit sees of Claude Code. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '2.1.332',
   partly: {
@@ -52,20 +50,19 @@ export const coverage: Coverage = {
   },
 };
 
-/** Folders with the settings of an organization, on platforms other than Linux. */
+/** Where managed settings live on platforms other than Linux. */
 const MANAGED_FOLDERS: Readonly<Record<string, string>> = {
   darwin: '/Library/Application Support/ClaudeCode',
   win32: 'C:/Program Files/ClaudeCode',
 };
 
-/** How Claude Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Claude Code',
   permissions,
   file: '.claude/settings.json',
   folderVariable: 'CLAUDE_CONFIG_DIR',
   resumeCommand: 'claude --resume',
-  // `--resume` refuses a job of `claude --bg` that still runs.
+  // `--resume` refuses a `claude --bg` job that's still running.
   attachCommand(session, readFile) {
     const job = session.slice(0, 8);
     const state = tryParseJson(readFile(`jobs/${job}/state.json`) ?? '');
@@ -74,7 +71,7 @@ export const hookSettings: HookSettings = {
   // Cursor runs these hooks, too.
   getsHereDocument: true,
   mcp: {
-    // By default, this file is beside the folder `.claude`, not in it.
+    // By default, this file sits next to `.claude` rather than inside it.
     file: ({ folder, env }) =>
       env.CLAUDE_CONFIG_DIR ? `${folder}/.claude.json` : `${folder}.json`,
     member: 'mcpServers',
@@ -82,14 +79,12 @@ export const hookSettings: HookSettings = {
   },
   onWindows: 'bash',
   findStartFolder: ({ env }) => env.CLAUDE_PROJECT_DIR,
-  // `claude -p` and programs that start Claude Code have no terminal with a person. A job of
-  // `claude --bg` calls itself unattended, too, but it waits for one.
+  // Nobody is at the terminal with `claude -p`, or when another program starts Claude Code. A
+  // `claude --bg` job also claims to be unattended, but it does wait for the user.
   isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CI = '', ...env }) =>
     CLAUDE_CODE_ENTRYPOINT === 'cli' &&
     (env.CLAUDE_CODE_SESSION_ATTENDED !== '0' || env.CLAUDE_JOB_DIR !== undefined) &&
     ['', '0', 'false'].includes(CI),
-  // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is
-  // listed under the first version that knows it.
   versions: { program: 'claude', oldest: '1.0.85' },
   strictVersions: {
     before: '2.1.101',
@@ -120,8 +115,6 @@ export const hookSettings: HookSettings = {
       ],
     },
   },
-  // Files that can turn hooks off with one of the `offSwitches`. The last file that has the setting
-  // counts.
   switchFiles: ({ folder, project, platform }) => {
     const managed = MANAGED_FOLDERS[platform] ?? '/etc/claude-code';
     return [
@@ -154,7 +147,7 @@ const QUESTION_TOOL = 'AskUserQuestion';
 export const PLAN_TOOL = 'ExitPlanMode';
 
 /**
- * The hooks of Claude Code as Events (AEP-0002 Annex A.1 and the published adapter guidance).
+ * Maps Claude Code's hooks to Events (AEP-0002 Annex A.1 and the published adapter guidance).
  *
  * @example
  * const claude = adapter.create({ host: 'laptop' });
@@ -171,13 +164,13 @@ export const adapter: AdapterDefinition = defineAdapter({
       'SubagentStart',
       'SubagentStop',
     ),
-    // Nobody can type /clear into a dialog, so "Yes, clear context" has ended such a session.
+    // You can't type /clear into a dialog, so with a plan open it must be "Yes, clear context".
     SessionEnd: (call) => ({
       type: 'session.ended',
       data: { reason: 'normal' },
       handsOverAt: call.token('reason') === 'clear' ? PLAN_TOOL : undefined,
     }),
-    // Unlike the common rows, these two do not set `endsCalls`: tool calls can outlast their turn.
+    // Unlike the common mappings, these two omit `endsCalls`, since calls can outlive their turn.
     Stop: (call) => ({ ...stopEvent(call), hasBackgroundWork: hasRunningSubagent(call) }),
     StopFailure(call) {
       const message =
@@ -206,7 +199,7 @@ export const adapter: AdapterDefinition = defineAdapter({
         duration_ms: call.count('duration_ms'),
       },
     }),
-    // If a person denies a call in the terminal, only this hook shows that the call has ended.
+    // If the user denies a call in the terminal, only this hook shows that it ended.
     PostToolBatch: endBatch,
     PermissionRequest: permission,
     PermissionDenied: (call) => ({
@@ -229,14 +222,12 @@ export const adapter: AdapterDefinition = defineAdapter({
     }),
   },
   run: (call) => call.token('prompt_id'),
-  // After a queued prompt, and after a shell command of the person.
+  // No hook fires for the turn that follows a queued prompt or the user's own shell command.
   unannouncedRuns: true,
   subagent: (call) => call.identifier('agent_id'),
-  // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from
-  // aepkit, or after that.
   requestHooks: {
-    // The call does not say whether a subagent works in the background. If it does, the terminal
-    // asks after the hook, or in older versions never.
+    // The call doesn't say whether a subagent is running in the background. If it is, the terminal
+    // only prompts after the hook exits, and in older versions not at all.
     PermissionRequest: {
       terminal: 'meanwhile',
       subagentTerminal: 'either',
@@ -251,17 +242,14 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
 });
 
-/**
- * Returns the output of the hook. For `QUESTION_TOOL`, the answers go into its input, so an `allow`
- * without answers returns undefined.
- */
+/** Answers to `QUESTION_TOOL` go in its input, so `allow` without answers returns undefined. */
 function formatPermissionOutput(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
   const tool = call.required('tool_name');
   if (tool === PLAN_TOOL && behavior === 'allow') {
-    // Without `updatedInput`, Claude Code ignores the approval of a plan, and its dialog stays.
+    // Without `updatedInput`, Claude Code ignores the approval and leaves its dialog open.
     const updatedInput = call.object('tool_input') ?? {};
-    // Otherwise it returns to the mode that it had before the plan.
+    // Without this, it reverts to the mode it was in before planning.
     const mode = { type: 'setMode', mode: 'acceptEdits', destination: 'session' };
     const rule = decision.keepsRule && { updatedPermissions: [mode] };
     return hookOutput(call, { decision: { behavior, updatedInput, ...rule } });
@@ -293,14 +281,14 @@ function endBatch(call: HookCall): EndedCalls {
   return { events: denials.slice(0, MAX_DENIALS), endedCalls };
 }
 
-/** A command in the background does not count: it may be a server that never ends. */
+/** Background commands don't count, since they may be servers that never exit. */
 function hasRunningSubagent(call: HookCall): boolean {
   return objects(call.value('background_tasks')).some(
     ({ type, status }) => type === 'subagent' && status === 'running',
   );
 }
 
-/** Members of the inputs of the agent's tools that say what a call is about, in order. */
+/** Input fields that summarize a call, in order of preference. */
 const SUMMARY_MEMBERS = [
   'command',
   'file_path',
@@ -317,11 +305,10 @@ const SHELL: ToolView = {
   type: 'command',
   text: 'command',
   reason: 'description',
-  // The request has a warning for `dangerouslyDisableSandbox`.
+  // `dangerouslyDisableSandbox` gets its own warning on the request.
   minor: ['timeout', 'run_in_background', 'dangerouslyDisableSandbox'],
 };
 
-/** How to show the inputs of the agent's tools. */
 const VIEWS: Readonly<Record<string, ToolView>> = {
   Bash: SHELL,
   PowerShell: SHELL,
@@ -330,10 +317,7 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
   ExitPlanMode: { type: 'plan', text: 'plan', hidden: ['planFilePath'] },
 };
 
-/**
- * Returns the request for a permission prompt. This hook has no id of the tool call, so that call
- * is found by its name and input.
- */
+/** This hook has no call id, so the call is matched by name and input. */
 function permission(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input') ?? {};
@@ -357,7 +341,7 @@ function permission(call: HookCall): HookEvent {
   });
 }
 
-/** Returns the answers of the person, if the tool has asked questions. */
+/** Returns the user's answers if this was a call to the question tool. */
 function answered(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   const input = call.object('tool_input');
@@ -374,8 +358,8 @@ function answered(call: HookCall): readonly HookEvent[] {
 }
 
 /**
- * Some notifications say that the agent needs a person. `unless` drops them if another hook has
- * already opened such a request.
+ * Some notifications mean that the agent needs the user. `unless` drops them if another hook has
+ * already opened a matching request.
  */
 function notification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
@@ -393,7 +377,7 @@ function notification(call: HookCall): HookEvent {
   return { type: 'progress.status', subject, data: { message } };
 }
 
-/** Returns the request for an elicitation, in which an MCP server asks the person for input. */
+/** An elicitation is an MCP server asking the user for input. */
 function elicitation(call: HookCall): HookEvent {
   const subject = elicitationId(call);
   const prompt = call.text('message');
@@ -417,16 +401,15 @@ function elicitationResult(call: HookCall): HookEvent {
     return { type: 'attention.resolved', subject, data: { resolution: 'dismissed' } };
   }
   const answer = { values: formAnswers(call.object('content')) };
-  // `oob` is out of band: the answer did not come through aepkit.
   return { type: 'attention.answered', subject, data: { answer, via: 'oob' } };
 }
 
-/** An elicitation can be a page to visit, which has no fields. */
+/** A URL elicitation asks the user to visit a page, and has no fields. */
 function isUrlElicitation(call: HookCall): boolean {
   return call.token('mode') === 'url';
 }
 
-/** Links an elicitation to its result. If it has no id, the name of its server has to do. */
+/** Links an elicitation to its result, falling back to the server's name if there's no id. */
 function elicitationId(call: HookCall): string | undefined {
   return call.identifier('elicitation_id') ?? call.identifier('mcp_server_name');
 }

@@ -1,9 +1,9 @@
-// Claude Code keeps a status file for each of its processes. It is not documented, so anything
-// unexpected in it means "unknown".
+// Claude Code keeps a status file for each process. It's undocumented, so anything unexpected means
+// "unknown".
 import { type Observation, type Observe, own, ownString, UNKNOWN } from '@aepkit/adapter-kit';
 import { defined, isCount, tryParseJson } from '@aepkit/utils';
 
-/** By the `status` of the file. With `shell`, only a command in the background still runs. */
+/** Keyed by the file's `status`. `shell` means that only a background command is running. */
 const STATES = new Map<unknown, Observation['state']>([
   ['busy', 'busy'],
   ['waiting', 'waiting'],
@@ -11,14 +11,14 @@ const STATES = new Map<unknown, Observation['state']>([
   ['shell', 'idle'],
 ]);
 
-/** Says what Claude Code does, from its status file. Read by the collector. */
+/** Reads Claude Code's state from its status file. */
 export const observe: Observe = (sources) => {
   const { pid, session } = sources;
   const text = pid === undefined ? undefined : sources.readFile(`sessions/${pid}.json`);
   if (text === undefined) return UNKNOWN;
 
   const file = tryParseJson(text);
-  // After `/clear` or `/resume`, the file is about another session.
+  // After `/clear` or `/resume`, the file describes a different session.
   if (ownString(file, 'sessionId') !== session) return UNKNOWN;
   const state = STATES.get(own(file, 'status'));
   const since = own(file, 'statusUpdatedAt');

@@ -9,7 +9,6 @@ import type { JsonObject } from '@aepkit/envelope';
 
 import { inProject } from '../shared.js';
 
-/** The rules of Claude Code for commands and files. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/settings.json`,
@@ -20,7 +19,7 @@ export const permissions: PermissionSettings = {
     return parseAllowRules(allow, 'Bash', 'PowerShell');
   },
   hide: (folder) => ({
-    // For its tools. In a rule, an absolute path starts with two slashes, and C:\ is /c/.
+    // For built-in tools. Absolute paths in rules start with two slashes, and C:\ becomes /c/.
     'permissions.deny': `Read(/${toPosix(folder)}/**)`,
     // For shell commands, if the sandbox is on.
     'sandbox.filesystem.denyRead': folder,
@@ -42,15 +41,15 @@ const SCOPES = new Map<unknown, string>([
   ['userSettings', 'in all your projects, from now on'],
 ]);
 
-/** A rule for people, and the same rule for `updatedPermissions`. */
+/** A rule as shown to the user, and as sent in `updatedPermissions`. */
 interface Suggestion {
   readonly rule: { readonly patterns: readonly string[]; readonly scope: string };
   readonly update: JsonObject;
 }
 
 /**
- * Returns the rule that a permission prompt suggests. `update` is built from the parts that are
- * shown. Other suggestions change the mode, or add a folder.
+ * Returns the rule that a permission prompt suggests, ignoring suggestions to change the mode or
+ * add a folder. `update` is rebuilt from only the parts that the user sees.
  */
 export function findSuggestion(call: HookCall): Suggestion | undefined {
   const suggestion = objects(call.value('permission_suggestions')).find(
@@ -73,9 +72,9 @@ export function findSuggestion(call: HookCall): Suggestion | undefined {
 }
 
 /**
- * No hook gets the warning in a dialog, such as "Dangerous rm operation", or the rule or hook that
- * asks. But Claude Code then suggests no way to stop asking. The exception is a command that
- * changes a sensitive file: it gets suggestions, but no rule. Such files are mostly dotfiles.
+ * Hooks never see a dialog's warning, such as "Dangerous rm operation", or which rule or hook
+ * triggered it. The tell is that Claude Code then suggests no way to stop asking. The exception is
+ * a command that changes a sensitive file, usually a dotfile, which gets suggestions but no rule.
  */
 export function mayHaveWarning(call: HookCall): boolean {
   if (objects(call.value('permission_suggestions')).length === 0) return true;

@@ -3,7 +3,7 @@ import { own, ownString, type RemoteStart, type StartSituation } from '@aepkit/a
 const LOCAL_SETTINGS = '.claude/settings.local.json';
 /** The modes that are stricter than `default`. */
 const STRICT_MODES = new Map([
-  // Otherwise a model may approve the commands of a plan.
+  // Without this setting, a model may approve commands during planning.
   ['plan', ['plan', '--settings', '{"useAutoModeDuringPlan":false}']],
   ['dontAsk', ['dontAsk']],
 ]);
@@ -13,7 +13,7 @@ const OWN_VARIABLES = [
   ...['MCP_TIMEOUT', 'MCP_TOOL_TIMEOUT', 'BASH_DEFAULT_TIMEOUT_MS', 'BASH_MAX_TIMEOUT_MS'],
 ];
 const GOOGLE = ['GOOGLE_*', 'GCLOUD_PROJECT', 'CLOUDSDK_*', 'CLOUD_ML_REGION', 'VERTEX_*'];
-/** By the end of the variable that turns the provider on. */
+/** Keyed by the suffix of the `CLAUDE_CODE_USE_*` variable that enables each provider. */
 const CLOUDS = Object.entries({
   BEDROCK: ['AWS_*'],
   MANTLE: ['AWS_*'],

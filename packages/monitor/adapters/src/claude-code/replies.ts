@@ -9,7 +9,7 @@ import {
 
 import { cellText } from '../shared.js';
 
-/** A line above or below the input. The upper one can have the name of the session at its end. */
+/** A horizontal rule above or below the input. The upper one may end with the session's name. */
 const RULE = /^─{8}|^─+ [↑↓] \d+ more ─/;
 /** The upper rule of an input that is too long to show its first line. */
 const SCROLLED = /^─+ ↑ \d+ more ─/;
@@ -20,16 +20,15 @@ export const input: TerminalInput = {
   read: readInput,
   clearKeys: ['C-c'],
   commands: /^(?:[!/]|(?:exit|quit|:w?q!?)$)/,
-  // Claude Code gives a longer paste to the model as quoted material.
+  // Claude Code passes longer pastes to the model as quoted material.
   maxPasteChars: 700,
 };
 
-/** How a reply reaches Claude Code. Read by the collector. */
 export const replies: Replies = {
   terminal: input,
   note: {
-    // A note counts as a prompt here, so the next hook waits when one has ended. `Stop` would
-    // leave none after Esc or an error.
+    // A note counts as a prompt, so each delivery starts the next waiting hook. With `Stop`, none
+    // would be waiting after Esc or an error.
     events: ['SessionStart', 'UserPromptSubmit'],
     oldest: '2.1.332',
     sessionVariable: 'CLAUDE_CODE_SESSION_ID',
@@ -53,7 +52,7 @@ export function readInput({ lines, cursorLine }: Screen): string | undefined {
 
   if (SCROLLED.test(texts[top] ?? '')) return texts.slice(top + 1, bottom).join('\n');
   const [marker, ...cells] = lines.slice(top + 1, bottom).flat();
-  // The list of agents has a grey marker, and its input starts another session.
+  // The agent list has a gray marker, and typing there would start a new session.
   if (marker?.char !== MARKER || marker.appearance !== 'plain') return undefined;
   return isSuggestion(cells.filter(({ char }) => char.trim() !== '')) ? '' : cellText(cells).trim();
 }

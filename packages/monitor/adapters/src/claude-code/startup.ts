@@ -3,7 +3,6 @@ import type { Startup } from '@aepkit/adapter-kit';
 import { remote } from './remote-start.js';
 import { input } from './replies.js';
 
-/** How Claude Code is started. Read by `aep new` and the collector. */
 export const startup: Startup = {
   program: 'claude',
   resumeArgs: (session) => ['--resume', session],

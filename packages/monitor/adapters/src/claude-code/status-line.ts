@@ -1,5 +1,4 @@
-// Claude Code passes its limits only to the command of its status line: no hook or transcript has
-// them.
+// Claude Code only reports its limits to the status line command, not to hooks or transcripts.
 import {
   checkLimits,
   checkPercent,
@@ -12,10 +11,10 @@ import {
 } from '@aepkit/adapter-kit';
 
 const HOUR_MS = 3_600_000;
-/** Lengths of the periods, by their members in `rate_limits`. */
+/** Keyed by the fields of `rate_limits`. */
 const WINDOWS_MS = { five_hour: 5 * HOUR_MS, seven_day: 7 * 24 * HOUR_MS };
 
-/** Reads limits, context and cache from the input of the status line. Read by the collector. */
+/** Reads usage limits, context usage and the prompt cache from the status line's input. */
 export const readStatusLine: ReadStatusLine = (input) => {
   const session = ownString(input, 'session_id');
   if (session === undefined) return undefined;

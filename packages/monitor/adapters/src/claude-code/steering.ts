@@ -10,12 +10,11 @@ import {
 import { cellText } from '../shared.js';
 import { readInput } from './replies.js';
 
-/** The chord that stops background subagents, and the same again to confirm. */
+/** The chord that stops background subagents, repeated to confirm. */
 const STOP_SUBAGENTS: readonly Keystroke[] = ['C-x', 'C-k', 'C-x', 'C-k'];
 /** The footer while something runs in the background. */
 const SUBAGENT_HINT = /· (?:↓ to manage|\/tasks to see subagents)/;
 
-/** How Claude Code can be stopped and paused. Read by the collector. */
 export const steering: Steering = {
   pausePoints: {
     // Without the denial, Claude Code runs the call first, and stops afterwards.
@@ -28,13 +27,13 @@ export const steering: Steering = {
   quitsOnSigterm: true,
 };
 
-/** Esc may only leave vim's insert mode or close a view, and never reaches background subagents. */
+/** Esc might just leave vim's insert mode or close a view, and never stops background subagents. */
 function stopKeys(screen: Screen, attempt: number): readonly Keystroke[] {
   const texts = screen.lines.map(cellText);
   const footer = texts.slice(texts.findLastIndex((text) => text.startsWith('─')) + 1);
   if (footer.some((text) => SUBAGENT_HINT.test(text))) {
     return attempt % 2 === 0 ? STOP_SUBAGENTS : ['Escape'];
   }
-  // The hint can be missing. But away from the input, the chord could hit an editor or a list.
+  // The hint can be missing, but the chord is only safe at the input, not in an editor or a list.
   return attempt % 3 === 2 && readInput(screen) !== undefined ? STOP_SUBAGENTS : ['Escape'];
 }

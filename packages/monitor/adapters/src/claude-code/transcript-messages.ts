@@ -1,4 +1,4 @@
-// Finds the messages in single lines of a Claude Code transcript.
+// Extracts messages from individual lines of a Claude Code transcript.
 import {
   type AgentMessage,
   findTaskReport,
@@ -8,15 +8,15 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
-/** Returns the thinking in a line of the model. Its text is empty if there is none. */
+/** Returns an assistant line's reasoning, whose text may be empty. */
 export function findThinking(line: JsonObject): AgentMessage {
   const text = thinkingText(own(line.message, 'content'));
   return { id: `${firstString(line, 'uuid')}.thinking`, kind: 'reasoning', text };
 }
 
 /**
- * Returns the report of a subagent that has worked in the background. The agent queues it as a
- * notice, whether or not a turn runs. Other subagents report in the result of their call.
+ * Returns a background subagent's report, which is queued as a notice whether or not a turn is
+ * running. Foreground subagents report through their call's result instead.
  */
 export function findReport(line: JsonObject, time: number): AgentMessage | undefined {
   const notice = line.operation === 'enqueue' ? firstString(line, 'content') : undefined;

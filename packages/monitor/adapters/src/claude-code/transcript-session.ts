@@ -41,11 +41,11 @@ import {
 import { findReport, findThinking } from './transcript-messages.js';
 import { TokenCounter } from './transcript-tokens.js';
 
-/** Maximum number of calls without a result that a session remembers. */
+/** How many in-flight calls a session remembers. */
 const MAX_OPEN = 1000;
-/** The lines of prompts that start a turn together are written within this many milliseconds. */
+/** Prompts that start a turn together are written within this interval. */
 const BATCH_MS = 250;
-/** After a plan that clears the context, the agent leaves within this many milliseconds. */
+/** How soon the agent leaves the session after a plan is approved with "clear context". */
 const HANDOVER_MS = 3000;
 
 interface Prompt extends UserInput {
@@ -54,16 +54,15 @@ interface Prompt extends UserInput {
   readonly run: string;
   readonly cwd: string | undefined;
   readonly branch: string | undefined;
-  /** Whether it came before the end of the previous turn, as a queued one does after Esc. */
+  /** Whether it was written before the previous turn's end, as a queued prompt is after Esc. */
   readonly isEarly: boolean;
-  /** Whether the agent has named its turn. Versions before 2.1 do not. */
+  /** Whether the agent gave the turn an id. Versions before 2.1 don't. */
   readonly isNamed: boolean;
 }
 
-/** The line in which the result of a tool call stands. */
 interface ResultContext {
   readonly line: JsonObject;
-  /** The result as the hook would report it, if the line has that. */
+  /** The result as a hook would report it, if the line includes it. */
   readonly response: unknown;
   readonly time: number;
 }
@@ -84,8 +83,8 @@ function createPrompt(input: UserInput, line: JsonObject, time: number): Prompt 
 }
 
 /**
- * Returns whether two lines are parts of one prompt. Prompts that have waited together are one
- * turn. Version 2.0 writes a line for each block of a prompt when it copies a session.
+ * Returns whether two lines belong to one prompt. Prompts that were queued together form one turn,
+ * and version 2.0 writes a line per content block when it copies a session.
  */
 function isSamePrompt(first: Prompt, next: Prompt): boolean {
   if (first.kind !== next.kind || Math.abs(next.time - first.time) >= BATCH_MS) return false;
@@ -97,15 +96,15 @@ function isUnannounced({ kind }: Prompt): boolean {
 }
 
 /**
- * Turns the transcript lines of one Claude Code session into the hook calls that would have
- * reported them. `isSidechain` marks a line of a subagent.
+ * Converts one Claude Code session's transcript lines to the equivalent hook calls. Subagent lines
+ * are marked with `isSidechain`.
  */
 export class TranscriptSession {
-  /** Number of answers that were left out as copies. */
+  /** How many responses were skipped as copies. */
   copies = 0;
   readonly #session: string;
   #starts = new TurnStarts();
-  /** Whether lines name their parents. Otherwise every prompt would look like a new beginning. */
+  /** Whether lines record their parents. If not, every prompt would look like a rewind. */
   #isTree = false;
   #isStarted = false;
   #branch: string | undefined;
@@ -115,39 +114,32 @@ export class TranscriptSession {
   /** `failed` means that an API error ended the turn, but a retry can still reopen it. */
   #state: 'idle' | 'open' | 'failed' = 'idle';
   /**
-   * A prompt without an answer. It may be the copy of a prompt in another session, or a command
-   * that needs no model.
+   * A prompt awaiting its first response, since it may turn out to be a copy or a local command.
    */
   #prompt: Prompt | undefined;
-  /**
-   * Whether the lines are copies from another session: resuming and forking can copy all that was
-   * said.
-   */
+  /** Whether we're reading lines that a resume or fork copied from another session. */
   #isCopy = false;
-  /** Id of the latest copied answer. It can take several lines. */
+  /** The id of the latest copied response, which can span several lines. */
   #copied: unknown;
-  /**
-   * The latest command that has run without a model. It can still make the model work, as `/goal`
-   * does.
-   */
+  /** The latest local command, which may still put the model to work, as `/goal` does. */
   #command: Prompt | undefined;
-  /** The latest text of the agent, while it may still become the answer of the turn. */
+  /** The agent's latest text, buffered because it may turn out to be the answer. */
   #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
-  /** Names of the tools, by id of the call. */
+  /** In-flight calls, by id. */
   readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN);
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
-  /** The answers of subagents that `progress` lines repeat. */
+  /** Counts the subagent responses that `progress` lines repeat. */
   readonly #progress = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Time of the latest line. */
   #time = 0;
-  /** `number` counts the changes of the name. */
+  /** `number` counts renames. */
   #title:
     { readonly name: string; readonly isCustom: boolean; readonly number: number } | undefined;
   /** Whether the latest turn has finished, so that only a hook can make the agent continue. */
   #hasStopped = false;
   /**
-   * Esc at a plan and "Yes, clear context" write the same lines. So their steps wait: `denied` if
-   * the session continues, and `left`, which claims no decision, if the agent leaves it at once.
+   * Esc at a plan and "Yes, clear context" write identical lines, so we hold both interpretations:
+   * `denied` if the session continues, and `left`, which claims no decision, if it ends right away.
    */
   #closedPlan:
     | { readonly time: number; readonly denied: TranscriptStep[]; readonly left: TranscriptStep[] }
@@ -157,7 +149,7 @@ export class TranscriptSession {
     this.#session = session;
   }
 
-  /** Returns undefined for a line of an unknown form. */
+  /** Returns undefined if the line isn't recognized. */
   read(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
     this.#time = Math.max(this.#time, time);
     this.#isTree ||= typeof line.parentUuid === 'string';
@@ -172,7 +164,7 @@ export class TranscriptSession {
     const held = this.#releasePlan('denied');
     const found = this.#readLine(line, time);
     const steps = held.length === 0 ? found : [...held, ...(found ?? [])];
-    // This is the entry point of `claude -p`.
+    // `sdk-cli` means `claude -p`.
     return steps !== undefined && line.entrypoint === 'sdk-cli' ? withExit(steps) : steps;
   }
 
@@ -192,19 +184,18 @@ export class TranscriptSession {
     if (type === 'assistant') return this.#readResponse(line, message, time);
     if (type !== 'user') return undefined;
 
-    // The prompt of a subagent starts no turn. Its lines name the turn that they belong to.
+    // A subagent's prompt doesn't start a turn, but says which turn it belongs to.
     if (line.isSidechain === true) this.#run = firstString(line, 'promptId') ?? this.#run;
     const results = objects(message.content).filter((block) => block.type === 'tool_result');
     if (results.length > 0) {
-      // A line has only one `toolUseResult`. With several results, it is unclear to which one it
-      // belongs.
+      // A line has only one `toolUseResult`, so it's ambiguous if there are several results.
       const response = results.length === 1 ? line.toolUseResult : undefined;
       return results.flatMap((result) => this.#readResult(result, { line, response, time }));
     }
     return line.isSidechain === true ? [] : this.#readUser(line, time);
   }
 
-  /** Reads the totals of the agent. They have no time, and count at that of the line before. */
+  /** Totals have no timestamp, so they take the previous line's. */
   readTotals(line: JsonObject): readonly TranscriptStep[] {
     const leftAt = ownCount(line, 'startTime') + ownCount(line, 'totalDuration');
     const leftImmediately = leftAt - (this.#closedPlan?.time ?? 0) < HANDOVER_MS;
@@ -213,7 +204,7 @@ export class TranscriptSession {
     return this.#isStarted ? [...held, ...steps] : [];
   }
 
-  /** Reports a new name. The agent repeats its titles, and that of the person comes first. */
+  /** Reports a changed title. Titles are written repeatedly, and a custom one takes precedence. */
   readTitle(line: JsonObject): readonly TranscriptStep[] {
     const name = firstString(line, 'customTitle', 'aiTitle');
     const isCustom = line.type === 'custom-title';
@@ -231,13 +222,13 @@ export class TranscriptSession {
     return [this.#step('Title', { id, time: this.#time, event })];
   }
 
-  /** Ends what is open, because the next prompt or the end of the file has come. */
+  /** Closes whatever is open, at the next prompt or the end of the file. */
   end(): readonly TranscriptStep[] {
     const held = [...this.#progress.flush(), ...this.#releasePlan('denied')];
     return [...held, ...this.#startTurn(), ...this.#endTurn()];
   }
 
-  /** Returns a closed plan, or the start of a turn that has no answer yet and no hook reports. */
+  /** Previews a closed plan, or the start of an unannounced turn that has no response yet. */
   peek(): readonly TranscriptStep[] {
     if (this.#closedPlan !== undefined) return this.#closedPlan.denied;
     const prompt = this.#prompt;
@@ -252,7 +243,7 @@ export class TranscriptSession {
     ];
   }
 
-  /** A notice is in the queue and then in a prompt, but some versions write only one of these. */
+  /** A notice appears in the queue and then as a prompt, but some versions write only one. */
   #reportExit(notice: string | undefined, time: number): readonly TranscriptStep[] {
     const exit = this.#isStarted ? findTaskExit(notice ?? '') : undefined;
     if (exit === undefined) return [];
@@ -267,7 +258,7 @@ export class TranscriptSession {
     return [this.#step('AddedPrompt', { id: `prompt ${ownString(line, 'uuid')}`, time, event })];
   }
 
-  /** Versions 2.1.39 to 2.1.68 copy the lines of a subagent into the file of its session. */
+  /** Versions 2.1.39 to 2.1.68 copy subagent lines into the session's file. */
   #readProgress(data: unknown, time: number): readonly TranscriptStep[] {
     const message = own(own(data, 'message'), 'message');
     if (!isObject(message) || this.#isCopy || !this.#isStarted) return [];
@@ -282,7 +273,7 @@ export class TranscriptSession {
       this.#tokens.markAsFork();
       return [];
     }
-    // No rewind reaches back beyond a compaction.
+    // A rewind can't go back past a compaction.
     this.#starts = new TurnStarts();
     const members = { trigger: firstString(line.compactMetadata, 'trigger') };
     return [this.#step('PostCompact', { id: `compact ${ownString(line, 'uuid')}`, time, members })];
@@ -290,7 +281,7 @@ export class TranscriptSession {
 
   #interrupt(time: number): readonly TranscriptStep[] {
     const prompt = this.#prompt;
-    // Esc takes the next prompt from the queue before it writes the line of the interruption.
+    // On Esc, the next queued prompt is written before the interruption is.
     if (prompt?.isEarly === true && this.#state === 'open') return this.#cancelTurn(prompt.time);
     return [...this.#startTurn(), ...this.#cancelTurn(time)];
   }
@@ -314,7 +305,7 @@ export class TranscriptSession {
     const waiting = this.#prompt;
     const next = createPrompt(user, line, time);
     if (waiting !== undefined && isSamePrompt(waiting, next)) {
-      // Hooks name the turn of several queued prompts after the last one.
+      // When several prompts were queued, hooks use the last one's id for the turn.
       const name = next.isNamed ? { run: next.run } : { time };
       this.#prompt = { ...waiting, ...name, prompt: `${waiting.prompt}\n${next.prompt}` };
       return [];
@@ -336,7 +327,7 @@ export class TranscriptSession {
 
   /** The lines after a command show whether the model will answer it. */
   #followCommand(line: 'output' | 'input' | 'instruction' | 'nothing', time: number): void {
-    // An instruction that comes later has another cause.
+    // A later instruction is unrelated to the command.
     const followsCommand = Math.abs(time - (this.#command?.time ?? 0)) < BATCH_MS;
     if (line === 'instruction' && followsCommand) this.#prompt ??= this.#command;
     const waiting = this.#prompt;
@@ -349,8 +340,8 @@ export class TranscriptSession {
   }
 
   /**
-   * Reports the prompt that waits for an answer. The first one starts the session. A slash command
-   * without an answer starts no turn.
+   * Reports the pending prompt, starting the session if it's the first. A slash command that gets
+   * no response doesn't start a turn.
    */
   #startTurn(response?: { readonly model: string | undefined }): readonly TranscriptStep[] {
     const prompt = this.#prompt;
@@ -439,7 +430,7 @@ export class TranscriptSession {
       ...this.#useTools(blocks, line, time),
     ];
 
-    // An answer can take several lines. Wait for the one with the text, which becomes the summary.
+    // A response can span several lines. Wait for the text, which becomes the summary.
     const isLast =
       typeof message.stop_reason === 'string' &&
       message.stop_reason !== 'tool_use' &&
@@ -456,13 +447,13 @@ export class TranscriptSession {
     return [];
   }
 
-  /** A file can lack its beginning. Its first answer then gets a turn with an empty prompt. */
+  /** If the start of the file is missing, its first response gets a turn with an empty prompt. */
   #assumePrompt(line: JsonObject, time: number): void {
     if (this.#isStarted) return;
     this.#prompt ??= createPrompt({ kind: 'prompt', prompt: '' }, line, time);
   }
 
-  /** Reports thinking at once. A text waits until it is clear that it is not the answer. */
+  /** Reports reasoning immediately, but buffers text until it's clearly not the answer. */
   #readMessages(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
     const text = messageText(message.content);
     const steps = text === undefined ? [] : [...this.#reportLastMessage()];
@@ -488,9 +479,8 @@ export class TranscriptSession {
   }
 
   /**
-   * Returns whether an answer was copied from another session. Later versions of Claude Code name
-   * the session that asked the model. In older ones, a copied answer has no `requestId`, and has
-   * the same time as its prompt: the time of copying.
+   * Returns whether a response was copied from another session. Newer versions record which session
+   * made the request. In older ones, a copy has no `requestId`, and shares its prompt's timestamp.
    */
   #isCopiedResponse({ requestSessionId, requestId }: JsonObject, time: number): boolean {
     if (requestSessionId !== undefined) return requestSessionId !== this.#session;
@@ -504,7 +494,7 @@ export class TranscriptSession {
   ): readonly TranscriptStep[] {
     return blocks.flatMap(({ type, id, name, input }) => {
       if (type !== 'tool_use' || typeof id !== 'string' || typeof name !== 'string') return [];
-      // Only the result of a call on a file needs its input, which costs a search for secrets.
+      // Only file tools need their input again with the result, and it costs a scan for secrets.
       const isOnFile = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
       this.#calls.set(id, { name, call: id, input: isOnFile ? (input ?? null) : null });
       return [
@@ -545,7 +535,7 @@ export class TranscriptSession {
       this.#closedPlan = { time, denied: steps, left: leave() };
       return [];
     }
-    // Esc during a call gives the same result as a denial. Hooks only report that it has ended.
+    // Esc during a call looks the same as a denial, so just report that it ended, as hooks do.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return leave();
     const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
     if (is_error !== true) {
@@ -558,8 +548,8 @@ export class TranscriptSession {
   }
 
   /**
-   * Ends a turn that is still open. If the agent has used a tool last, the turn broke off, and the
-   * next prompt cancels it.
+   * Finishes the open turn. If a tool call came last, the turn was cut off, and the next prompt
+   * cancels it.
    */
   #endTurn(): readonly TranscriptStep[] {
     const steps = this.#tokens.flush();

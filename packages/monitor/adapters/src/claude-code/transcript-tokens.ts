@@ -1,4 +1,4 @@
-// Counts the tokens in a Claude Code transcript: each answer once, and what only its totals show.
+// Counts a Claude Code transcript's tokens: each response once, plus any surplus in its totals.
 import {
   firstString,
   objects,
@@ -16,9 +16,9 @@ import { BoundedMap, isObject } from '@aepkit/utils';
 import { withCachedInput } from '../shared.js';
 import { AGENT } from './adapter.js';
 
-/** Maximum number of answers without an end that are remembered. */
+/** How many incomplete responses to remember. */
 const MAX_OPEN = 1000;
-/** Items of `usage.iterations` that are billed besides the counts of `usage` itself. */
+/** Types of `usage.iterations` that are billed on top of `usage` itself. */
 const EXTRA_ITERATIONS: readonly unknown[] = ['advisor_message', 'compaction'];
 
 interface OpenResponse {
@@ -27,35 +27,35 @@ interface OpenResponse {
   readonly step: TranscriptStep;
 }
 
-/** The tokens of one session in one file. */
+/** Tracks one session within one file. */
 export class TokenCounter {
   readonly #step: (parts: StepParts) => TranscriptStep;
   /**
-   * Answers that may continue in the next line. Each line repeats the tokens, and the highest count
-   * of output is the final one.
+   * Responses that may continue on the next line. Every line repeats the usage, and the highest
+   * output count is the final one.
    */
   readonly #responses = new BoundedMap<OpenResponse>(MAX_OPEN);
-  /** Id of the last answer whose tokens were reported. */
+  /** The id of the last response that was counted. */
   #counted: string | undefined;
-  /** The answers since the latest totals. */
+  /** Usage since the latest totals. */
   #sums = new TokenSums();
-  /** The latest totals. `start` names the count: the agent starts a new one from zero. */
+  /** The latest totals. `start` changes whenever the agent resets them to zero. */
   #totals:
     | { readonly start: unknown; readonly models: readonly ResponseTokens[]; readonly time: number }
     | undefined;
   #isFork = false;
 
-  /** @param step creates a step of the session and its present turn */
+  /** @param step creates a step in the session's current turn */
   constructor(step: (parts: StepParts) => TranscriptStep) {
     this.#step = step;
   }
 
-  /** Notes that the session has lines of another one. Its first totals then include that one. */
+  /** A fork's first totals include the original session's usage, so they're skipped. */
   markAsFork(): void {
     this.#isFork = true;
   }
 
-  /** Reads a line of an answer. For `copyOf`, see {@link TranscriptStep.copyOf}. */
+  /** Reads one line of a response. `copyOf` becomes {@link TranscriptStep.copyOf}. */
   read(message: JsonObject, time: number, copyOf?: string): readonly TranscriptStep[] {
     const id = firstString(message, 'id');
     const billed = readBilled(message);
@@ -65,14 +65,11 @@ export class TokenCounter {
       const step = this.#step({ id: `answer ${id}`, time, event: usageEvent(AGENT, ...billed) });
       this.#responses.set(id, { billed, output, step: copyOf ? { ...step, copyOf } : step });
     }
-    // The reason to stop comes with the final count.
+    // The stop reason arrives with the final count.
     return typeof message.stop_reason === 'string' ? this.#count(id) : [];
   }
 
-  /**
-   * Reports the tokens of the answers that broke off without a `stop_reason`. `except` is the id of
-   * an answer that may still continue.
-   */
+  /** Counts responses that were cut off without a `stop_reason`, `except` one that may continue. */
   flush(except?: unknown): readonly TranscriptStep[] {
     return [...this.#responses.keys()]
       .filter((id) => id !== except)
@@ -80,8 +77,8 @@ export class TokenCounter {
   }
 
   /**
-   * Reads a line `cost-state`, which the agent writes when it leaves a session. Only these totals
-   * include compactions, titles and side questions. They continue after a resume.
+   * Reads the `cost-state` line that the agent writes on leaving a session. Only these totals
+   * include compactions, titles and side questions. They carry over when the session resumes.
    */
   readTotals(line: JsonObject, time: number): readonly TranscriptStep[] {
     const steps = this.flush();
@@ -108,7 +105,7 @@ export class TokenCounter {
   }
 }
 
-/** Returns the tokens of each model that an answer bills. */
+/** Returns the usage for each model that a response bills. */
 function readBilled(message: JsonObject): readonly ResponseTokens[] {
   const { usage } = message;
   const model = firstString(message, 'model');
@@ -137,7 +134,7 @@ function readCounts(usage: unknown): ResponseTokens {
 function readModelUsage(byModel: unknown): readonly ResponseTokens[] {
   return Object.entries(isObject(byModel) ? byModel : {}).map(([name, usage]) =>
     withCachedInput({
-      // Answers name the model without the size of its context, such as `[1m]`.
+      // Responses omit the context size suffix, such as `[1m]`.
       model: name.replace(/\[\w{1,5}\]$/, ''),
       input: ownCount(usage, 'inputTokens'),
       output: ownCount(usage, 'outputTokens'),

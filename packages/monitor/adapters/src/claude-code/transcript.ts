@@ -15,12 +15,12 @@ import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 import { findPromptRefusal, isTitle } from './transcript-line.js';
 import { TranscriptSession } from './transcript-session.js';
 
-/** Maximum number of sessions that the reader of a file remembers. Nearly always there is one. */
+/** Per file, although there's almost always just one. */
 const MAX_SESSIONS = 20;
 
 /**
- * Kinds of lines that say nothing about turns, calls or tokens. Some have hundreds of kilobytes, so
- * they are not parsed.
+ * Line types that don't affect turns, calls or tokens. Some run to hundreds of kilobytes, so we
+ * avoid parsing them.
  */
 const IGNORED = new Set([
   'agent-name',
@@ -50,26 +50,25 @@ const IGNORED = new Set([
   'worktree-state',
 ]);
 
-/** Lines of these kinds are read after all if they contain this text. */
+/** Ignored lines are read anyway if they contain this text. */
 const EXCEPTIONS = new Map([
   ['attachment', '"type":"queued_command"'],
   ['progress', '"type":"agent_progress"'],
 ]);
 
-/** Finds the `type` of a line without parsing it, if only short, plain members come before it. */
+/** Finds a line's `type` without parsing it, as long as only short, scalar fields precede it. */
 const KIND =
   /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
 
 /**
- * The transcripts of Claude Code: a file for each session, and in later versions one for each
- * subagent.
+ * Claude Code writes one file per session and, in newer versions, one per subagent.
  *
  * @example
  * const reader = transcript.createReader();
  * const steps = lines.flatMap((line) => reader.read(line) ?? []);
  */
 export const transcript: TranscriptFormat = {
-  // Some versions of 1.0 have used the second folder.
+  // Some 1.0 releases used the second folder.
   folders: ['projects', '~/.config/claude/projects'],
   // `{project}/{session}.jsonl`, and the files below `{project}/{session}/subagents/`.
   files: /^[^/]+\/(?:[^/]+\/subagents\/(?:.+\/)?)?[^/]+\.jsonl$/,
@@ -85,11 +84,10 @@ function isIgnored(type: string, text: string): boolean {
 
 class Reader implements TranscriptReader {
   version: string | undefined;
-  /** Only a prompt that a hook has just blocked. The status file covers other turns. */
+  /** Only set when a hook has just blocked a prompt. The status file covers other turns. */
   turn: TranscriptTurn | undefined;
   readonly #sessions = new BoundedMap<TranscriptSession>(MAX_SESSIONS);
 
-  /** Returns the hook calls that a line stands for, or undefined if its form is unknown. */
   read(text: string): readonly TranscriptStep[] | undefined {
     if (isIgnored(KIND.exec(text)?.[1] ?? '', text)) return [];
     const line = ignoreErrors(() => parsePayload(text));
@@ -125,7 +123,7 @@ class Reader implements TranscriptReader {
     return session;
   }
 
-  /** The files of subagents are in a folder that is named after the session. */
+  /** Subagent files are in a folder named after the session. */
   subagents(): SubagentFiles | undefined {
     const folder = [...this.#sessions.keys()].at(-1);
     return folder === undefined ? undefined : { folder };

@@ -8,10 +8,8 @@ import {
   ownString,
 } from '@aepkit/adapter-kit';
 
-/** Name of the agent on every Event, and in its own Event types: `x.cline.…`. */
 export const AGENT = 'cline';
 
-/** Limits of what aepkit sees of Cline. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '3.0.76',
   partly: {
@@ -26,16 +24,13 @@ export const coverage: Coverage = {
   },
 };
 
-/** How Cline loads plugins. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Cline',
   resumeCommand: 'cline --id',
   folder: '.cline',
   folderVariable: 'CLINE_DIR',
   file: '.cline/plugins/aepkit.js',
-  // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
   emptyPlugin: "{ name: 'aepkit', manifest: { capabilities: ['hooks'] }, hooks: {} }",
-  // Files that can turn the plugin off. `problems` checks their values.
   switchFiles: ({ folder }) => [`${folder}/data/settings/global-settings.json`],
   problems: ({ findValues, files }) =>
     findValues('disabledPlugins')
@@ -48,14 +43,13 @@ export const hookSettings: HookSettings = {
 
 const common = commonSpec(AGENT);
 
-/** Turns the hook calls of our Cline plugin into Events. */
+/** Maps calls from our Cline plugin to Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
-  // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
   hooks: {
     ...common.hooks,
-    // Our plugin reports this for a call of the tool `ask_question`.
+    // Our plugin reports this when the `ask_question` tool is called.
     Question: (call) => ({
       type: 'attention.requested',
       tool: commonTool(call),

@@ -1,5 +1,4 @@
-// Reads the messages of Cline, both for the plugin and for transcripts. The two use different names
-// for some members.
+// Reads Cline's messages for both the plugin and transcripts, which name some fields differently.
 import {
   messageText,
   objects,
@@ -13,10 +12,7 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
-/**
- * Returns what a person has typed. Undefined for results of tools, and for reminders that Cline
- * adds.
- */
+/** Returns what the user typed, or undefined for tool results and Cline's own reminders. */
 export function findPrompt(message: unknown): string | undefined {
   if (ownString(message, 'role') !== 'user') return undefined;
   if (ownString(own(message, 'metadata'), 'displayRole') === 'system') return undefined;
@@ -25,7 +21,7 @@ export function findPrompt(message: unknown): string | undefined {
   return text?.replace(/^<user_input[^>]*>|<\/user_input>$/g, '');
 }
 
-/** Reports the tokens, texts and tool calls of an answer of the model. */
+/** Reports a model response's usage, text and tool calls. */
 export function readResponse(calls: SessionCalls, message: unknown): void {
   const metrics = own(message, 'metrics');
   calls.usage(ownString(message, 'id'), {
@@ -42,7 +38,6 @@ export function readResponse(calls: SessionCalls, message: unknown): void {
   calls.said(messageId, messageText(parts));
 
   const tools = parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use');
-  // `answered` does not end the turn. It notes that the turn has finished if nothing follows.
   if (tools.length === 0) calls.answered(messageText(parts));
   for (const part of tools) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'id');
@@ -54,7 +49,7 @@ export function readResponse(calls: SessionCalls, message: unknown): void {
   }
 }
 
-/** Reports the results of tools in a message. */
+/** Reports the tool results in a message. */
 export function readResults(calls: SessionCalls, message: unknown): void {
   for (const part of objects(own(message, 'content'))) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'tool_use_id');
@@ -62,7 +57,7 @@ export function readResults(calls: SessionCalls, message: unknown): void {
   }
 }
 
-/** Cline says only in the text of an error that a call was aborted or denied. */
+/** Only the error text reveals that a call was aborted or denied. */
 function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
   const output = toResults(part.output ?? part.content);
   const isError = (part.isError ?? part.is_error) === true;
@@ -84,8 +79,8 @@ function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
 }
 
 /**
- * Most tools return a list of results. `editor` and `apply_patch` return a single one, which a
- * transcript has as JSON in a string.
+ * Most tools return a list of results. `editor` and `apply_patch` return just one, which
+ * transcripts store as a JSON string.
  */
 function toResults(output: JsonValue | undefined): JsonValue | undefined {
   const isJson = typeof output === 'string' && output.startsWith('{"query":');
@@ -93,7 +88,7 @@ function toResults(output: JsonValue | undefined): JsonValue | undefined {
   return result !== undefined && own(result, 'query') !== undefined ? [result] : output;
 }
 
-/** One call can run several commands or read several files. It has failed if one of them has. */
+/** One call can run several commands or read several files, and fails if any of them does. */
 function failureIn(output: unknown): string | undefined {
   const failed = objects(output).filter(({ success }) => success === false);
   return failed.length === 0

@@ -9,7 +9,7 @@ import {
 
 import { findPrompt, readResponse, readResults } from './messages.js';
 
-/** A plugin of Cline. Each session loads its own copy. */
+/** A Cline plugin. Each session loads its own instance. */
 export interface Plugin {
   readonly name: string;
   readonly manifest: { readonly capabilities: readonly string[] };
@@ -18,9 +18,9 @@ export interface Plugin {
 }
 
 /**
- * Creates the plugin that Cline loads. The plugin has only three hooks on purpose. With
- * `beforeTool`, `afterTool` or `beforeModel`, Cline prints warnings. With `onEvent`, Cline copies
- * the whole conversation for each word of an answer.
+ * Creates the plugin that Cline loads. It deliberately uses only three hooks: `beforeTool`,
+ * `afterTool` and `beforeModel` make Cline print warnings, and `onEvent` makes it copy the whole
+ * conversation for every streamed word.
  */
 export function createPlugin(host: PluginHost): Plugin {
   let session:
@@ -28,8 +28,8 @@ export function createPlugin(host: PluginHost): Plugin {
     | undefined;
 
   /**
-   * Creates a hook that reports new results of tools, and then calls `handle`. For a subagent, a
-   * report of `subagentHook`, if given, replaces `handle`.
+   * Creates a hook that reports new tool results and then calls `handle`. For subagents, it reports
+   * `subagentHook` instead, if given.
    */
   const hook = (
     handle: (calls: SessionCalls, context: unknown) => void,
@@ -46,8 +46,7 @@ export function createPlugin(host: PluginHost): Plugin {
         ownString(snapshot, 'parentAgentId') === undefined
           ? undefined
           : ownString(snapshot, 'agentId');
-      // Without `afterTool`, results show only in the conversation. `calls` ignores those that it
-      // has already reported.
+      // Without `afterTool`, results only appear in the conversation. `calls` ignores repeats.
       for (const message of latestMessages(context)) {
         readResults(calls.at(ownCount(message, 'createdAt'), subagent), message);
       }
@@ -55,7 +54,7 @@ export function createPlugin(host: PluginHost): Plugin {
       calls.at(host.now(), subagent);
       if (subagent !== undefined && subagentHook !== undefined) calls.report(subagentHook);
       else handle(calls, context);
-      // Cline stops its plugins without notice, so pass all calls on at the end of a turn.
+      // Cline stops plugins without warning, so flush at the end of each turn.
       return handle === endRun ? host.flush() : undefined;
     });
 
@@ -75,7 +74,7 @@ export function createPlugin(host: PluginHost): Plugin {
   };
 }
 
-/** Returns the messages since the last answer of the model. */
+/** Returns the messages since the model's last response. */
 function latestMessages(context: unknown): readonly unknown[] {
   const messages = objects(own(own(context, 'snapshot'), 'messages'));
   return messages.slice(messages.findLastIndex(({ role }) => role === 'assistant') + 1);
@@ -83,8 +82,7 @@ function latestMessages(context: unknown): readonly unknown[] {
 
 function startRun(calls: SessionCalls, context: unknown): void {
   const message = latestMessages(context).findLast((each) => findPrompt(each) !== undefined);
-  // An import of the transcript also uses the id of the prompt as the turn id. So it does not add
-  // the turn again.
+  // Imports also use the prompt's id as the turn id, so they won't duplicate this turn.
   const id = ownString(message, 'id') ?? ownString(own(context, 'snapshot'), 'runId');
   if (id !== undefined) calls.startTurn(id, findPrompt(message));
 }

@@ -16,8 +16,8 @@ import { AGENT } from './adapter.js';
 import { findPrompt, readResponse, readResults } from './messages.js';
 
 /**
- * The transcripts of Cline: a folder of JSON files for each session. They have its description, the
- * messages of the agent, and those of each subagent.
+ * Cline writes a folder of JSON files per session: its description, the main agent's messages, and
+ * each subagent's.
  */
 export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
@@ -27,7 +27,7 @@ export const transcript: TranscriptFormat = {
   createReader: () => sessionReader(AGENT, parseHeader, readMessage),
 };
 
-/** Returns the description, and then all messages in the order of their times. */
+/** Returns the description, followed by all messages in chronological order. */
 function documentsToLines(documents: readonly unknown[]): readonly unknown[] {
   const messages = documents.flatMap((document) => {
     const subagent = ownString(own(document, 'origin'), 'subagent');
@@ -49,13 +49,12 @@ function parseHeader(line: JsonValue): SessionHeader {
   };
 }
 
-/** Reports what a line means. Returns false if its form is unknown. */
 function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHeader): boolean {
   const id = ownString(message, 'id');
   const time = ownCount(message, 'ts');
   // The description has no `id`, and `parseHeader` has read it.
   if (id === undefined) return ownString(message, 'session_id') !== undefined;
-  // Messages from before the session are copies from another one.
+  // Messages that predate the session were copied from another one.
   if (time < header.time) {
     if (ownString(message, 'role') === 'assistant') calls.copies += 1;
     return true;

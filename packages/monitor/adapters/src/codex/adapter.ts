@@ -26,10 +26,8 @@ import { permissions } from './permissions.js';
 import { askQuestions, closeQuestions, toPlainPrompt } from './questions.js';
 import { isScript } from './steering.js';
 
-/** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';
 
-/** Limits of what aepkit sees of Codex. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '0.177.3',
   partly: {
@@ -50,7 +48,6 @@ export const coverage: Coverage = {
   },
 };
 
-/** How Codex runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Codex',
   permissions,
@@ -65,14 +62,12 @@ export const hookSettings: HookSettings = {
   },
   onWindows: { powerShellMember: 'commandWindows' },
   isScript,
-  // The `cwd` in a call is that of its command.
+  // A call's `cwd` is the command's folder, not the session's.
   findStartFolder: (hook) => hook.cwd(),
-  // Before, hooks were an experiment that is off by default.
+  // In earlier versions, hooks were experimental and off by default.
   versions: { program: 'codex', oldest: '0.124.0' },
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
-  // In the settings file, a member with the value `null` counts as missing.
   acceptsNull: true,
-  // Files that can turn hooks off, in rising order of precedence.
   switchFiles: ({ folder, project }) => [
     '/etc/codex/config.toml',
     `${folder}/config.toml`,
@@ -83,15 +78,14 @@ export const hookSettings: HookSettings = {
   problems: (situation) => [...findDisablingSettings(situation), ...findSkippedHooks(situation)],
 };
 
-/** How a reply reaches Codex. Read by the collector. */
 export const replies: Replies = {
-  // With `=`, a reply that starts with a dash is not a flag.
+  // The `=` stops a reply that starts with a dash from being parsed as a flag.
   command: (session, text) => ['codex', 'queue', '--thread', session, `--message=${text}`],
   // After Esc, Codex leaves its queue alone until another turn has ended.
   stallsAfterStop: true,
 };
 
-/** Returns the settings because of which Codex runs none of our hooks. */
+/** Finds settings that stop Codex from running any of our hooks. */
 function findDisablingSettings({ settings, findValues }: HookSituation): HookProblem[] {
   const problems: HookProblem[] = [];
   const unknown = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
@@ -119,10 +113,10 @@ function findDisablingSettings({ settings, findValues }: HookSituation): HookPro
   return problems;
 }
 
-/** Reports single hooks that the user has turned off, or has not trusted yet. */
+/** Finds individual hooks that the user has disabled, or hasn't trusted yet. */
 function findSkippedHooks({ findValues, files, hooks }: HookSituation): HookProblem[] {
-  // Codex stores the state of a hook under its file, event and two list indexes. `files` has the
-  // path with and without symbolic links.
+  // Codex keys a hook's state by its file, event and two list indexes. `files` has the path with
+  // and without symlinks resolved.
   const states = hooks.map(({ event, group, handler }) => {
     const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
     return findValues('hooks.state')
@@ -153,7 +147,7 @@ function snakeCase(event: string): string {
 }
 
 /**
- * The hooks of Codex as Events (AEP-0002 Annex A.2). A turn of the agent is a run.
+ * Maps Codex's hooks to Events, with one run per turn (AEP-0002 Annex A.2).
  *
  * @example
  * const codex = adapter.create({ host: 'laptop' });
@@ -189,33 +183,28 @@ export const adapter: AdapterDefinition = defineAdapter({
     PermissionRequest: permission,
     PreCompact: compactionEvent,
   },
-  // The calls of a subagent belong to the turn that waits for the subagent. Only the calls that
-  // `transcript.ts` creates name that turn, in `root_turn_id`.
+  // A subagent's calls belong to the turn that's waiting for it. Only transcript steps identify
+  // that turn, in `root_turn_id`.
   run: (call) => call.token(subagent(call) === undefined ? 'turn_id' : 'root_turn_id'),
-  // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
-  // "No" in the terminal calls only `Interrupt`. A command that was allowed outlives Esc.
+  // "No" in the terminal only fires `Interrupt`, but a command that was allowed survives Esc.
   watchedTools: ['Bash', 'apply_patch'],
   subagent,
-  // `afterwards`: the terminal asks only if the hook ends without an answer.
   requestHooks: { PermissionRequest: { terminal: 'afterwards', output: permissionOutput } },
 });
 
-/**
- * Returns the id of the subagent that called a hook. Its hooks have the session of the agent that
- * started it, and a turn of their own.
- */
+/** A subagent's hooks carry its parent's session id, but a turn id of their own. */
 function subagent(call: HookCall): string | undefined {
-  // These two hooks are about a subagent, but belong to the agent that started the subagent.
+  // These two hooks describe a subagent, but belong to its parent.
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop'
     ? undefined
     : call.identifier('agent_id');
 }
 
-/** Hooks join a namespace of Codex's own tools and a name: `collaborationspawn_agent`. */
+/** Hooks prefix built-in tools with their namespace, as in `collaborationspawn_agent`. */
 const NAMESPACE = /^(?:collaboration|clock)(?=[a-z])/;
 
-/** Returns the tool of a call. A patch loses the blanks around it, as in its permission prompt. */
+/** Patches are trimmed, so that they match their permission prompt. */
 function readTool(call: HookCall): ToolCall {
   const reported = commonTool(call);
   const tool = { ...reported, name: reported.name.replace(NAMESPACE, '') };
@@ -223,15 +212,14 @@ function readTool(call: HookCall): ToolCall {
   return patch === undefined ? tool : { ...tool, input: { command: patch.trim() } };
 }
 
-/** How to show the inputs of the agent's tools. */
 const VIEWS: Readonly<Record<string, ToolView>> = {
   Bash: { type: 'command', text: 'command', reason: 'description' },
   apply_patch: { type: 'patch', text: 'command', reason: 'description' },
 };
 
 /**
- * A permission prompt has no call id, so its call is found by equal input. For that, remove the
- * reason that Codex adds to a command.
+ * Permission prompts have no call id and are matched by input, so strip the reason that Codex adds
+ * to a command.
  */
 function permission(call: HookCall): HookEvent {
   const tool = commonTool(call);
@@ -244,8 +232,8 @@ function permission(call: HookCall): HookEvent {
     why: firstString(tool.input, 'description'),
     views: VIEWS,
     input: tool.input,
-    // Codex asks about a command to run it outside the sandbox. It has other reasons, too, but the
-    // hook call does not tell them apart.
+    // Codex usually asks about a command in order to run it outside the sandbox. There are other
+    // reasons, but the hook call doesn't distinguish them.
     leavesSandbox: tool.name === 'Bash',
     obstacle: hidesFolder(tool) ? 'not-located' : undefined,
   });
@@ -254,8 +242,8 @@ function permission(call: HookCall): HookEvent {
 const RELATIVE_PATH = /^(?![+-])[^*]*\*\*\* (?:\w+ File|Move to): (?!\/|[A-Za-z]:[\\/]|\\\\)/;
 
 /**
- * A command can apply a patch in any folder, and the prompt's hook still names that of the session.
- * The shared server reports absolute paths.
+ * A command can apply a patch in any folder, yet the hook still reports the session's, so relative
+ * paths can't be trusted. The shared server reports absolute ones.
  */
 function hidesFolder({ name, input }: ToolCall): boolean {
   const patch = name === 'apply_patch' ? firstString(input, 'command') : undefined;
@@ -263,11 +251,11 @@ function hidesFolder({ name, input }: ToolCall): boolean {
 }
 
 /**
- * The hook does not say whether a command failed, so the status is `unknown`. A call without a
- * status would count as a success (AEP-0002 §8).
+ * The hook doesn't say whether a command failed. Report `unknown`, because a missing status would
+ * count as success (AEP-0002 §8).
  */
 function readStatus(call: HookCall): 'success' | 'error' | 'unknown' {
-  // Only the response of an MCP tool says whether the call failed.
+  // Only MCP tools report failure in their response.
   const failed = call.object('tool_response')?.isError;
   if (typeof failed !== 'boolean') return 'unknown';
   return failed ? 'error' : 'success';

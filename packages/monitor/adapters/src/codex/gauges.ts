@@ -9,10 +9,9 @@ import {
   type UsageLimit,
 } from '@aepkit/adapter-kit';
 
-/** Codex takes this many tokens for its own instructions, and leaves them out of its percentage. */
+/** Codex reserves these tokens for its own instructions, and excludes them from its percentage. */
 const BASELINE_TOKENS = 12_000;
 
-/** Returns the figures in the payload of a line. `time` is that of the line. */
 export function parseGauges(payload: unknown, time: number): Gauges {
   return {
     time,
@@ -26,7 +25,7 @@ function parseLimits(limits: unknown, time: number): UsageLimit[] {
   if ((ownString(limits, 'limit_id') ?? 'codex') !== 'codex') return [];
   const windows = ['primary', 'secondary'].map((name) => {
     const window = own(limits, name);
-    // Older versions give the time that is left.
+    // Older versions report the time remaining instead.
     const resetsAt =
       1000 * ownNumber(window, 'resets_at') || time + 1000 * ownNumber(window, 'resets_in_seconds');
     const windowMs = 60_000 * ownNumber(window, 'window_minutes');
@@ -40,6 +39,6 @@ function parseContext(info: unknown): number | undefined {
   const tokens = ownCount(own(info, 'last_token_usage'), 'total_tokens');
   if (size <= 0 || tokens === 0) return undefined;
   const used = Math.min(size, Math.max(0, tokens - BASELINE_TOKENS));
-  // The terminal rounds what is left.
+  // Match the terminal, which rounds the remaining percentage.
   return 100 - Math.round((100 * (size - used)) / size);
 }

@@ -1,6 +1,6 @@
 import { type FileDiff, moveFile, parseUnifiedDiff, wholeFile } from '@aepkit/adapter-kit';
 
-/** The change of one file, as Codex reports it. */
+/** A change to one file, as Codex reports it. */
 export interface FileChange {
   readonly path: string;
   /** `add`, `delete` or `update`. */
@@ -10,7 +10,7 @@ export interface FileChange {
   readonly movedTo: string | undefined;
 }
 
-/** Writes changes as the input of `apply_patch`, the form in which hooks report them. */
+/** Formats changes as `apply_patch` input, which is how hooks report them. */
 export function formatPatch(changes: readonly FileChange[]): string {
   return ['*** Begin Patch', ...changes.flatMap(formatChange), '*** End Patch'].join('\n');
 }
@@ -20,12 +20,12 @@ function formatChange({ path, type, text, movedTo }: FileChange): readonly strin
   if (type === 'add') return [`*** Add File: ${path}`, ...lines.map((line) => `+${line}`)];
   if (type === 'delete') return [`*** Delete File: ${path}`];
   const move = movedTo === undefined ? [] : [`*** Move to: ${movedTo}`];
-  // Leaves out remarks such as "\ No newline at end of file".
+  // Drop markers such as "\ No newline at end of file".
   const hunks = lines.filter((line) => /^[-+ @]/.test(line));
   return [`*** Update File: ${path}`, ...move, ...hunks];
 }
 
-/** Returns what changes have done. Codex says `add` even if the patch has overwritten a file. */
+/** Note that Codex reports `add` even if the patch overwrote a file. */
 export function toDiffs(changes: readonly FileChange[]): FileDiff[] {
   return changes.flatMap(({ path, type, text, movedTo }): FileDiff[] => {
     if (type === 'add') return [wholeFile(path, 'added', text)];

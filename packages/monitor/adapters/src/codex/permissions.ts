@@ -2,13 +2,13 @@ import type { PermissionSettings } from '@aepkit/adapter-kit';
 
 import { inProject } from '../shared.js';
 
-/** Programs that run the command or the code that follows them. */
+/** Programs that execute their arguments. */
 const RUNNER =
   /^(?:(?:ba|da|z|k|fi|t?c)?sh|pwsh|powershell|cmd|env|sudo|doas|su|ssh|nice|nohup|time|timeout|watch|xargs|command|eval|exec|run|find|git|npm|npx|pnpm|yarn|uvx?|node|deno|bunx?|python|perl|ruby|php|lua|awk|osascript|docker)[\d.]*(?:\.exe)?$/i;
 
 /**
- * A rule allows any words after its own. So the harmless `env` or `sh -c` would allow every
- * command. This catches the usual cases, and the person still has to read the rule.
+ * Rules match by prefix, so a harmless `env` or `sh -c` would allow every command. This catches the
+ * common cases, but the user still has to review the rule.
  */
 function endsWithRunner(words: readonly string[]): boolean {
   // Flags, numbers and variables can come between a runner and its command.
@@ -16,7 +16,7 @@ function endsWithRunner(words: readonly string[]): boolean {
   return RUNNER.test(last.slice(last.lastIndexOf('/') + 1));
 }
 
-/** The rules of Codex for commands. A command that a rule allows runs outside of the sandbox. */
+/** Commands that match one of Codex's allow rules run outside the sandbox. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/rules/*.rules`,
@@ -26,9 +26,9 @@ export const permissions: PermissionSettings = {
   findAllowed(_settings, text) {
     const rules = text.replace(/^\s*#.*$/gm, '').split('prefix_rule(');
     return rules.slice(1).flatMap((rule) => {
-      // Without a decision, a rule allows.
+      // The decision defaults to "allow".
       if (/\bdecision\s*=\s*["'](?:prompt|forbidden)/.test(rule)) return [];
-      // This ends at a list of alternatives, so the result may allow more than the rule.
+      // Parsing stops at a list of alternatives, so the result may be broader than the rule.
       const pattern = /\bpattern\s*=\s*\[([^[\]]*)/.exec(rule)?.[1] ?? '';
       return (pattern.match(/[^"',\s]+/g) ?? []).join(' ');
     });

@@ -1,6 +1,6 @@
-// Codex has two tools for questions, and no hook for either. The terminal shows those of
-// `request_user_input` until the call ends. Those of `request_user_input_async` stay while the
-// agent works on, until each gets its answer as a prompt, or the turn ends.
+// Codex has two question tools, and no dedicated hook for either. `request_user_input` blocks until
+// it's answered. With `request_user_input_async`, the agent keeps working, and each question stays
+// open until a prompt answers it or the turn ends.
 import {
   commonTool,
   firstString,
@@ -14,11 +14,11 @@ import {
 } from '@aepkit/adapter-kit';
 import { elementsOf } from '@aepkit/utils';
 
-/** Further questions and answers of one call are left out. */
+/** Per call. Any further questions and answers are dropped. */
 const MAX_QUESTIONS = 10;
 const REPLY = /^<send_user_message_question_reply>\n(.*)\n<\/send_user_message_question_reply>\s*$/;
 
-/** Returns the requests for the questions of a call, if it has any. */
+/** Returns requests for any questions that a call asks. */
 export function askQuestions(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   if (tool.name === 'request_user_input_async') {
@@ -32,7 +32,7 @@ export function askQuestions(call: HookCall): readonly HookEvent[] {
   return [{ type: 'attention.requested', tool, data: { kind: 'form', prompt, fields } }];
 }
 
-/** The request is not linked to its call, because that ends at once. */
+/** The request isn't linked to its call, which returns immediately. */
 function askLater(question: unknown, subject: string): HookEvent {
   const prompt = ownString(question, 'title') ?? '';
   const labels = elementsOf(own(question, 'options')).filter((label) => typeof label === 'string');
@@ -41,7 +41,7 @@ function askLater(question: unknown, subject: string): HookEvent {
   return { type: 'attention.requested', subject, data: { kind: 'form', prompt, fields } };
 }
 
-/** Returns the Events that close the questions which a prompt answers. */
+/** Closes any questions that a prompt answers. */
 export function closeQuestions(prompt: string | undefined): readonly HookEvent[] {
   return parseReplies(prompt).map((reply) => {
     const [, call, index] = elementsOf(parseEmbedded(ownString(reply, 'questionItemId') ?? ''));
@@ -50,7 +50,7 @@ export function closeQuestions(prompt: string | undefined): readonly HookEvent[]
   });
 }
 
-/** Returns a prompt as the terminal shows it. Answers to questions come as JSON. */
+/** Formats a prompt as the terminal shows it, since answers to questions arrive as JSON. */
 export function toPlainPrompt(prompt: string | undefined): string | undefined {
   const answers = parseReplies(prompt).map(
     (reply) => `Re: ${ownString(reply, 'question') ?? ''}\n${ownString(reply, 'answer') ?? ''}`,

@@ -47,14 +47,14 @@ export const remote: RemoteStart = {
   },
 };
 
-/** In an `untrusted` project, the approval policy of that name is the default. */
+/** In an `untrusted` project, the approval policy also defaults to `untrusted`. */
 function findTrustLevels(find: FindValues, { project, folders }: StartSituation) {
   return find('projects').flatMap((table) =>
     [project, ...folders].map((folder) => ownString(own(table, folder), 'trust_level')),
   );
 }
 
-/** Returns arguments, or else a refusal. */
+/** Returns the sandbox arguments, or a string with the reason for refusing. */
 function chooseSandbox(find: FindValues, situation: StartSituation): readonly string[] | string {
   const { isResume } = situation;
   const earlier = readEarlier(situation);

@@ -1,5 +1,5 @@
-// In code mode, the model calls its tools from JavaScript: `await tools.exec_command({ cmd })`.
-// This file finds those calls in the source, for what Codex records nowhere else. Nothing is run.
+// In code mode, the model calls tools from JavaScript: `await tools.exec_command({ cmd })`. Codex
+// doesn't record all of those calls, so we find them in the source, without executing it.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
 /** Limits for one script. */
@@ -7,8 +7,8 @@ const MAX_CHARS = 1_000_000;
 const MAX_CALLS = 100;
 
 /**
- * Comments, strings, words, and any other character. A string or comment without an end takes the
- * rest of the source, so that nothing is scanned twice.
+ * Matches a comment, string, word or any other character. An unterminated string or comment
+ * consumes the rest of the source, so nothing is scanned twice.
  */
 const TOKEN =
   /\/\/.*|\/\*[^]*?(?:\*\/|$)|"(?:[^"\\]|\\[^]?)*"?|'(?:[^'\\]|\\[^]?)*'?|`(?:[^`\\]|\\[^]?)*`?|[\w$]+|\S/g;
@@ -17,18 +17,18 @@ const ESCAPED = new Map(Object.entries({ n: '\n', r: '\r', t: '\t', '\n': '' }))
 const KEYWORDS = new Map<string, JsonValue>(
   Object.entries({ true: true, false: false, null: null }),
 );
-/** What can follow a whole value. Anything else continues an expression. */
+/** Tokens that can follow a complete value. Anything else continues the expression. */
 const VALUE_ENDS = new Set([',', ';', ')', ']', '}', 'const', 'let', 'await', 'text', undefined]);
 const MAX_DEPTH = 16;
 
 /** A call as it is written in a script. It may never run, or run many times. */
 export interface ScriptCall {
   readonly name: string;
-  /** Undefined if the script computes it. Members that it computes are left out. */
+  /** Undefined if it's computed at runtime. Computed properties are omitted. */
   readonly input: JsonValue | undefined;
 }
 
-/** Returns the calls of tools in a script, in the order of the source. */
+/** Returns a script's tool calls in source order. */
 export function findScriptCalls(source: string): readonly ScriptCall[] {
   if (source.length > MAX_CHARS) return [];
   const tokens = (source.match(TOKEN) ?? []).filter((token) => !/^\/[/*]/.test(token));
@@ -58,13 +58,13 @@ class Parser {
         this.#at += 4;
         calls.push({ name: third, input: this.#readValue(0) });
       }
-      // A value can have further calls in it.
+      // Rescan the value, since it may contain more calls.
       this.#at = start + 1;
     }
     return calls;
   }
 
-  /** Reads a literal, or a constant that has a string. */
+  /** Reads a literal or a string constant. */
   #readValue(depth: number): JsonValue | undefined {
     if (depth > MAX_DEPTH) return undefined;
     const token = this.#take() ?? '';
@@ -75,7 +75,7 @@ class Parser {
     return VALUE_ENDS.has(this.#tokens[this.#at]) ? value : undefined;
   }
 
-  /** Keeps the members before the first one that is computed. */
+  /** Stops at the first computed property. */
   #readObject(depth: number): JsonObject {
     const members = new Map<string, JsonValue>();
     while (!this.#skip('}')) {

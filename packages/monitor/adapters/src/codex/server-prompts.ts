@@ -1,4 +1,4 @@
-// Turns a permission prompt of the shared server into the hook call that would ask the same.
+// Converts a permission prompt from the shared server to the equivalent hook call.
 import {
   type CallServer,
   objects,
@@ -11,15 +11,15 @@ import { defined, elementsOf } from '@aepkit/utils';
 
 import { type FileChange, formatPatch } from './patches.js';
 
-/** Larger prompts are left to their hook call, which is read in a thread. */
+/** Larger prompts are left to their hook call, which is parsed in a worker thread. */
 const MAX_CHARS = 131_072;
 
-/** With any of these, Yes means more, or something else, than one run of what the prompt shows. */
+/** With any of these fields, Yes doesn't simply mean running the displayed command once. */
 const EXTRAS = ['approvalId', 'networkApprovalContext', 'grantRoot'];
 
 /** A quoted or bare part of a word, or the space between two words. */
 const WORD_PART = /'([^']*)'|"((?:[^"\\]|\\[^])*)"|([^ '"\\]+)| /gy;
-/** The model chooses its shell. Any other program stays in the command, for the person to see. */
+/** The model chooses the shell, so only these are unwrapped. The user has to see any other. */
 const SYSTEM_SHELL = /^(?:\/usr(?:\/local)?|\/opt\/homebrew)?\/bin\/(?:ba|z|da)?sh$/;
 
 /** Returns undefined for a prompt that we can't show in full, or can't answer with a plain Yes. */
@@ -65,7 +65,7 @@ function isPlain(params: unknown): boolean {
   );
 }
 
-/** The server quotes the words of a command for a shell: `/bin/bash -c 'touch one'`. */
+/** The server shell-quotes commands, as in `/bin/bash -c 'touch one'`. */
 function readCommand(params: unknown): string | undefined {
   const line = ownString(params, 'command');
   if (line === undefined || line.length > MAX_CHARS) return undefined;
@@ -81,7 +81,7 @@ function readCommand(params: unknown): string | undefined {
   return isScript && length === line.length ? script : line;
 }
 
-/** The prompt only names its item. Joining the thread again returns the turn that has it. */
+/** The prompt only has an item id, so rejoin the thread to fetch the turn with that item. */
 async function readPatch(call: CallServer, threadId: string, id: string) {
   const initialTurnsPage = { limit: 1, itemsView: 'full' };
   const joined = await call('thread/resume', { threadId, excludeTurns: true, initialTurnsPage });

@@ -1,5 +1,5 @@
-// By default, Codex runs its turns in a shared server, of which the terminal is one client. Any
-// client that joins a thread gets its permission prompts, and the first answer counts.
+// By default, Codex runs its turns in a shared server, and the terminal is just one client. Every
+// client that joins a thread receives its permission prompts, and the first answer wins.
 import {
   type AgentServer,
   type CallServer,
@@ -14,11 +14,10 @@ import { elementsOf } from '@aepkit/utils';
 
 import { readPrompt } from './server-prompts.js';
 
-/** Maximum number of threads, and of prompts, that are followed for one session. */
+/** How many threads, and how many prompts, to track per session. */
 const MAX_FOLLOWED = 256;
 const STATUSES: readonly unknown[] = ['notLoaded', 'idle', 'systemError', 'active'];
 
-/** The shared server of Codex. */
 export const server: AgentServer = {
   socket: 'app-server-control/app-server-control.sock',
   async runs(call, session) {
@@ -28,7 +27,7 @@ export const server: AgentServer = {
     return (await listThreads(call)).includes(session);
   },
   async stop(call, session, run) {
-    // The turn may be over, while its subagents work on.
+    // Subagents can still be working after the turn is over.
     await Promise.allSettled([
       call('turn/interrupt', { threadId: session, turnId: run }),
       stopSubagents(call, session),
@@ -47,15 +46,15 @@ async function listThreads(call: CallServer): Promise<readonly string[]> {
   return ids.filter((id) => typeof id === 'string');
 }
 
-/** Returns the status of a thread, if that is the session or one of its subagents. */
+/** Returns a thread's status, if it's this session or one of its subagents. */
 async function readStatus(call: CallServer, threadId: string, session: string): Promise<unknown> {
-  // A thread of another session may be gone by now.
+  // Another session's thread may be gone by now.
   const result = await call('thread/read', { threadId }).catch((error: unknown) => {
     if (threadId === session) throw error;
   });
   const thread = own(result, 'thread');
   if (own(thread, 'sessionId') === session) return own(thread, 'status') ?? null;
-  // Without that member, the prompts of subagents would go unnoticed.
+  // Without `sessionId`, we'd miss the prompts of subagents.
   if (threadId === session) throw new TypeError('a thread has an unknown format');
   return undefined;
 }
@@ -75,11 +74,11 @@ async function stopSubagents(call: CallServer, session: string): Promise<void> {
 class PromptWatch {
   readonly #connection: ServerConnection;
   readonly #session: string;
-  /** By each thread that works: whether it waits for a permission. */
+  /** Whether each active thread is waiting for permission. */
   readonly #active = new Map<string, boolean>();
-  /** By the id of the server's request. */
+  /** Keyed by JSON-RPC request id. */
   readonly #prompts = new Map<unknown, ServerPrompt & { readonly thread: string }>();
-  /** Ids of the open requests. The server sends them again each time that we join their thread. */
+  /** The ids of open requests, which the server resends whenever we join their thread. */
   readonly #seen = new Set<unknown>();
 
   constructor(connection: ServerConnection, session: string) {
@@ -110,7 +109,7 @@ class PromptWatch {
     const thread = ownString(params, 'threadId') ?? '';
     switch (own(message, 'method')) {
       case 'thread/status/changed':
-        // Every client hears of the status of every thread.
+        // Status changes are broadcast to every client.
         if (this.#active.has(thread)) await this.#setStatus(thread, own(params, 'status'));
         else await this.#addThread(thread);
         return true;
@@ -168,7 +167,7 @@ class PromptWatch {
   }
 }
 
-/** An answer has no place for a reason. Sent first, this reaches the model with the denial. */
+/** A decision can't carry a reason, so send it first as input for the model. */
 async function explainDenial(call: CallServer, request: unknown, reason: string): Promise<void> {
   const params = own(request, 'params');
   const steer = {
@@ -176,6 +175,6 @@ async function explainDenial(call: CallServer, request: unknown, reason: string)
     expectedTurnId: ownString(params, 'turnId') ?? '',
     input: [{ type: 'text', text: `Denied in aepkit: ${reason}` }],
   };
-  // A subagent may take no input. The denial counts all the same.
+  // Subagents may not accept input, but the denial still applies.
   await call('turn/steer', steer).catch(() => undefined);
 }

@@ -6,7 +6,6 @@ import { remote } from './remote-start.js';
 const MARKER = '›';
 const STATUS_LINE = / · |context left/i;
 
-/** How Codex is started. Read by `aep new` and the collector. */
 export const startup: Startup = {
   program: 'codex',
   resumeArgs: (session) => ['resume', session],
@@ -22,7 +21,7 @@ function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefi
   const [marker, ...cells] = upToCursor.slice(top).flat();
   if (top < 0 || marker?.char !== MARKER || marker.appearance === 'faint') return undefined;
   const text = cellText(cells.filter(({ appearance }) => appearance !== 'faint')).trim();
-  // Codex draws its input while it's still loading, and can replace that with a dialog.
+  // Codex draws its input while it's still loading, and may then replace it with a dialog.
   const isLoaded = STATUS_LINE.test(cellText(lines.slice(cursorLine + 1).flat()));
   return text === '' && !isLoaded ? undefined : text;
 }

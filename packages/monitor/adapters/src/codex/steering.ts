@@ -2,19 +2,18 @@ import { denyCall, type Steering } from '@aepkit/adapter-kit';
 
 import { server } from './server.js';
 
-/** How Codex can be stopped and paused. Read by the collector. */
 export const steering: Steering = {
-  // No output of a hook ends a turn.
+  // No hook output can end a turn.
   pausePoints: { PreToolUse: { pauses: true, deny: denyCall } },
   stopKeys: () => ['Escape'],
   server,
 };
 
-/** The flags that can come before a subcommand, and whose value is the next word. */
+/** Flags that can precede a subcommand, and that take the next word as their value. */
 const FLAG_WITH_VALUE =
   /^(?:-[acCimps]|--(?:add-dir|ask-for-approval|cd|config|disable|enable|image|local-provider|model|profile|sandbox))$/;
 
-/** Returns whether the arguments are those of `codex exec`. Its hooks get no other sign of that. */
+/** Detects `codex exec` from its arguments, since hooks get no other sign of it. */
 export function isScript(args: readonly string[]): boolean {
   const subcommand = args.find(
     (word, index) => !word.startsWith('-') && !FLAG_WITH_VALUE.test(args[index - 1] ?? ''),

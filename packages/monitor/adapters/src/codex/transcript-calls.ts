@@ -1,4 +1,4 @@
-// Follows the tool calls in a Codex transcript, from their start to their result.
+// Tracks the tool calls in a Codex transcript from start to result.
 import {
   diffsEvent,
   exitEvent,
@@ -30,9 +30,9 @@ import {
 } from './transcript-line.js';
 import { Scripts, type UnrecordedCall } from './transcript-scripts.js';
 
-/** Maximum number of calls without a result that are remembered. */
+/** How many in-flight calls to remember. */
 const MAX_OPEN = 1000;
-/** Start of the id of each call that a script makes. Hooks have the same id. */
+/** The id prefix for calls made by a script. Hooks use the same ids. */
 const INNER_CALL = 'exec-';
 
 const TESTS_OR_COMMITS = /\bgit\b.{0,200}\bcommit\b|[Tt]est|spec|e2e|unit|verify/;
@@ -44,11 +44,11 @@ export interface Caller {
   /** Id of the latest turn. */
   readonly run: string | undefined;
   readonly subagent: string | undefined;
-  /** Creates a step of that turn. */
+  /** Creates a step in that turn. */
   step(hook: string, parts: StepParts): TranscriptStep;
 }
 
-/** A call, and its name among the steps of its turn. */
+/** `key` identifies the call among its turn's steps. */
 interface Call {
   readonly key: string;
   readonly tool: ToolCall;
@@ -68,26 +68,25 @@ export class ToolCalls {
   readonly #open = new BoundedMap<ToolUse & { ended?: CallOutcome & Pick<Result, 'diffs'> }>(
     MAX_OPEN,
   );
-  /** Ids of the commands whose result has left open how they end. */
+  /** The ids of commands whose result didn't include an exit status. */
   readonly #awaitingExit = new BoundedMap<true>(MAX_OPEN);
 
   constructor(caller: Caller) {
     this.#caller = caller;
   }
 
-  /** Returns the tool of an open call. */
+  /** Returns an open call's tool name. */
   findTool(id: string): string | undefined {
     return this.#open.get(id)?.name;
   }
 
-  /** Reports the start of a call. */
   start(id: string, use: ToolUse, time: number): readonly TranscriptStep[] {
     if (this.scripts.take(id, use, time)) return [];
     this.#open.set(id, use);
     return [this.#reportStart(withId(id, use), time)];
   }
 
-  /** Reports a search of the web. The model runs it itself, so it has one line, and no id. */
+  /** Reports a web search. The model runs these itself, so there's one line and no call id. */
   search(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'id') ?? `search-${time}`;
     const start = this.start(id, { name: 'web_search', input: own(item, 'action') ?? null }, time);
@@ -95,7 +94,7 @@ export class ToolCalls {
     return [...start, ...this.end(id, null, time)];
   }
 
-  /** Reads the event that has the item of a call. */
+  /** Reads the event that carries a call's completed item. */
   readItem(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const item = own(event, 'item');
     const id = ownString(item, 'id') ?? '';
@@ -116,13 +115,13 @@ export class ToolCalls {
     return [
       this.#reportStart(call, Math.max(0, startedAt)),
       ...end.slice(0, 1),
-      // This has to come before the status, after which a call takes no more news.
+      // This must precede the status, after which the call accepts no more updates.
       ...(mayBePolled || !isAwaited ? this.#reportExit(item, time) : []),
       ...end.slice(1),
     ];
   }
 
-  /** Of a command that outlasts its first wait, hooks have only the last part, or no end at all. */
+  /** If a command outlives its first wait, hooks see only its last output, or no end at all. */
   #reportExit(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const output = ownString(item, 'aggregated_output');
     const exit = toCommandExit(own(item, 'id'), own(item, 'exit_code'), output);
@@ -131,7 +130,7 @@ export class ToolCalls {
     return [this.#caller.step('CommandExit', { id, time, event: exitEvent(AGENT, exit) })];
   }
 
-  /** Reports the result of an open call, or what the end of a script shows. */
+  /** Reports an open call's result, or the calls that a finished script reveals. */
   end(id: string, output: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     if (output === undefined) return [];
     const use = this.#open.get(id);
@@ -149,8 +148,8 @@ export class ToolCalls {
   }
 
   /**
-   * Notes how a call has ended, from an item that comes before its result. A command that runs on
-   * in the background or after Esc has its result first. Then this reports its status.
+   * Saves a call's outcome, which normally precedes its result. For a command that keeps running in
+   * the background or after Esc, the result comes first, so this reports the status directly.
    */
   #noteOutcome(id: string, outcome: CallOutcome, time: number): readonly TranscriptStep[] {
     const use = this.#open.get(id);
@@ -170,7 +169,7 @@ export class ToolCalls {
   }
 
   #reportStart({ key, tool }: Call, time: number): TranscriptStep {
-    // The mapping of the hook can open a request, but nobody can answer a past question.
+    // Bypass the hook's mapping, which could open a request that it's too late to answer.
     const event: HookEvent = { type: 'tool.requested', tool };
     const members = this.#describe(tool);
     return this.#caller.step('PreToolUse', { id: `call ${this.#name(key)}`, time, members, event });
@@ -195,8 +194,8 @@ export class ToolCalls {
         data: { result: withDiffs(output, diffs), status, duration_ms: ms },
       },
     });
-    // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
-    // the failure needs a step of its own. So do line numbers, and the lines of a deleted file.
+    // If hooks reported this call, `result` is dropped as a duplicate. What hooks miss needs
+    // separate steps: failures, line numbers, and the contents of deleted files.
     const needsStatus = status === 'error' || (status === 'success' && hasOutcome(tool, output));
     const steps = needsStatus ? [result, this.#reportStatus(call, status, time)] : [result];
     if (diffs.every(({ change }) => change === 'added')) return steps;
@@ -208,7 +207,7 @@ export class ToolCalls {
     const { name, call } = tool;
     const type = vendorType(AGENT, 'tool.status');
     const id = `status ${this.#name(key)}`;
-    // Without an id, only the adapter that has the open calls of the hooks can find the call.
+    // Without an id, only the live adapter can match this to an open call.
     if (call === undefined) {
       return this.#caller.step('CallStatus', { id, time, event: { type, tool, data: { status } } });
     }
@@ -216,7 +215,7 @@ export class ToolCalls {
     return this.#caller.step('Status', { id, time, event: { type, subject: name, data } });
   }
 
-  /** Returns the members that both hooks of a tool call have. */
+  /** Returns the fields common to `PreToolUse` and `PostToolUse`. */
   #describe({ call, name, input }: ToolCall): object {
     return {
       tool_use_id: call,

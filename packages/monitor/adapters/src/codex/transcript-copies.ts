@@ -1,15 +1,12 @@
-// A fork or a subagent begins with a copy of the original session. Those lines count there.
+// A fork or subagent file starts with a copy of the original session, which must not count twice.
 
-/**
- * Older versions of Codex do not mark the end of the copy, but write it within this many
- * milliseconds.
- */
+/** Older versions don't mark the end of the copy, but write all of it within this interval. */
 const COPY_MS = 1000;
 
-/** A UUID of version 7 begins with its time. */
+/** A version 7 UUID, which sorts by time. */
 const TIMED_ID = /^[\da-f]{8}-[\da-f]{4}-7/;
 
-/** Tells the copied lines of a thread from its own. */
+/** Distinguishes a thread's copied lines from its own. */
 export class CopyFinder {
   readonly #thread: string;
   /** Lines with a lower number are copies. */
@@ -17,21 +14,21 @@ export class CopyFinder {
   /** Lines with an earlier time are copies. */
   #ownTime = 0;
 
-  /** @param ownOrdinal number of the first own line, if Codex states it */
+  /** @param ownOrdinal the number of the first line that isn't a copy, if Codex records it */
   constructor(thread: string, ownOrdinal = 0) {
     this.#thread = thread;
     this.#ownOrdinal = ownOrdinal;
   }
 
-  /** Notes the `session_meta` of another session, with which a copy begins. */
+  /** Call this on another session's `session_meta`, which marks the start of a copy. */
   begin(time: number): void {
     if (this.#ownOrdinal === 0) this.#ownTime = time + COPY_MS;
   }
 
-  /** Returns whether the next line is a copy. `turn` is the id of the turn that it names. */
+  /** Returns whether the next line is a copy. `turn` is its turn id, if any. */
   isCopy(time: number, ordinal: unknown, turn = ''): boolean {
-    // A subagent starts to work immediately, so `COPY_MS` cannot tell its lines from the copy. Ids
-    // can: after a turn that is older than the thread, every line is a copy until a younger one.
+    // A subagent starts work immediately, so `COPY_MS` can't separate its lines from the copy. Ids
+    // can: after a turn that predates the thread, every line is a copy until a newer turn appears.
     if (time < this.#ownTime && TIMED_ID.test(turn) && TIMED_ID.test(this.#thread)) {
       this.#ownTime = turn < this.#thread ? Infinity : 0;
     }

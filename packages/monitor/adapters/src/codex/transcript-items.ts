@@ -1,5 +1,5 @@
-// Reads the items that Codex writes when a call has ended. In code mode, they are the only lines
-// about the calls of a script.
+// Reads the items that Codex writes when a call ends. In code mode, they're the only record of a
+// script's calls.
 import { type FileDiff, own, ownString } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
@@ -7,12 +7,12 @@ import { isObject } from '@aepkit/utils';
 import { type FileChange, formatPatch, toDiffs } from './patches.js';
 import { type ToolUse, unwrapCommand } from './transcript-line.js';
 
-/** Returns whether Codex writes an item for each call of a tool that has run. */
+/** Returns whether Codex writes an item whenever this tool runs. */
 export function hasItems(tool: string): boolean {
   return /^(?:Bash$|apply_patch$|view_image$|mcp__|(?:list|read)_mcp_resource)/.test(tool);
 }
 
-/** Returns the call that an item is about, and its output. Undefined for other items. */
+/** Returns an item's call and output, or undefined if it isn't a call. */
 export function parseItem(
   item: JsonValue | undefined,
 ): { readonly call: ToolUse; readonly output: JsonValue } | undefined {
@@ -39,27 +39,27 @@ export function parseItem(
   }
 }
 
-/** Returns what the patch of an item has done. Other items, and a failed patch, have no diffs. */
+/** Returns the diffs of a successful patch item, and none for anything else. */
 export function readDiffs(item: JsonValue | undefined): readonly FileDiff[] {
   const isApplied = own(item, 'type') === 'FileChange' && own(item, 'status') === 'completed';
   return isApplied ? toDiffs(readChanges(own(item, 'changes'))) : [];
 }
 
-/** Returns the item that later versions write in place of the event `patch_apply_end`. */
+/** Converts a `patch_apply_end` event to the item that newer versions write instead. */
 export function toFileChange(event: JsonValue | undefined): JsonValue {
   const status = own(event, 'success') === true ? 'completed' : 'failed';
   const id = ownString(event, 'call_id') ?? null;
   return { status, ...(isObject(event) ? event : {}), id, type: 'FileChange' };
 }
 
-/** A failed command gets its exit code first, as in the output of a direct call. */
+/** Prefixes a failed command's output with its exit code, as for a direct call. */
 function readCommandOutput(item: JsonValue | undefined): string {
   const output = ownString(item, 'aggregated_output') ?? '';
   const code = own(item, 'exit_code');
   return typeof code === 'number' && code !== 0 ? `Exit code: ${code}\n${output}` : output;
 }
 
-/** The tools for resources are Codex's own, and hooks name them without a server. */
+/** The resource tools are built in, so hooks report them without a server prefix. */
 function readMcpName(item: JsonValue | undefined): string {
   const server = ownString(item, 'server') ?? '';
   const tool = ownString(item, 'tool') ?? '';

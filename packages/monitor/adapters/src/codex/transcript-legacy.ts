@@ -1,25 +1,25 @@
-// Until September 2025, Codex wrote a header and the bare items of the conversation, without times,
-// models or tokens. This file gives these lines the form of later versions.
+// Until September 2025, Codex wrote a header followed by bare conversation items, without times,
+// models or tokens. This file upgrades those lines to the current format.
 import { messageText, objects, own, ownString, ownTime } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
-/** A line of a transcript, in the form of later versions. */
+/** A transcript line in the current format. */
 export interface Line {
   readonly type: string;
   readonly payload: JsonValue | undefined;
   /** Milliseconds since 1970. */
   readonly time: number;
-  /** Number of the line, in the versions that write it. */
+  /** The line number, in versions that record it. */
   readonly ordinal?: unknown;
 }
 
-/** Codex tells the model these things in messages of the user. */
+/** Context that Codex injects as user messages. */
 const CONTEXT = /^\s*<(?:environment_context|user_instructions)>/;
 const FOLDER = /<cwd>(.+)<\/cwd>|Current working directory: (.+)/;
 
 /**
- * Creates a function that upgrades the lines of one file. It returns undefined for a line of
- * another form. Lines count as a millisecond apart, so that they keep their order.
+ * Creates a function that upgrades one file's lines, or returns undefined for any that aren't in
+ * the legacy format. Lines are timestamped a millisecond apart to preserve their order.
  */
 export function createLegacyParser(): (line: JsonValue | undefined) => Line | undefined {
   let time = Number.NaN;

@@ -1,8 +1,8 @@
-// Reads tool calls from single lines of a Codex transcript.
+// Parses tool calls from individual lines of a Codex transcript.
 import { objects, own, ownString, parseEmbedded } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
-/** A call of a tool, with the name and input that hooks report. */
+/** A tool call, with the name and input that hooks would report. */
 export interface ToolUse {
   readonly name: string;
   readonly input: JsonValue;
@@ -16,11 +16,11 @@ export interface CallOutcome {
   readonly ms: number | undefined;
 }
 
-/** Statuses of calls, by their names in transcripts. */
+/** Maps transcript statuses to ours. */
 const STATUSES = { failed: 'error', completed: 'success', declined: 'declined' };
 const SHELLS = new Set(['exec_command', 'shell_command', 'shell', 'local_shell', 'container.exec']);
 
-/** Returns the call that an item of the conversation starts. Undefined for other items. */
+/** Returns the call that a conversation item starts, if any. */
 export function parseToolUse(item: JsonValue | undefined): ToolUse | undefined {
   const type = ownString(item, 'type');
   if (type === 'local_shell_call') {
@@ -38,7 +38,7 @@ export function parseToolUse(item: JsonValue | undefined): ToolUse | undefined {
   return toToolUse(withServer(name, ownString(item, 'namespace')), input);
 }
 
-/** Returns a call of the model with the name and input that hooks report. */
+/** Normalizes a call to the name and input that hooks would report. */
 export function toToolUse(name: string, input: JsonValue): ToolUse {
   if (SHELLS.has(name)) {
     return {
@@ -52,15 +52,14 @@ export function toToolUse(name: string, input: JsonValue): ToolUse {
 }
 
 /**
- * Hooks name the tool of an MCP server `mcp__{server}__{tool}`. Transcripts can have the two parts
- * separately.
+ * Hooks call an MCP tool `mcp__{server}__{tool}`, but transcripts may store the parts separately.
  */
 function withServer(name: string, server = ''): string {
   if (!server.startsWith('mcp__') || name.startsWith('mcp__')) return name;
   return `${server.replace(/_+$/, '')}__${name}`;
 }
 
-/** Returns the reasoning in an item, as far as it is not encrypted. Empty for other items. */
+/** Returns an item's unencrypted reasoning, or an empty string. */
 export function parseReasoning(item: JsonValue | undefined): string {
   if (ownString(item, 'type') !== 'reasoning') return '';
   return [...objects(own(item, 'summary')), ...objects(own(item, 'content'))]
@@ -77,10 +76,7 @@ export function unwrapCommand(command: JsonValue | undefined): string {
   return words.length === 3 && isShell ? script : words.join(' ');
 }
 
-/**
- * Returns how a call ended, from the item of an `item_completed` line. Older versions of Codex do
- * not write that line.
- */
+/** Reads a call's outcome from an `item_completed` line, which older versions don't write. */
 export function parseOutcome(item: JsonValue | undefined): CallOutcome {
   const duration = own(item, 'duration');
   const seconds = own(duration, 'secs');
@@ -92,17 +88,14 @@ export function parseOutcome(item: JsonValue | undefined): CallOutcome {
   return { status: ownString(STATUSES, ownString(item, 'status') ?? ''), ms };
 }
 
-/**
- * Codex puts the exit code before the output of a command, after at most three lines of the form
- * `Name: value`.
- */
+/** The exit code precedes a command's output, after up to three `Name: value` lines. */
 const EXIT_REPORT =
   /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
-/** A patch that has changed nothing has no exit code. */
+/** A patch that wasn't applied has no exit code. */
 const NOT_APPLIED = /^(?:apply_patch verification failed|patch rejected|unsupported call:)/;
 
-/** Returns how a call ended, from the output for the model. */
+/** Infers a call's status from the output that the model sees. */
 export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' {
   const success = own(output, 'success');
   if (typeof success === 'boolean') return success ? 'success' : 'error';
@@ -114,23 +107,22 @@ export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' 
   return Number(code) === 0 ? 'success' : 'error';
 }
 
-/** Returns how long a command ran, in milliseconds and without a wait for permission. */
+/** Returns how long a command ran in milliseconds, excluding any wait for permission. */
 export function parseWallTime(output: JsonValue): number | undefined {
   const stated =
     typeof output === 'string' && /^(?:.*\n)?Wall time: (\d{1,9}(?:\.\d+)?) s/.exec(output);
   return stated ? Math.round(Number(stated[1]) * 1000) : undefined;
 }
 
-/** How Codex tells the model that a person, a hook or its own review has refused a call. */
+/** How Codex tells the model that the user, a hook or its automatic review refused a call. */
 const REJECTION =
   /^(?:\w+ failed: CreateProcess \{ message: "Rejected\(|(?:Command|Tool call) blocked by PreToolUse hook)/;
 
-/** Returns whether an output is the refusal to run a call. */
 export function isRejection(output: JsonValue): boolean {
   return typeof output === 'string' && REJECTION.test(output);
 }
 
-/** Arguments and some outputs are JSON in a string. Any other string stays as it is. */
+/** Arguments and some outputs are JSON strings. Other strings pass through unchanged. */
 function parseIfJson(text: JsonValue | undefined): JsonValue {
   return typeof text === 'string' ? (parseEmbedded(text) ?? text) : (text ?? null);
 }

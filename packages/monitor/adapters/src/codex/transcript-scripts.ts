@@ -1,5 +1,5 @@
-// Follows the scripts of code mode. A script is only the wrapper of its calls, and no call itself.
-// Most of those calls have an item. This file accounts for the others.
+// Tracks code mode scripts. A script isn't a call itself, only a wrapper for calls. Most of those
+// get an item in the transcript, and this file accounts for the rest.
 import { objects, own, ownString, parseEmbedded } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
@@ -8,15 +8,14 @@ import { findScriptCalls } from './script-calls.js';
 import { hasItems } from './transcript-items.js';
 import { isRejection, type ToolUse, toToolUse } from './transcript-line.js';
 
-/** Maximum number of running scripts that are remembered. */
 const MAX_SCRIPTS = 100;
 
 const HEADING = /^Script (?:running with cell ID (\S+)|\w+)\nWall time.*\nOutput:\n/;
 const ERROR = 'Script error:\n';
 
-/** A call that only its script tells of. */
+/** A call that only appears in its script's source. */
 export interface UnrecordedCall extends ToolUse {
-  /** Names it among the steps of a turn. Hooks have another id, which the transcript lacks. */
+  /** Identifies it among the turn's steps. The id that hooks use isn't in the transcript. */
   readonly key: string;
   readonly startedAt: number;
   readonly status: 'success' | 'error' | 'unknown' | 'declined';
@@ -30,27 +29,27 @@ interface Script {
   /** The calls in its source that no item has matched. */
   readonly calls: ToolUse[];
   readonly callCount: number;
-  /** If so, that call explains an error of the script. */
+  /** A declined item already explains the script's error. */
   hasDeclinedItem: boolean;
 }
 
 /** The running scripts of one thread. */
 export class Scripts {
-  /** Whether the file has items for commands. Those of 0.144 to 0.146 have none. */
+  /** Whether the file has items for commands. Versions 0.144 to 0.146 didn't write any. */
   hasCommandItems = false;
-  /** By the id of the call that waits for the output, or by `cell {id}` while none does. */
+  /** Keyed by the id of the call awaiting the output, or by `cell {id}` if there isn't one. */
   readonly #running = new BoundedMap<Script>(MAX_SCRIPTS);
 
-  /** Whether a running script asks a command for more of its output. */
+  /** Whether a running script polls a command for more output. */
   get isPolling(): boolean {
     return [...this.#running.values()].some(({ source }) => source.includes('write_stdin'));
   }
 
-  /** Returns whether a call starts a script, or waits for one that has outlasted its call. */
+  /** Handles a call that starts a script or waits for one. Returns false for any other call. */
   take(id: string, { name, input }: ToolUse, time: number): boolean {
     if (name === 'exec' && typeof input === 'string') {
       const calls = findScriptCalls(input)
-        // Hooks count the input for a running command as part of that command.
+        // Hooks treat input to a running command as part of that command.
         .filter((call) => call.name !== 'write_stdin')
         .map((call) => toToolUse(call.name, call.input ?? null));
       const script = { id, source: input, startedAt: time, calls, callCount: calls.length };
@@ -62,14 +61,14 @@ export class Scripts {
     return cell !== undefined;
   }
 
-  /** Strikes the call of an item from its script. Returns false if no running script has it. */
+  /** Crosses an item's call off its script. Returns false if no running script contains it. */
   noteItem(call: ToolUse, status: string): boolean {
     const scripts = [...this.#running.values()];
     const command = ownString(call.input, 'command');
     const isSameTool = ({ name }: ToolUse): boolean => name === call.name;
     const isSame = (other: ToolUse): boolean =>
       isSameTool(other) && ownString(other.input, 'command') === command;
-    // A command can outlast its script, so its item need not belong to one that runs.
+    // A command can outlive its script, so its item may not belong to a running one.
     const mayBeSame = (other: ToolUse): boolean =>
       isSameTool(other) && (call.name !== 'Bash' || !isKnown(other));
     for (const matches of [isSame, mayBeSame]) {
@@ -82,7 +81,7 @@ export class Scripts {
     return false;
   }
 
-  /** Takes an output. If it ends a script, returns the calls that no item has reported. */
+  /** If this output ends a script, returns the calls that no item has reported. */
   end(id: string, output: JsonValue): readonly UnrecordedCall[] {
     const script = this.#running.get(id);
     if (script === undefined) return [];
@@ -95,7 +94,7 @@ export class Scripts {
     if (error?.startsWith('SyntaxError') === true) return [];
 
     const culprit = script.hasDeclinedItem ? undefined : findCulprit(script, error);
-    // An error ends the script, so the calls after its culprit have not run.
+    // An error aborts the script, so the calls after the culprit never ran.
     const reached = script.calls.slice(0, culprit && script.calls.indexOf(culprit) + 1);
     return reached.flatMap((call, index): UnrecordedCall[] => {
       const place = { key: `${script.id}.${index}`, startedAt: script.startedAt };
@@ -120,7 +119,7 @@ export class Scripts {
   }
 }
 
-/** Returns false for a command or a patch that its script computes. */
+/** Returns false if the script computes the command or patch at runtime. */
 function isKnown({ input }: ToolUse): boolean {
   const command = own(input, 'command');
   return command !== '' && command !== null;
@@ -140,9 +139,8 @@ function parseOutput(output: JsonValue): Partial<Record<'cell' | 'printed' | 'er
 }
 
 /**
- * Returns the call that has thrown the error of a script. The error names at most the tool. Of
- * calls that run one after another, it is the first without an item. Of parallel ones, it may be
- * any.
+ * Guesses which call threw a script's error, which identifies the tool at best. For sequential
+ * calls it's the first without an item, but for parallel calls we can't tell.
  */
 function findCulprit({ calls, source }: Script, error = ''): ToolUse | undefined {
   const isPatch = /^(?:apply_patch|patch rejected)/.test(error);
@@ -154,7 +152,7 @@ function findCulprit({ calls, source }: Script, error = ''): ToolUse | undefined
   return suspects.length > 1 && source.includes('Promise.') ? undefined : suspects[0];
 }
 
-/** A script decides what it prints. Only a whole result of a command has the exit code. */
+/** The exit code is only known if the script printed the command's entire result. */
 function readResult(printed: string | undefined): Pick<UnrecordedCall, 'status' | 'output'> {
   const result = printed?.startsWith('{"') === true ? parseEmbedded(printed) : undefined;
   const code = own(result, 'exit_code');

@@ -36,19 +36,15 @@ import type { Line } from './transcript-legacy.js';
 import { parseReasoning, parseToolUse } from './transcript-line.js';
 import { TokenCounter } from './transcript-tokens.js';
 
-/** Maximum number of subagents that a thread remembers. */
 const MAX_SUBAGENTS = 1000;
 
-/**
- * `codex migrate-rollouts` names turns of older versions after the line where they start. Many
- * sessions have the same names then.
- */
+/** `codex migrate-rollouts` names old turns by line number, so these ids aren't unique. */
 const MIGRATED_TURN = /^rollout-\d+$/;
 
-/** Beginning of the message with which Codex tells its model to work on the goal. */
+/** Starts the message that tells the model to work toward the goal. */
 const GOAL_CONTEXT = '<codex_internal_context source="goal">';
 
-/** Kinds of lines that are known, and say nothing about turns, calls or tokens. */
+/** Known line types that don't affect turns, calls or tokens. */
 const IGNORED = new Set([
   'world_state',
   'ghost_snapshot',
@@ -57,7 +53,7 @@ const IGNORED = new Set([
   'inter_agent_communication_metadata',
 ]);
 
-/** Description of a thread, from its first line. */
+/** Thread metadata from its first line. */
 export interface ThreadHeader {
   readonly session: string;
   /** Id of the thread, if it is a subagent. */
@@ -69,7 +65,7 @@ export interface ThreadHeader {
   readonly remote?: string | undefined;
   /** Whether Codex writes an item for each command. */
   readonly hasItems: boolean;
-  /** Whether the thread is Codex's automatic review, of which only the tokens count. */
+  /** Whether this thread is Codex's automatic review, for which we only count tokens. */
   readonly isReviewer: boolean;
 }
 
@@ -85,26 +81,26 @@ export class Thread implements Caller {
   readonly #calls = new ToolCalls(this);
   readonly #starts = new TurnStarts();
   readonly #tokens: TokenCounter;
-  /** The subagents that work now. Only the tools of the namespace `collaboration` tell. */
+  /** The active subagents, which only the `collaboration` tools report. */
   readonly #working = new BoundedMap<true>(MAX_SUBAGENTS);
   #turn: TranscriptTurn | undefined;
   /** Whether the automatic review decides the permission prompts of the turn. */
   #isReviewed = false;
-  /** The end of the turn, while it waits for subagents. */
+  /** The turn's end, held back while subagents are working. */
   #heldEnd: readonly TranscriptStep[] = [];
   #cwd: string | undefined;
-  /** The latest name. If it comes before the first prompt, it waits for that. */
+  /** The latest title, held back until the first prompt. */
   #title: TranscriptStep | undefined;
-  /** Whether the agent named the turn. Older versions do not. */
+  /** Whether Codex gave the turn an id. Older versions don't. */
   #isNamed = false;
   /** `starting` means that Codex has announced a turn, but no prompt has followed yet. */
   #state: 'idle' | 'starting' | 'open' = 'idle';
   #prompts = 0;
   /** Objective of the latest `/goal`. */
   #goal: string | undefined;
-  /** Number of the latest message in its turn. Older versions give messages no ids. */
+  /** Numbers the messages within a turn, since older versions give them no ids. */
   #messages = { run: '', count: 0 };
-  /** The latest text of the agent, while it may still become the answer of the turn. */
+  /** The agent's latest text, buffered because it may turn out to be the answer. */
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
 
   constructor(header: ThreadHeader) {
@@ -121,7 +117,7 @@ export class Thread implements Caller {
     return this.#turn && { ...this.#turn, subagents, isReviewed: this.#isReviewed };
   }
 
-  /** Returns undefined for a line of an unknown form. */
+  /** Returns undefined if the line isn't recognized. */
   read({ type, payload, time }: Line): readonly TranscriptStep[] | undefined {
     switch (type) {
       case 'event_msg':
@@ -150,9 +146,9 @@ export class Thread implements Caller {
   }
 
   /**
-   * Ends the open turn at the last message of the agent, because older versions do not report the
-   * end of a turn. If a call came after that message, the turn broke off. It then stays open, and
-   * the next prompt cancels it.
+   * Ends the open turn at the agent's last message, since older versions don't record turn ends. If
+   * a call followed that message, the turn was cut off, and stays open until the next prompt
+   * cancels it.
    */
   end(): readonly TranscriptStep[] {
     if (this.#heldEnd.length > 0) return this.#releaseEnd();
@@ -161,7 +157,7 @@ export class Thread implements Caller {
       : this.#endTurn(this.#lastMessage.time, 'Stop', createTurnEnd(this.#lastMessage.text));
   }
 
-  /** Forgets a copied line. Only its totals and settings matter: this thread adds to them. */
+  /** Undoes a copied line, except for the totals and settings that this thread inherits. */
   forgetCopy(): void {
     this.gauges = undefined;
     this.#turn = undefined;
@@ -184,7 +180,7 @@ export class Thread implements Caller {
       case 'thread_settings_applied': {
         const settings = own(event, 'thread_settings');
         this.#tokens.readTier(settings);
-        // A change may apply only to the next turn. In doubt, a person is asked.
+        // The change may only apply from the next turn. If in doubt, assume that the user is asked.
         this.#isReviewed &&= hasAutomaticReview(settings);
         return this.#changeModel(ownString(settings, 'model'), time);
       }
@@ -229,7 +225,7 @@ export class Thread implements Caller {
     return [this.step('Rewind', { id, time, event: rewindEvent(AGENT, rewind) })];
   }
 
-  /** The start of a session has the first model. No hook reports `/model`. */
+  /** No hook reports `/model`. The initial model is reported with the session's start. */
   #changeModel(model: string | undefined, time: number): readonly TranscriptStep[] {
     if (model === undefined || model === this.#tokens.model) return [];
     this.#tokens.model = model;
@@ -246,7 +242,7 @@ export class Thread implements Caller {
     return this.#prompts === 0 ? [] : [this.#title];
   }
 
-  /** A file can lack its beginning. Its first tokens then get a turn without a prompt. */
+  /** If the start of the file is missing, its first usage gets a turn without a prompt. */
   #reportTokens(tokens: StepParts | undefined): readonly TranscriptStep[] {
     if (tokens === undefined) return [];
     const start = this.#prompts === 0 ? this.#readPrompt(undefined, tokens.time) : [];
@@ -295,7 +291,7 @@ export class Thread implements Caller {
     return this.#calls.readItem(event, time);
   }
 
-  /** A subagent can outlast the turn that has started it. That turn then ends with it. */
+  /** If a subagent outlives the turn that started it, the turn ends when the subagent does. */
   #followSubagent(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'agent_thread_id');
     if (id === undefined) return [];
@@ -318,10 +314,10 @@ export class Thread implements Caller {
 
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
     const steps = this.end();
-    // The calls of a subagent belong to the turn that waits for it.
+    // A subagent's calls belong to the turn that's waiting for it.
     const rootTurn = this.subagent === undefined ? undefined : ownString(event, 'root_turn_id');
     const run = rootTurn ?? ownString(event, 'turn_id');
-    // After a crash, the turn before has no end. The next prompt cancels it.
+    // After a crash, the previous turn has no end. The next prompt cancels it.
     if (this.#isNamed && run !== this.run) this.#state = 'idle';
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.run = run;
@@ -330,8 +326,8 @@ export class Thread implements Caller {
   }
 
   /**
-   * No hook reports the start of a turn for a goal. `task_started` can be older than the hook
-   * `SessionStart` and would count as the past, so the turn starts with this later item.
+   * No hook reports the start of a goal turn. `task_started` can predate the `SessionStart` hook
+   * and be ignored as history, so the turn starts at this later item.
    */
   #pursueGoal(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     if (this.#state !== 'starting' || ownString(item, 'role') !== 'user') return [];
@@ -341,14 +337,14 @@ export class Thread implements Caller {
     return this.#readPrompt(prompt, time, unannouncedPromptEvent(prompt));
   }
 
-  /** @param event start of the turn, if no hook reports it */
+  /** @param event the turn's `run.started`, if no hook reports it */
   #readPrompt(
     text: string | undefined,
     time: number,
     event?: HookEvent,
   ): readonly TranscriptStep[] {
     const prompt = toPlainPrompt(text);
-    // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
+    // Neither a subagent's prompt nor text added mid-turn starts a turn.
     if (this.subagent !== undefined) return [];
     if (prompt !== undefined) this.#starts.add(time);
     if (this.#state === 'open' && this.#isNamed) {
@@ -364,7 +360,7 @@ export class Thread implements Caller {
     return this.#prompts === 1 ? [...ended, ...this.#startSession(start)] : [...ended, start];
   }
 
-  /** Returns the first prompt between the steps that describe the session. */
+  /** Surrounds the first prompt with the steps that describe the session. */
   #startSession(prompt: TranscriptStep): readonly TranscriptStep[] {
     const { session, time, branch, remote } = this.#header;
     const members = { cwd: this.#cwd, model: this.#tokens.model };
@@ -386,7 +382,7 @@ export class Thread implements Caller {
     return [this.step('AddedPrompt', { id, time, event: addedPromptEvent(AGENT, prompt) })];
   }
 
-  /** If a prompt waits when the model has answered, the turn continues without `Stop`. */
+  /** If a prompt is queued when the model answers, the turn continues without `Stop`. */
   #keepAnswer(): readonly TranscriptStep[] {
     if (this.#lastMessage === undefined) return [];
     const { time, text } = this.#lastMessage;
@@ -412,7 +408,7 @@ export class Thread implements Caller {
     return last === undefined ? [] : this.#reportMessage({ text: last.text }, last.time);
   }
 
-  /** Of a subagent, only the report counts. */
+  /** For a subagent, only its final report is kept. */
   #reportMessage(message: Omit<AgentMessage, 'id'>, time: number): readonly TranscriptStep[] {
     if (!hasText(message) || message.subagent !== this.subagent) return [];
     if (this.#header.isReviewer) return [];
@@ -460,7 +456,7 @@ export class Thread implements Caller {
   }
 }
 
-/** With other policies, Codex asks a person in spite of the setting. */
+/** Under other approval policies, Codex asks the user regardless of the reviewer setting. */
 function hasAutomaticReview(settings: JsonValue | undefined): boolean {
   const policy = own(settings, 'approval_policy');
   const isReviewable = policy === 'on-request' || own(policy, 'granular') !== undefined;
@@ -469,10 +465,7 @@ function hasAutomaticReview(settings: JsonValue | undefined): boolean {
   return isReviewable && ['auto_review', 'guardian_subagent'].includes(reviewer);
 }
 
-/**
- * Returns the Event that ends a turn, with its answer or error. The mapping of the hook `Stop` has
- * neither.
- */
+/** Builds a turn's end directly, since the `Stop` mapping can't express a failure. */
 function createTurnEnd(summary: string | undefined, error?: string): HookEvent {
   return error === undefined
     ? { type: 'run.finished', data: { summary }, endsCalls: true }

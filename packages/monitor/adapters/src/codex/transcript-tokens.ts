@@ -1,32 +1,34 @@
-// Counts the tokens in a Codex transcript, each answer once.
+// Counts the tokens in a Codex transcript, once per response.
 import { own, ownCount, ownString, type StepParts, usageEvent } from '@aepkit/adapter-kit';
 
 import { AGENT } from './adapter.js';
 
-/** Service tiers with a price of their own. Codex calls `priority` its fast mode. */
+/** Service tiers with their own pricing. Codex's "fast mode" is `priority`. */
 const TIERS = { priority: 'priority', fast: 'priority', flex: 'flex' };
 
-/** The tokens of one thread: a session, or one of its subagents. */
+/** Tracks one thread: a session, or one of its subagents. */
 export class TokenCounter {
-  /** The model of the next answers. */
+  /** The model for upcoming responses. */
   model: string | undefined;
   readonly #thread: string;
   #tier: string | undefined;
-  /** Tokens of the thread so far, as Codex last reported them. */
+  /** The thread's running total, as Codex last reported it. */
   #total: Tokens | undefined;
-  /** Whether each answer has a record. After a crash, the totals differ from the records. */
+  /**
+   * Whether each response has its own record. If so, ignore the totals, which drift after a crash.
+   */
   #hasRecords = false;
 
   constructor(thread: string) {
     this.#thread = thread;
   }
 
-  /** Reads the settings of the thread. No line of an answer names its tier. */
+  /** The tier is only in the thread's settings, not in responses. */
   readTier(settings: unknown): void {
     this.#tier = ownString(TIERS, ownString(settings, 'service_tier') ?? '');
   }
 
-  /** Newer versions report the tokens of each answer once. Undefined if the record has none. */
+  /** Reads the per-response record that newer versions write. Undefined if it's empty. */
   readRecord(record: unknown, time: number): StepParts | undefined {
     const tokens = parseTokens(own(record, 'usage'));
     if (tokens === undefined) return undefined;
@@ -35,7 +37,7 @@ export class TokenCounter {
     return this.#report(tokens, time, ownString(record, 'response_id'));
   }
 
-  /** Older versions repeat the totals, with each answer and at other times. Undefined: no news. */
+  /** Reads the running totals that older versions repeat. Undefined if they haven't changed. */
   readTotals(info: unknown, time: number): StepParts | undefined {
     if (this.#hasRecords) return undefined;
     const before = this.#total;
@@ -49,7 +51,7 @@ export class TokenCounter {
   }
 
   #report(tokens: Tokens, time: number, responseId?: string): StepParts {
-    // Older versions do not name a response. Then the totals after it serve as its id.
+    // Older versions have no response ids, so use the running totals instead.
     const totals = `${this.#thread} ${this.#total?.input} ${this.#total?.output}`;
     const event = usageEvent(AGENT, { ...tokens, model: this.model, tier: this.#tier });
     return { id: `answer ${responseId ?? totals}`, time, event };
@@ -59,7 +61,7 @@ export class TokenCounter {
 /** Tokens as Codex counts them: input includes the cache, output includes reasoning. */
 type Tokens = Readonly<Record<'input' | 'output' | 'cacheRead' | 'cacheWrite', number>>;
 
-/** Returns the tokens of a usage object. Undefined if there are none. */
+/** Returns undefined if the usage is empty. */
 function parseTokens(usage: unknown): Tokens | undefined {
   const count = (name: string): number => ownCount(usage, `${name}_tokens`);
   const tokens = {
@@ -71,10 +73,7 @@ function parseTokens(usage: unknown): Tokens | undefined {
   return tokens.input + tokens.output === 0 ? undefined : tokens;
 }
 
-/**
- * Returns what was added between two totals. Undefined if there is no earlier total, or if a count
- * has fallen because Codex started again from 0.
- */
+/** Returns the difference between two totals, or undefined for the first total or after a reset. */
 function addedTokens(before: Tokens | undefined, total: Tokens): Tokens | undefined {
   if (before === undefined) return undefined;
   const added = {

@@ -1,5 +1,4 @@
-// Turns the lines of a transcript into steps: the hook calls that would have reported the same.
-// This file finds the thread that a line belongs to.
+// Routes each line of a Codex transcript to the thread it belongs to.
 import {
   firstString,
   type Gauges,
@@ -23,7 +22,7 @@ import { CopyFinder } from './transcript-copies.js';
 import { createLegacyParser, type Line } from './transcript-legacy.js';
 import { Thread } from './transcript-thread.js';
 
-/** The name of a file ends with the id of its thread. */
+/** File names end with the thread id. */
 const THREAD_OF_FILE = /rollout-[\dT-]{19}-([\da-f-]{36})\.jsonl(?:\.zst)?$/;
 /** After a rewind, a thread continues in a file with a second id. */
 const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
@@ -31,7 +30,7 @@ const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
 const SESSIONS_FOLDER = '../../..';
 
 /**
- * The transcripts of Codex: a file for each session, and one for each subagent.
+ * Codex writes one file per session, and one per subagent.
  *
  * @example
  * const reader = transcript.createReader();
@@ -40,21 +39,20 @@ const SESSIONS_FOLDER = '../../..';
 export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,
-  // No hook reports that a turn has failed. `Stop` comes before other hooks can continue the turn.
-  // No hook reports that a call was denied or could not start, or that a turn for a goal starts.
+  // No hook reports a failed turn, a goal turn, or a call that was denied or couldn't start. `Stop`
+  // fires before other hooks have had the chance to continue the turn.
   missedHooks: ['Stop', 'Interrupt', 'PermissionReply', 'CallStatus', 'UnannouncedPrompt'],
   rewoundFiles: (session) => ({ folder: SESSIONS_FOLDER, ids: [`${session}_`] }),
   createReader: (path = '') => new Reader(path),
 };
 
-/** The thread that the lines are about. */
 interface OpenThread {
   readonly id: string;
   readonly thread: Thread;
   readonly copyFinder: CopyFinder;
-  /** Whether `codex exec` has started the session. */
+  /** Whether `codex exec` started the session. */
   readonly isOneShot: boolean;
-  /** Whether it has had a step that is not a copy. */
+  /** Whether it has produced a step that isn't a copy. */
   hasOwnSteps: boolean;
 }
 
@@ -72,7 +70,7 @@ class Reader implements TranscriptReader {
     this.#threadOfFile = THREAD_OF_FILE.exec(path)?.[1];
   }
 
-  /** The turns of a subagent are not those of its session. */
+  /** Excludes a subagent's turns, which aren't the session's. */
   get turn(): TranscriptTurn | undefined {
     const thread = this.#open?.thread;
     return thread?.subagent === undefined ? thread?.turn : undefined;
@@ -92,7 +90,7 @@ class Reader implements TranscriptReader {
     const line = parseLine(value) ?? this.#parseLegacy(value);
     if (line === undefined) return undefined;
     if (line.type === 'session_meta') return this.#readHeader(line);
-    // The file lacks its first line.
+    // The header is missing, so fall back to the file name.
     if (this.#open === undefined && this.#threadOfFile !== undefined) {
       this.#openThread(this.#threadOfFile, undefined, line.time);
     }
@@ -103,10 +101,7 @@ class Reader implements TranscriptReader {
     return this.#open?.thread.end() ?? [];
   }
 
-  /**
-   * A subagent can start on a later day than its session, so the search starts above
-   * `{year}/{month}/{day}`.
-   */
+  /** A subagent can start on a later day than its session, so search every date's folder. */
   subagents(): SubagentFiles | undefined {
     const ids = [...(this.#open?.thread.subagents.keys() ?? [])];
     return ids.length === 0 ? undefined : { folder: SESSIONS_FOLDER, ids };
@@ -128,8 +123,8 @@ class Reader implements TranscriptReader {
   }
 
   /**
-   * The first `session_meta` line describes the thread. One with another id begins a copy. If it
-   * comes after the thread's own work, a person has joined two files.
+   * The first `session_meta` describes the thread. One with a different id starts a copy or, if the
+   * thread has already done work, means that two files were concatenated.
    */
   #readHeader({ payload, time }: Line): readonly TranscriptStep[] | undefined {
     const id = ownString(payload, 'id');
@@ -146,7 +141,7 @@ class Reader implements TranscriptReader {
     return [...steps, ...this.#reportRewind(own(payload, 'history_base'), time)];
   }
 
-  /** A fork has a base too, but leaves its original as it is. Without one, no turn is left. */
+  /** Forks also have a base, but aren't rewinds. A rewind without a base undoes every turn. */
   #reportRewind(base: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     if (this.#open === undefined || !REWOUND_FILE.test(this.#path)) return [];
     const { id: session, thread } = this.#open;
@@ -157,8 +152,8 @@ class Reader implements TranscriptReader {
 
   #openThread(id: string, meta: JsonValue | undefined, time: number): void {
     const session = findSession(id, meta);
-    // `/review` runs in a subagent, but hooks report its turn as one of the session, with this
-    // file. Versions without `session_id` write that turn into the file of the session.
+    // `/review` runs in a subagent, but hooks report it as one of the session's turns, with this
+    // file. Versions without `session_id` write that turn to the session's own file.
     this.isDetour =
       own(own(meta, 'source'), 'subagent') === 'review' && own(meta, 'session_id') !== undefined;
     const thread = new Thread({
@@ -184,13 +179,13 @@ function parseLine(line: JsonValue | undefined): Line | undefined {
   return { type, payload: own(line, 'payload'), time, ordinal: own(line, 'ordinal') };
 }
 
-/** `codex migrate-rollouts` changes the mode of an older file, but can't add what that lacks. */
+/** `codex migrate-rollouts` changes an old file's mode, but can't add the missing items. */
 function hasCommandItems(meta: JsonValue | undefined): boolean {
   const isOld = /^0\.14[4-6]\./.test(ownString(meta, 'cli_version') ?? '');
   return ownString(meta, 'history_mode') === 'paginated' && !isOld;
 }
 
-/** Returns the session of a thread. Up to version 0.139, a subagent names only its parent. */
+/** Up to version 0.139, a subagent records only its parent rather than its session. */
 function findSession(id: string, meta: JsonValue | undefined): string {
   const spawn = own(own(own(meta, 'source'), 'subagent'), 'thread_spawn');
   const session = firstString(meta, 'session_id', 'parent_thread_id');

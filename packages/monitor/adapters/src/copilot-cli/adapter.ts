@@ -14,10 +14,8 @@ import {
 
 import { inProject } from '../shared.js';
 
-/** Name of the agent on every Event, and in its own Event types: `x.copilot-cli.…`. */
 export const AGENT = 'copilot-cli';
 
-/** Limits of what aepkit sees of Copilot CLI. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '1.0.102',
   partly: {
@@ -31,7 +29,6 @@ export const coverage: Coverage = {
   signals: { transcript: 'tokens, errors, Esc, answers in the terminal' },
 };
 
-/** How Copilot CLI runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Copilot CLI',
   resumeCommand: 'copilot --resume',
@@ -40,7 +37,6 @@ export const hookSettings: HookSettings = {
   file: '.copilot/hooks/aepkit.json',
   projectFile: '.github/hooks/aepkit.json',
   onWindows: { powerShellMember: 'powershell' },
-  // Copilot CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
   switchFiles: ({ folder, project }) => [
     `${folder}/settings.json`,
@@ -50,9 +46,8 @@ export const hookSettings: HookSettings = {
 };
 
 /**
- * Copilot CLI also runs the hooks of Claude Code in a project, and those for VS Code. Calls of
- * Claude Code have no `timestamp`, and always name a transcript of its own. Those of VS Code start
- * with `timestamp`.
+ * Copilot CLI also runs a project's Claude Code hooks, and VS Code's. Claude Code's calls have no
+ * `timestamp` and always point to its own transcript, while VS Code's start with `timestamp`.
  */
 export const isCaller: IsCaller = (payload) => {
   if (!('timestamp' in payload)) return false;
@@ -64,8 +59,8 @@ export const isCaller: IsCaller = (payload) => {
 const common = commonSpec(AGENT);
 
 /**
- * The hooks of GitHub Copilot CLI as Events. Their names have to start with a capital in the
- * settings: otherwise calls do not name their hook.
+ * Maps GitHub Copilot CLI's hooks to Events. Hook names must be capitalized in the settings, or the
+ * payloads won't include them.
  */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
@@ -83,13 +78,13 @@ export const adapter: AdapterDefinition = defineAdapter({
     ),
     PostToolUse: toolEnd,
     Notification: notification,
-    // The compaction is reported when it starts, with the Event that other agents send at its end.
+    // Unlike with other agents, a compaction is reported when it starts.
     PreCompact: common.hooks.PostCompact,
   },
-  // In most hook calls of a subagent, `session_id` is the id of the subagent, and `parent_agent_id`
-  // is the session. Some hooks use camel case.
+  // In most subagent calls, `session_id` is the subagent and `parent_agent_id` is the session. Some
+  // hooks use camel case.
   session: (payload) => payload.parent_agent_id ?? payload.session_id ?? payload.sessionId,
-  // The call of `SubagentStart` does not name its hook.
+  // The `SubagentStart` payload has no hook name.
   hook: (payload) =>
     payload.hook_event_name ??
     payload.hookName ??
@@ -106,10 +101,7 @@ function toolEnd(call: HookCall): HookEvent {
     : { type: 'tool.failed', tool, data: { error: { message } } };
 }
 
-/**
- * A notification names no tool. So an `attention.requested` Event has no `subject`, and is linked
- * to the tool call that was reported last.
- */
+/** Notifications don't name a tool, so their requests are linked to the most recent call. */
 function notification(call: HookCall): HookEvent {
   const notificationType = call.token('notification_type');
   const message = call.text('message');
@@ -128,8 +120,8 @@ function notification(call: HookCall): HookEvent {
 const EXIT_CODE = /\n?<(?:shellId: \S{1,100} completed|exited) with exit code ([1-9]\d*)>$/;
 
 /**
- * Returns the error of a command that has failed. The agent calls that a success, and puts the exit
- * code after the output.
+ * Returns a failed command's error. The agent reports it as a success, with the exit code appended
+ * to the output.
  */
 export function commandError(result = ''): string | undefined {
   const exit = EXIT_CODE.exec(result);

@@ -1,5 +1,5 @@
-// Counts the tokens in a transcript of Copilot CLI. Newer versions write a record for each answer.
-// Older ones write the output of each answer, and the input only as totals when they exit.
+// Counts the tokens in a Copilot CLI transcript. Newer versions write a record per response. Older
+// ones record each response's output, but only report input as a total on exit.
 import {
   objects,
   own,
@@ -10,9 +10,9 @@ import {
   TokenSums,
 } from '@aepkit/adapter-kit';
 
-/** The tokens of one session. */
+/** Tracks one session. */
 export class TokenCounter {
-  /** The model that the person has chosen. Answers of some versions do not name theirs. */
+  /** The user's selected model, as a fallback for versions whose responses omit it. */
   model: string | undefined;
   readonly #calls: SessionCalls;
   #hasRecords = false;
@@ -26,13 +26,13 @@ export class TokenCounter {
     this.model = model;
   }
 
-  /** Reads the `usage` of `session.usage_record`, which comes before its answer. */
+  /** Reads a `session.usage_record`, which precedes its response. */
   readRecord(id: string, usage: unknown): void {
     this.#hasRecords = true;
     this.#calls.usage(id, readCounts(ownString(usage, 'model'), usage));
   }
 
-  /** Reads `assistant.message`. If the agent is killed, this is all that is known. */
+  /** Reads an `assistant.message`, which is all we get if the agent is killed. */
   readAnswer(id: string, message: unknown): void {
     if (this.#hasRecords) return;
     const model = ownString(message, 'model') ?? this.model;
@@ -41,12 +41,12 @@ export class TokenCounter {
     this.#calls.usage(id, tokens);
   }
 
-  /** Notes that the agent has started again. */
+  /** Call this when the agent restarts. */
   resume(): void {
     this.#reported = new TokenSums();
   }
 
-  /** Reads the `modelMetrics` of `session.shutdown`, and reports what the answers have left out. */
+  /** Reads `modelMetrics` from `session.shutdown`, and reports whatever responses didn't cover. */
   readTotals(id: string, metrics: unknown): void {
     if (this.#hasRecords) return;
     const [byModel = {}] = objects([metrics]);
@@ -64,8 +64,8 @@ export class TokenCounter {
 }
 
 /**
- * After a resume, some versions continue their totals, and others start from zero. Only totals that
- * continue have room for the earlier ones and for the answers since.
+ * After a resume, some versions carry their totals over and others start from zero. Carried totals
+ * are at least the earlier totals plus the responses since.
  */
 function continues(
   totals: readonly ResponseTokens[],

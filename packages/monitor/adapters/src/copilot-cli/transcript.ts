@@ -19,7 +19,7 @@ import { AGENT, commandError } from './adapter.js';
 import { readDiffs } from './diffs.js';
 import { TokenCounter } from './transcript-tokens.js';
 
-/** Names that tools have in hooks, by their names in transcripts. */
+/** Maps the tool names in transcripts to those in hooks. */
 const TOOL_NAMES = {
   bash: 'Bash',
   powershell: 'Bash',
@@ -41,10 +41,10 @@ const MAX_SUBAGENTS = 100;
 
 const SESSION_OF_FILE = /([\da-f-]{36})(?:[\\/]events)?\.jsonl$/;
 
-/** The transcripts of GitHub Copilot CLI: a file for each session, which includes its subagents. */
+/** GitHub Copilot CLI writes one file per session, including its subagents. */
 export const transcript: TranscriptFormat = {
   folders: ['session-state'],
-  // Versions 0.0 write `{session}.jsonl`.
+  // The 0.0.x releases wrote `{session}.jsonl`.
   files: /^(?:[^/]+\/events|[\da-f-]{36})\.jsonl$/,
   followedFile: (session) => `${session}/events.jsonl`,
   missedHooks: ['Interrupt', 'StopFailure', 'PermissionReply'],
@@ -66,7 +66,7 @@ function parseHeader(line: JsonValue): SessionHeader {
   };
 }
 
-/** Creates the reader of the lines of a file. A type without a reader is skipped. */
+/** Line types without a reader are skipped. */
 function createLineReader(): LineReader {
   const counters = new WeakMap<SessionCalls, TokenCounter>();
   const lastMessages = new BoundedMap<string>(MAX_SUBAGENTS);
@@ -75,14 +75,14 @@ function createLineReader(): LineReader {
     const time = ownTime(line);
     if (id === undefined || Number.isNaN(time)) return false;
     const type = ownString(line, 'type') ?? '';
-    // A line that is older than the start of this session was copied from another session.
+    // Lines that predate the session were copied from another one.
     if (time < header.time) {
       if (type === 'assistant.message') calls.copies += 1;
       return true;
     }
 
     const data = own(line, 'data');
-    // Older versions name a subagent after the call that has started it.
+    // Older versions identify a subagent by the call that started it.
     const subagent = ownString(line, 'agentId') ?? ownString(data, 'parentToolCallId');
     calls.at(time, subagent);
     const tokens = counters.get(calls) ?? new TokenCounter(calls, header.model);
@@ -96,7 +96,7 @@ function createLineReader(): LineReader {
   };
 }
 
-/** Reports the last message of a subagent, unless a call waits for it and has it as its result. */
+/** Reports a subagent's last message, unless a waiting call will return it as its result. */
 function readReport(calls: SessionCalls, line: JsonValue, lastMessages: BoundedMap<string>): void {
   const call = ownString(own(line, 'data'), 'toolCallId') ?? '';
   if (calls.isOpenCall(call)) return;
@@ -104,18 +104,17 @@ function readReport(calls: SessionCalls, line: JsonValue, lastMessages: BoundedM
   calls.message({ id: ownString(line, 'id') ?? call, kind: 'report', text, subagent: call });
 }
 
-/** Reports what the `data` of a line means. `id` is the id of the line. */
+/** Receives a line's `data` and `id`. */
 type DataReader = (calls: SessionCalls, data: unknown, id: string) => void;
 
-/** Readers by the type of the line. */
+/** Keyed by line type. */
 const READERS: Readonly<Record<string, DataReader>> = {
   'user.message'(calls, data, id) {
-    // Autopilot, skills and the program itself write messages in the name of the user.
+    // Autopilot, skills and the CLI itself also write user messages.
     const source = ownString(data, 'source') ?? '';
     const isAdded = own(data, 'isAutopilotContinuation') === true || source.startsWith('skill');
     if (isAdded && calls.isWorking) calls.continued(id);
     else if (isAdded || source === 'system') calls.startTurn(id, undefined);
-    // `steer` starts a turn with a prompt that may have been typed while the agent worked.
     else calls.steer(id, ownString(data, 'content') ?? '');
   },
   'system.notification'(calls, data, id) {
@@ -128,12 +127,11 @@ const READERS: Readonly<Record<string, DataReader>> = {
     const isAnswer = objects(own(data, 'toolRequests')).length === 0;
     const thinking = ownString(data, 'reasoningText');
     calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinking });
-    // No hook has the answer.
+    // Hooks don't include the answer, so report it as a message too.
     calls.message({ id, text, isAnswer });
     if (isAnswer) calls.answered(text);
   },
-  // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId`
-  // of a subagent.
+  // The transcript also logs hook calls. `agentStop` ends the turn, unless it's a subagent's.
   'hook.start'(calls, data) {
     const isSubagent = own(own(data, 'input'), 'agentId') !== undefined;
     if (ownString(data, 'hookType') === 'agentStop' && !isSubagent) calls.endTurn();
@@ -178,7 +176,6 @@ const READERS: Readonly<Record<string, DataReader>> = {
   },
 };
 
-/** Counts the tokens in the `data` of a line. */
 function readTokens(tokens: TokenCounter, type: string, data: unknown, id: string): void {
   if (type === 'session.usage_record') tokens.readRecord(id, own(data, 'usage'));
   if (type === 'assistant.message') tokens.readAnswer(id, data);

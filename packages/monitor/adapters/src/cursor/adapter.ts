@@ -19,10 +19,8 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
-/** Name of the agent on every Event, and in its own Event types: `x.cursor.…`. */
 export const AGENT = 'cursor';
 
-/** Limits of what aepkit sees of Cursor. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: undefined,
   partly: {
@@ -39,7 +37,6 @@ export const coverage: Coverage = {
   },
 };
 
-/** How Cursor runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Cursor',
   file: '.cursor/hooks.json',
@@ -48,9 +45,9 @@ export const hookSettings: HookSettings = {
   getsHereDocument: true,
   // Some versions are reported to block a tool if its hook prints nothing.
   expectsJson: true,
-  // This hook decides about a tool. A mistake in it would block the tool, and nobody has tried it.
+  // This hook can veto a tool, so a bug would block the agent, and it's untested.
   optionalHooks: ['preToolUse'],
-  // The documents do not say that comments are an error, so they are not reported as one.
+  // The docs don't forbid comments, so we don't flag them.
   isLenient: true,
   mcp: {
     file: ({ folder }) => `${folder}/mcp.json`,
@@ -59,24 +56,24 @@ export const hookSettings: HookSettings = {
   },
 };
 
-/** Cursor also runs the hooks of Claude Code. It sends them the same calls as its own hooks. */
+/** Cursor also runs Claude Code's hooks, with the same payloads as its own. */
 export const isCaller: IsCaller = (payload) => 'cursor_version' in payload;
 
 const common = commonSpec(AGENT);
 
-/** The hooks of Cursor as Events. Each call has `user_email`, which no mapping may read. */
+/** Maps Cursor's hooks to Events. Every payload has `user_email`, which must never be read. */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
     sessionStart: startSession,
     sessionEnd: common.hooks.SessionEnd,
-    // `sessionStart` comes only for a new chat.
+    // `sessionStart` only fires for a new chat.
     beforeSubmitPrompt: (call) => [
       { ...startSession(call), isImplied: true },
       promptEvent(call.text('prompt')),
     ],
     preToolUse: startCall,
-    // The start of a call is left out if `preToolUse` has reported it.
+    // The start is dropped as a duplicate if `preToolUse` already reported it.
     postToolUse: (call) => [startCall(call), completeCall(call)],
     postToolUseFailure: (call) => [startCall(call), failCall(call)],
     afterAgentThought: (call) => message(call, 'reasoning'),
@@ -87,18 +84,18 @@ export const adapter: AdapterDefinition = defineAdapter({
       subject: call.identifier('subagent_id'),
       data: { agent_type: call.token('subagent_type') },
     }),
-    // No hook comes after a compaction.
+    // There's no hook after a compaction.
     preCompact: common.hooks.PostCompact,
   },
   session: (payload) =>
     payload.parent_conversation_id ?? payload.conversation_id ?? payload.session_id,
   folder: (payload) => findFolder(own(payload, 'workspace_roots')),
   run: findTurn,
-  // Only the steps of a transcript name their subagent.
+  // Only transcript steps identify their subagent.
   subagent: (call) => (call.text('cursor_version') ? undefined : call.identifier('agent_id')),
 });
 
-/** Outside of a turn, `generation_id` is the id of the session. */
+/** Outside a turn, `generation_id` is the session id. */
 function findTurn(call: HookCall): string | undefined {
   const id = call.token('generation_id');
   return id === call.token('conversation_id') ? undefined : id;
@@ -141,14 +138,14 @@ function completeCall(call: HookCall): HookEvent {
   };
 }
 
-/** The output of a tool is JSON in a string. */
+/** Tool output is a JSON string. */
 function parseOutput(output: JsonValue): JsonValue {
   if (typeof output !== 'string') return output;
   return toJsonValue(parseEmbedded(output) ?? output);
 }
 
 function failCall(call: HookCall): HookEvent {
-  // The call does not say whether a person or a rule has denied it, so it is no `tool.denied`.
+  // We can't tell whether the user or a rule denied a call, so never use `tool.denied`.
   const type = call.flag('is_interrupt') ? 'interrupted' : call.token('failure_type');
   return {
     type: 'tool.failed',
@@ -157,27 +154,27 @@ function failCall(call: HookCall): HookEvent {
   };
 }
 
-/** Returns whole milliseconds. Cursor sends fractions. */
+/** Cursor sends fractional milliseconds. */
 function findDuration(call: HookCall): number | undefined {
   const duration = call.value('duration');
   const rounded = typeof duration === 'number' ? Math.round(duration) : -1;
   return Number.isSafeInteger(rounded) && rounded >= 0 ? rounded : undefined;
 }
 
-/** A text has no id. A digest in its place could reveal a secret that redaction has removed. */
+/** Messages have no id, and using a digest could leak a redacted secret. */
 function message(call: HookCall, kind: 'message' | 'reasoning'): HookEvent {
   const text = call.text('text');
   const id = [call.token('generation_id'), kind, text?.length, call.count('duration_ms')].join('.');
   return messageEvent(AGENT, { id, kind, text });
 }
 
-/** `afterAgentResponse` has the same tokens, so only `stop` counts. */
+/** `afterAgentResponse` reports the same usage, so only count it at `stop`. */
 function usage(call: HookCall): readonly HookEvent[] {
   const count = (kind: string): number => call.count(`${kind}_tokens`) ?? 0;
   const cacheRead = count('cache_read');
   const cacheWrite = count('cache_write');
   const cached = cacheRead + cacheWrite;
-  // No document says whether the input includes the cache. If it is smaller, it cannot.
+  // The docs don't say whether input includes cached tokens. Assume so, unless it's too small.
   const input = count('input') < cached ? count('input') + cached : count('input');
   const output = count('output');
   if (input + output === 0) return [];

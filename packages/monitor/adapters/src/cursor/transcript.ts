@@ -1,5 +1,5 @@
-// A transcript of Cursor has prompts, texts and calls. It has no ids, no results and no tokens, and
-// only some prompts have a time.
+// Cursor's transcripts have prompts, messages and calls, but no ids, results or tokens. Only some
+// prompts have a timestamp.
 import {
   messageText,
   objects,
@@ -16,11 +16,11 @@ import { tryParseJson } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 
-/** The transcripts of Cursor: a file for each session, and one for each of its subagents. */
+/** Cursor writes one file per session, and one per subagent. */
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
   files: /^[^/]+\/agent-transcripts\/([^/]+)\/(?:\1|subagents\/[^/]+)\.jsonl$/,
-  // Older versions wrote their sessions without a folder, at first as plain text.
+  // Older versions had no per-session folder, and the earliest wrote plain text.
   unsupportedFiles: /^[^/]+\/agent-transcripts\/.+\.(?:jsonl|txt)$/,
   cwdFile: '../../.workspace-trusted',
   lacksIds: true,
@@ -46,9 +46,9 @@ function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptRead
       cwd,
     }),
     (calls, line, header) => {
-      // The place of a message serves as its id. A resume removes the lines between messages.
+      // A message's position is its id. Other lines don't count, since resuming removes them.
       if (ownString(line, 'role') !== undefined) lines += 1;
-      // Each line gets a later time than the one before, so that times keep the order.
+      // Keep times strictly increasing, to preserve the order of lines.
       time = Math.max(time + 1, findTime(line) ?? header.time);
       const id = `${subagent ?? 'line'}-${lines}`;
       if (subagent !== undefined) {
@@ -57,7 +57,7 @@ function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptRead
       return readLine(calls.at(time, subagent), line, id);
     },
   );
-  // The session starts in its own file.
+  // A subagent's file must not start the session.
   const isOwn = ({ payload }: TranscriptStep): boolean =>
     subagent === undefined || payload.hook_event_name !== 'SessionStart';
   return {
@@ -67,7 +67,6 @@ function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptRead
   };
 }
 
-/** Returns false if the form of the line is unknown. */
 function readLine(calls: SessionCalls, line: JsonValue, id: string): boolean {
   const role = ownString(line, 'role');
   const content = own(own(line, 'message'), 'content');
@@ -80,13 +79,13 @@ function readLine(calls: SessionCalls, line: JsonValue, id: string): boolean {
 
 const LEADING_TIMESTAMP = /^<timestamp>[^<]*<\/timestamp>/;
 
-/** Cursor puts context around what the person has typed. */
+/** Cursor wraps what the user typed in context. */
 function findPrompt(text = ''): string {
   const [, query = text] = text.split('<user_query>', 2);
   return query.split('</user_query>', 1).join('').replace(LEADING_TIMESTAMP, '').trim();
 }
 
-/** The mark stands for thoughts that Cursor has left out. */
+/** `[REDACTED]` marks reasoning that Cursor has omitted. */
 function readText(content: unknown): string | undefined {
   return messageText(content)?.replaceAll('[REDACTED]', '').trim();
 }

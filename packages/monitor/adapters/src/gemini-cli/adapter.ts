@@ -15,10 +15,8 @@ import {
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 
-/** Name of the agent on every Event, and in its own Event types: `x.gemini-cli.…`. */
 export const AGENT = 'gemini-cli';
 
-/** Limits of what aepkit sees of Gemini CLI. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '0.61.0',
   partly: {
@@ -34,13 +32,12 @@ export const coverage: Coverage = {
   signals: { transcript: 'tokens, errors' },
 };
 
-/** Folders with the settings of the system, on platforms other than Linux. */
+/** Where system settings live on platforms other than Linux. */
 const SYSTEM_FOLDERS: Readonly<Record<string, string>> = {
   darwin: '/Library/Application Support/GeminiCli',
   win32: 'C:/ProgramData/gemini-cli',
 };
 
-/** How Gemini CLI runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Gemini CLI',
   resumeCommand: 'gemini --resume',
@@ -49,13 +46,10 @@ export const hookSettings: HookSettings = {
   folderVariable: 'GEMINI_CLI_HOME',
   subfolder: '.gemini',
   timeoutUnitMs: 1,
-  // Gemini CLI calls these hooks around each request to the model and for each piece of an answer,
-  // with the whole conversation.
+  // These fire around every model request or streamed chunk, and carry the whole conversation.
   optionalHooks: ['PreCompress', 'BeforeModel', 'BeforeToolSelection', 'AfterModel'],
   entry: { name: 'aepkit' },
-  // Gemini CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
-  // Files that can turn hooks off, in rising order of precedence.
   switchFiles: ({ folder, project, platform, env }) => {
     const system = SYSTEM_FOLDERS[platform] ?? '/etc/gemini-cli';
     return [
@@ -67,8 +61,8 @@ export const hookSettings: HookSettings = {
   },
   // `tools.enableHooks`, and `hooks.disabled` below, are the names in older versions.
   offSwitches: { 'hooksConfig.enabled': false, 'tools.enableHooks': false },
-  // `/hooks disable aepkit` turns off all our hooks, since they share the name. A list in any file
-  // counts, whatever the precedence of the file.
+  // `/hooks disable aepkit` disables all our hooks, since they share that name. The list applies
+  // from any file, regardless of precedence.
   problems: ({ findValues }) =>
     ['hooksConfig.disabled', 'hooks.disabled'].flatMap((name) => {
       const lists = findValues(name).filter(
@@ -82,7 +76,7 @@ export const hookSettings: HookSettings = {
 };
 
 /**
- * The hooks of Gemini CLI as Events (AEP-0002 Annex A.3). A run lasts from `BeforeAgent` to
+ * Maps Gemini CLI's hooks to Events (AEP-0002 Annex A.3). A run lasts from `BeforeAgent` to
  * `AfterAgent`.
  *
  * @example
@@ -102,17 +96,17 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { trigger: 'user', prompt: call.text('prompt') },
     }),
     AfterAgent: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
-    // No hook has the id of a call, so an end finds its start by name and input.
+    // Hooks have no call ids, so starts and ends are matched by name and input.
     BeforeTool: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
     AfterTool: toolEnded,
     BeforeModel: modelEvent,
     BeforeToolSelection: modelEvent,
-    // Called for every piece of an answer.
+    // Fires for every streamed chunk.
     AfterModel: (call) => ({ ...modelEvent(call), severity: 'debug' }),
     PreCompress: compressed,
     Notification: notification,
   },
-  // Hooks do not name their turn. Only the calls that `transcript.ts` creates have `run`.
+  // Hooks have no turn id. Only transcript steps set `run`.
   run: (call) => call.token('run'),
   time: (call) => parseTime(call.text('timestamp') ?? ''),
 });
@@ -123,7 +117,7 @@ function notification(call: HookCall): HookEvent {
   return { type: 'progress.status', subject, data: { message: call.text('message') } };
 }
 
-/** The agent asks in its terminal. The hook can neither grant nor deny. */
+/** This is only a notification, so the hook can't allow or deny the call. */
 function permission(call: HookCall): HookEvent {
   const details = call.object('details');
   const prompt = permissionPrompt(
@@ -134,9 +128,8 @@ function permission(call: HookCall): HookEvent {
 }
 
 /**
- * An `error` in the response means that the tool itself failed. A failed shell command has no
- * `error`, so it gives `tool.completed`. Its `status` comes from `llmContent`, the text for the
- * model.
+ * `error` means that the tool itself failed. A failed shell command has none, so it becomes
+ * `tool.completed`, with a status parsed from the model-facing `llmContent`.
  */
 function toolEnded(call: HookCall): HookEvent {
   const tool = commonTool(call);
@@ -157,19 +150,13 @@ function toolEnded(call: HookCall): HookEvent {
   };
 }
 
-/**
- * Returns an Event without a type. It gets one from the name of its hook:
- * `x.gemini-cli.session.before_model`.
- */
+/** The type is derived from the hook's name, as in `x.gemini-cli.session.before_model`. */
 function modelEvent(call: HookCall): HookEvent {
   const name = call.object('llm_request')?.model;
   return { data: { model: isToken(name) ? name : undefined } };
 }
 
-/**
- * The hook is called before every request to the model, even if nothing is compressed. Only a
- * manual call certainly compresses.
- */
+/** This fires before every model request, so only a manual trigger proves a compaction. */
 function compressed(call: HookCall): HookEvent {
   const trigger = call.token('trigger');
   return trigger === 'auto'
@@ -177,31 +164,25 @@ function compressed(call: HookCall): HookEvent {
     : { type: 'session.compacted', data: { trigger } };
 }
 
-/**
- * When the agent called, in milliseconds since 1970; NaN if it does not say so in its usual form.
- */
+/** Returns NaN unless the timestamp is in the agent's usual format. */
 function parseTime(timestamp: string): number {
   return /^\d{4}-\d\d-\d\dT[\d:.]{8,16}Z$/.test(timestamp) ? Date.parse(timestamp) : Number.NaN;
 }
 
-/** Tool that reports the end of its command only in the text for the model. */
 const SHELL = 'run_shell_command';
 
-/**
- * Number of characters at the end of the text that are searched. A report has a few short lines.
- */
+/** How much of the output's tail to search for the exit report, which is a few short lines. */
 const REPORT_CHARS = 4096;
 
 const FAILED = /^(?:Exit Code: -?[1-9]\d{0,9}|Signal: \S{1,32})$/;
 /** Lines that can follow the exit code. */
 const TRAILER = /^(?:Background PIDs: [\d, ]*|Process Group PGID: \d+|<\/untrusted_context>|)$/;
-/** If the text starts like this, there is no report. */
+/** Cancelled commands have no exit report. */
 const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?cancelled /;
 
 /**
- * Returns how the command of the shell tool ended. Only the text for the model says so, in a report
- * after the output of the command. If the output itself ends with a line such as `Exit Code: 1`,
- * that line is mistaken for the report.
+ * Parses the exit report that follows a shell command's output in the model-facing text. Output
+ * that itself ends with a line like `Exit Code: 1` is mistaken for a report.
  */
 function shellStatus(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
   if (tool !== SHELL || typeof text !== 'string') return undefined;

@@ -2,7 +2,6 @@ import { parseAllowRules, type PermissionSettings } from '@aepkit/adapter-kit';
 
 import { inProject } from '../shared.js';
 
-/** The rules of Gemini CLI for commands. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/settings.json`,

@@ -1,5 +1,4 @@
-// Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A
-// record is one message in such a file.
+// Converts Gemini CLI's session files to the equivalent hook calls. A "record" is one message.
 import {
   type AgentMessage,
   countOutput,
@@ -32,45 +31,39 @@ import { AGENT } from './adapter.js';
 import { readDisplay } from './diffs.js';
 
 /**
- * Maximum number of records that a reader remembers to skip duplicates. A forgotten record repeats
- * its steps, but each step id counts only once.
+ * How many records to remember for deduplication. An evicted one repeats its steps, which is
+ * harmless because step ids are deduplicated too.
  */
 const MAX_RECORDS = 20_000;
 
 /** `chats/{session}/{subagent}.jsonl` */
 const SUBAGENT = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
 
-/** The name of a file ends with the first characters of the id of its session. */
+/** File names end with a prefix of the session id. */
 const SESSION_OF_FILE = /session-[\dT-]+-([\da-f]{8})\.jsonl$/;
 
-/**
- * The agent's first message tells the model where it works, unless the setting
- * `context.includeDirectoryTree` is off.
- */
+/** The first message includes the working folder, unless `context.includeDirectoryTree` is off. */
 const CONTEXT = /^(?:<session_context>\s*)?This is the Gemini CLI\. We are setting up the context/;
 const FOLDER =
   /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
-/** After such a notice, the text before it was not the answer. */
+/** These notices mean that the preceding text wasn't the answer. */
 const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
-/** The agent sends this when a response has broken off. */
+/** The agent sends this when a response is cut off. */
 const CONTINUE = /^System: Please continue\.$/;
 const CANCELLED = /^(?:Request|User) cancelled/;
 const API_ERROR = /^\[(API Error.*)\]/s;
-/** Words with which the model says what it does next. */
+/** Phrases that the model uses to announce its next action. */
 const ANNOUNCEMENT =
   /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
 /** Average number of characters in a token of English text. */
 const TOKEN_CHARS = 4;
 /** Number of tokens in a short tool call. */
 const CALL_TOKENS = 8;
-/**
- * Records that the agent makes itself have a digest as id. Those of a person and of the model have
- * a UUID.
- */
+/** Generated records use a digest as their id, while user and model records use a UUID. */
 const GENERATED_ID = /^[\da-f]{32}$/;
 
 /**
- * The transcripts of Gemini CLI: a file for each session, and one for each subagent.
+ * Gemini CLI writes one file per session, and one per subagent.
  *
  * @example
  * const reader = transcript.createReader('shop/chats/session-1.jsonl');
@@ -86,28 +79,28 @@ export const transcript: TranscriptFormat = {
 };
 
 class Reader implements TranscriptReader {
-  /** Transcripts do not name the version of the agent. */
+  /** Transcripts don't record the agent's version. */
   readonly version = undefined;
-  /** Session that a subagent works for. */
+  /** In a subagent's file, the parent session. */
   readonly #parent: string | undefined;
   #session: string | undefined;
   #isSubagent: boolean;
   #startedAt = 0;
   #cwd: string | undefined;
   #run: string | undefined;
-  /** The latest text of the agent, unless it has used a tool since. */
+  /** The agent's latest text, unless it has called a tool since. */
   #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
-  /** The summary of the session. If it comes before the first prompt, it waits for that. */
+  /** The session's summary, held back until the first prompt. */
   #title: string | undefined;
   #time = 0;
   readonly #starts = new TurnStarts();
-  /** Records that were read, by id. `counted`: its tokens were reported, too. */
+  /** Records by id. `counted` means that their usage has been reported too. */
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
 
   constructor(path: string, cwd: string | undefined) {
     this.#parent = SUBAGENT.exec(path)?.[1];
-    // These count if the file lacks its first line.
+    // Fallbacks in case the header is missing.
     this.#isSubagent = this.#parent !== undefined;
     this.#session = this.#parent ?? SESSION_OF_FILE.exec(path)?.[1];
     this.#cwd = cwd;
@@ -120,12 +113,11 @@ class Reader implements TranscriptReader {
     if (this.#session === undefined) return undefined;
     if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
     if (typeof line.$rewindTo === 'string') return this.#rewindTo(line.$rewindTo);
-    // A line with an operator such as `$set` changes the session. Resuming writes all messages
-    // again in this way.
+    // Lines with an operator such as `$set` update the session. Resuming rewrites every message.
     return this.#readChanges(line.$set);
   }
 
-  /** The line has no time of its own. */
+  /** A rewind line has no timestamp of its own. */
   #rewindTo(record: string): readonly TranscriptStep[] {
     const time = this.#time;
     const rewind = this.#starts.rewindTo(record, time + 1);
@@ -156,8 +148,7 @@ class Reader implements TranscriptReader {
     const last = this.#lastMessage;
     this.#lastMessage = undefined;
     if (last === undefined || this.#run === undefined) return [];
-    // The mapping of the hook `AfterAgent` leaves out the answer, so this step brings its own
-    // Event.
+    // Override the `AfterAgent` mapping, which omits the answer.
     return [
       this.#step('AfterAgent', {
         id: `end ${this.#run}`,
@@ -172,18 +163,18 @@ class Reader implements TranscriptReader {
   }
 
   #readHeader(header: JsonValue, session: string): readonly TranscriptStep[] {
-    // A person may have joined the files of several sessions.
+    // Several session files may have been concatenated.
     const isOther = session !== this.#session;
     const steps = isOther ? this.end() : [];
     if (isOther) this.#run = undefined;
     this.#isSubagent = ownString(header, 'kind') === 'subagent';
     this.#session = this.#isSubagent ? this.#parent : session;
     this.#startedAt = ownTime(header, 'startTime') || 0;
-    // A file of an older version is a single line if it was written without indentation.
+    // An unindented file from an older version has all its messages on this one line.
     return [...steps, ...this.#readChanges(header)];
   }
 
-  /** Returns undefined for a record of an unknown form. */
+  /** Returns undefined if the record isn't recognized. */
   #readRecord(record: JsonValue): readonly TranscriptStep[] | undefined {
     const id = ownString(record, 'id');
     const type = ownString(record, 'type');
@@ -227,12 +218,11 @@ class Reader implements TranscriptReader {
     if (this.#records.has(id) || this.#isSubagent || prompt === undefined) return [];
     this.#records.set(id, 'seen');
     if (GENERATED_ID.test(id) || CONTEXT.test(prompt)) {
-      // Prefer the folder in this message to the one from `.project_root`, which is in lower case
-      // on Windows.
+      // Prefer this folder to the one in `.project_root`, which is lowercased on Windows.
       this.#cwd = FOLDER.exec(prompt)?.[1] ?? this.#cwd;
       return [];
     }
-    // `content` also has the files that the prompt names, and what a command stands for.
+    // `content` also includes referenced files and expanded commands.
     const typed = messageText(own(record, 'displayContent')) ?? prompt;
     return this.#startTurn(id, time, CONTINUE.test(prompt) ? undefined : typed);
   }
@@ -257,19 +247,18 @@ class Reader implements TranscriptReader {
   }
 
   /**
-   * When the calls of an answer have ended, the agent writes its record again, with the calls.
-   * After resuming, tokens and calls can be missing.
+   * The agent rewrites a response's record once its calls have ended, this time including them.
+   * After a resume, tokens and calls can be missing.
    */
   #readResponse(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const isNew = !this.#records.has(id);
     if (isNew) this.#records.set(id, 'seen');
-    // A file can lack its beginning. Its first answer then gets a turn without a prompt.
+    // If the start of the file is missing, its first response gets a turn without a prompt.
     const lacksTurn =
       this.#run === undefined && !this.#isSubagent && isObject(own(record, 'tokens'));
     const start = lacksTurn ? this.#startTurn(id, time) : [];
     const steps = [...start, ...this.#countTokens(record, id, time)];
-    // Of a subagent, only the tokens count. Its work appears as one call: that of the tool that
-    // started it.
+    // For a subagent we only count tokens. Its work appears as the one call that started it.
     if (this.#isSubagent) return steps;
 
     const calls = objects(own(record, 'toolCalls'));
@@ -277,7 +266,7 @@ class Reader implements TranscriptReader {
     return [...steps, ...said, ...calls.flatMap((call) => this.#readCall(call, time))];
   }
 
-  /** Hooks leave out the answer, so a text that may be the answer is reported at once. */
+  /** Hooks omit the answer, so report a possible answer immediately. */
   #readMessages(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const thoughts = objects(own(record, 'thoughts')).map(toThought).join('\n\n');
     const text = messageText(own(record, 'content')) ?? '';
@@ -295,7 +284,7 @@ class Reader implements TranscriptReader {
     ];
   }
 
-  /** Reports a text again that was not the answer after all. It has the same id, so one counts. */
+  /** Reports text again once we know it wasn't the answer. The shared id deduplicates it. */
   #reportLastMessage(): readonly TranscriptStep[] {
     const last = this.#lastMessage;
     this.#lastMessage = undefined;
@@ -375,12 +364,11 @@ function toThought(thought: JsonValue): string {
 }
 
 /**
- * Returns whether a message came with a call that is not in its record. The agent writes a call
- * only after the call has ended, so a killed agent leaves it out. The only trace is that the model
- * wrote more tokens than the message needs.
+ * Guesses whether a message came with an unrecorded call. Calls are only written once they end, so
+ * if the agent is killed, the only trace is more output tokens than the text explains.
  */
 function announcesCall(text: string, outputTokens: number): boolean {
-  // In any language, a token has at least one byte. So the text alone cannot have this many tokens.
+  // Every token is at least one byte, so the text alone can't account for this many.
   if (outputTokens > utf8Length(text) + 2 * CALL_TOKENS) return true;
   // The average is only a guess, so the message must also be a single line that announces an
   // action.
@@ -391,16 +379,14 @@ function announcesCall(text: string, outputTokens: number): boolean {
   );
 }
 
-/**
- * A longer message is cut off. It is then invalid JSON, and counts as a line of an unknown form.
- */
+/** A longer message is truncated, fails to parse, and is counted as an unrecognized line. */
 const MAX_MESSAGE_CHARS = 8_388_608;
 const SESSION = /^ {2}("sessionId": ".*"),$/;
 const SUMMARY = /^ {2}("summary": ".*"),?$/;
 
 /**
- * Reads a transcript of older versions: one JSON document, indented by two spaces. Each message has
- * the form of one line of later versions, so the reader `lines` gets the messages one by one.
+ * Reads the older format, a single JSON document indented by two spaces. Its messages look like
+ * lines in the current format, so they're fed to `lines` one at a time.
  */
 function documentReader(lines: TranscriptReader): TranscriptReader {
   let message: string | undefined;

@@ -1,2 +1,2 @@
-// Kilo loads the plugin for OpenCode as it is.
+// Kilo loads the OpenCode plugin unchanged.
 export { createPlugin } from '../opencode/plugin.js';

@@ -3,5 +3,5 @@ import type { TranscriptFormat } from '@aepkit/adapter-kit';
 import { createTranscript } from '../opencode/transcript.js';
 import { AGENT } from './index.js';
 
-/** The past sessions of Kilo, which are in one SQLite database. */
+/** Kilo keeps all its sessions in one SQLite database. */
 export const transcript: TranscriptFormat = createTranscript(AGENT, 'kilo');

@@ -23,10 +23,8 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
-/** Name of the agent on every Event, and in its own Event types: `x.kimi-code.…`. */
 export const AGENT = 'kimi-code';
 
-/** Limits of what aepkit sees of Kimi Code. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '2.1.0',
   partly: {
@@ -44,23 +42,23 @@ export const coverage: Coverage = {
   signals: { transcript: 'the end of a turn, texts, tokens' },
 };
 
-/** The tool that asks a person. No other hook reports its dialog. */
+/** No dedicated hook reports this tool's dialog. */
 const QUESTION_TOOL = 'AskUserQuestion';
-/** Start of the error of a call that a person has not allowed. */
+/** Matches the error for a call that the user didn't approve. */
 const NOT_ALLOWED = /^Tool "[^"\n]+" was not run because the (?:user rejected|approval request)/;
-/** Has the name and the arguments of a skill in the prompt that Kimi Code makes of it. */
+/** Captures a skill's name and arguments from its expanded prompt. */
 const SKILL_TAG = /^<skill-loaded name="([^"\n]*)"(?:[^>\n]* args="([^"\n]*)")?/m;
 
-/** The hooks of Kimi Code as Events. */
+/** Maps Kimi Code's hooks to Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   unmarkedSubagents: true,
   hooks: {
     ...commonHooks(AGENT, 'SessionEnd', 'Stop'),
     SessionStart: startSession,
-    // A fork of a session has no `SessionStart`.
+    // Forked sessions don't fire `SessionStart`.
     UserPromptSubmit: (call) => [{ ...startSession(call), isImplied: true }, takePrompt(call)],
-    // `UserPromptSubmit` has reported the turns of the origin `user`.
+    // `UserPromptSubmit` has already reported turns whose origin is `user`.
     TurnStarted: (call) =>
       call.text('origin_kind') === 'user' || call.text('origin_name') === 'subagent'
         ? undefined
@@ -86,8 +84,8 @@ export const adapter: AdapterDefinition = defineAdapter({
     PostToolUseFailure: failCall,
     PermissionRequest: requestPermission,
     PermissionResult: takeDecision,
-    // No `SubagentStart`: if a subagent fails while that hook runs, Kimi Code 2.1.0 crashes. The
-    // transcript has the start and the end of a subagent.
+    // `SubagentStart` is omitted because Kimi Code 2.1.0 crashes if a subagent fails while that
+    // hook is running. We read subagent starts and ends from the transcript instead.
     PreCompact: compactionEvent,
     PostCompact: (call) => ({
       type: 'session.compacted',
@@ -102,7 +100,8 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { message: call.text('title') },
     }),
   },
-  // Only transcripts have this. Hooks have a number in `turn_id`, which each subagent counts anew.
+  // Only transcript steps have this. The `turn_id` in hooks is a counter that each subagent
+  // restarts.
   run: (call) => call.token('prompt_id'),
 });
 
@@ -116,7 +115,7 @@ function takePrompt(call: HookCall): HookEvent {
   return call.flag('is_steer') ? addedPromptEvent(AGENT, text ?? '') : promptEvent(text);
 }
 
-/** Returns the start of a turn that no ordinary prompt has caused. */
+/** Returns the `run.started` for a turn that wasn't triggered by an ordinary prompt. */
 export function startOtherTurn(origin: string | undefined, prompt: string | undefined): HookEvent {
   if (origin === 'task' || origin === 'background_task') return noticeEvent();
   if (origin === 'plugin_command') return promptEvent(prompt);
@@ -124,11 +123,11 @@ export function startOtherTurn(origin: string | undefined, prompt: string | unde
     const [, name, args = ''] = SKILL_TAG.exec(prompt ?? '') ?? [];
     return promptEvent(name === undefined ? prompt : `/skill:${name} ${args}`.trim());
   }
-  // A timer has fired, or Kimi Code works on towards a goal. The hook has no text for that.
+  // A timer fired, or Kimi Code is pursuing a goal. The hook has no text in either case.
   return { type: 'run.started', data: { trigger: 'schedule' } };
 }
 
-/** A hook only hears of the prompt, so the request has no options (AEP-0002 Annex A.6). */
+/** Hooks can't answer the prompt, so the request has no options (AEP-0002 Annex A.6). */
 function requestPermission(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const what = firstString(call.object('display'), 'command', 'path', 'url', 'plan');
@@ -137,7 +136,7 @@ function requestPermission(call: HookCall): HookEvent {
   return { type: 'attention.requested', tool, data: { kind: 'permission', prompt } };
 }
 
-/** After `cancelled` or `error`, the request closes with its turn, or when the agent goes on. */
+/** After `cancelled` or `error`, the call simply ends, which dismisses its request. */
 function takeDecision(call: HookCall) {
   const decision = call.text('decision');
   if (decision === 'approved') return permissionAnswer(commonTool(call), 'allow');
@@ -148,8 +147,8 @@ function takeDecision(call: HookCall) {
 }
 
 /**
- * The failure of a denied call can come before `PermissionResult`. It is left out, because the end
- * of a call counts as a sign that the call was allowed.
+ * A denied call's failure can arrive before `PermissionResult`. Drop it, because a call ending
+ * would be taken to mean that it was allowed.
  */
 function failCall(call: HookCall): HookEvent | undefined {
   const error = call.object('error');
@@ -171,7 +170,7 @@ function takeAnswers(call: HookCall): readonly HookEvent[] {
   const input = readQuestions(call);
   if (input === undefined) return [];
   const output = parseEmbedded(call.text('tool_output') ?? '');
-  // Long answers are cut, and are not valid JSON then. The end of the call closes their request.
+  // Long answers are truncated to invalid JSON. The end of the call still closes the request.
   if (output === undefined) return [];
 
   const tool = commonTool(call);
@@ -181,7 +180,7 @@ function takeAnswers(call: HookCall): readonly HookEvent[] {
   return [{ type: 'attention.answered', tool, fields: questionFields(input), data }];
 }
 
-/** Returns the input of a call that shows questions and waits, in the form of `questionFields`. */
+/** Returns a blocking question call's input, in the shape that `questionFields` expects. */
 function readQuestions(call: HookCall): JsonObject | undefined {
   if (call.text('tool_name') !== QUESTION_TOOL) return undefined;
   const input = call.object('tool_input');
@@ -192,7 +191,7 @@ function readQuestions(call: HookCall): JsonObject | undefined {
   return questions.length === 0 || input?.background === true ? undefined : { questions };
 }
 
-/** Hooks cut an output at this length, without saying so. */
+/** Hooks silently truncate output at this length. */
 const MAX_OUTPUT_CHARS = 2000;
 
 function readOutput(call: HookCall): ReturnType<HookCall['value']> {

@@ -2,11 +2,10 @@ import type { Replies, Screen } from '@aepkit/adapter-kit';
 
 import { cellText } from '../shared.js';
 
-/** The edges of the input. They say how many lines have scrolled out of view. */
+/** The input box's borders, which may show how many lines have scrolled out of view. */
 const TOP = /^ ?╭─+(?: ↑ \d+ more ─+)?╮$/;
 const BOTTOM = /^ ?╰─+(?: ↓ \d+ more ─+)?╯$/;
 
-/** How a reply reaches Kimi Code. Read by the collector. */
 export const replies: Replies = {
   terminal: {
     read: readInput,
@@ -17,9 +16,7 @@ export const replies: Replies = {
   },
 };
 
-/**
- * The input is in a box, has the cursor, and starts with `>`. Dialogs take the place of the box.
- */
+/** The input is a box that contains the cursor and starts with `>`. Dialogs replace the box. */
 function readInput({ lines, cursorLine }: Screen): string | undefined {
   const texts = lines.map((cells) => cellText(cells).trimEnd());
   const top = texts.findLastIndex((text, at) => at < (cursorLine ?? Infinity) && TOP.test(text));

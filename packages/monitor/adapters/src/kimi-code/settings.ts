@@ -37,7 +37,6 @@ const HOOKS = [
 ];
 const MAX_TIMEOUT_S = 600;
 
-/** How Kimi Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Kimi Code',
   file: '.kimi-code/config.toml',
@@ -65,9 +64,7 @@ export const hookSettings: HookSettings = {
   },
 };
 
-/**
- * One invalid table turns all hooks off, and Kimi Code only warns. Later versions may accept more.
- */
+/** One invalid table disables all hooks, with only a warning. Later versions may accept more. */
 function findInvalidHooks({ settings }: HookSituation): readonly HookProblem[] {
   return objects(settings.hooks).flatMap((table, index) => {
     const member = findInvalidMember(table);

@@ -1,8 +1,7 @@
 import { denyCall, type Steering } from '@aepkit/adapter-kit';
 
-/** How to stop Kimi Code. Read by the collector. */
 export const steering: Steering = {
-  // No output of a hook ends a turn. A timeout as long as a pause would turn all hooks off.
+  // No hook output can end a turn, and a timeout long enough to pause would disable all hooks.
   pausePoints: { PreToolUse: { deny: denyCall } },
   // At a permission prompt, the first Esc only denies the call.
   stopKeys: () => ['Escape'],

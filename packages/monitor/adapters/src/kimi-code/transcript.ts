@@ -35,21 +35,21 @@ import { BoundedMap, ignoreErrors, utf8Length } from '@aepkit/utils';
 import { withCachedInput } from '../shared.js';
 import { AGENT, startOtherTurn } from './adapter.js';
 
-/** Maximum number of open calls, of subagents and of models that a reader remembers, each. */
+/** How many open calls, subagents and models a reader remembers of each. */
 const MAX_ITEMS = 1000;
 const SESSION_IN_PATH = /([^\\/]+)[\\/]agents[\\/]main[\\/]wire\.jsonl$/;
 
 /**
- * The transcripts of Kimi Code: a folder for each session. Those of subagents are left out, because
- * they do not say to which turn they belong.
+ * Kimi Code writes one folder per session. Subagent transcripts are skipped, because they don't say
+ * which turn they belong to.
  */
 export const transcript: TranscriptFormat = {
   folders: ['sessions'],
   files: /^[^/]+\/[^/]+\/agents\/main\/wire\.jsonl$/,
   unsupportedFiles: /^[^/]+\/[^/]+\/(?:agents\/[^/]+\/)?wire\.jsonl$/,
   followedFile: (session) => `*/${session}/agents/main/wire.jsonl`,
-  // Subagents call the first three hooks, too. `Stop` also lacks the answer, and comes only once in
-  // a turn. The other two are not installed.
+  // Subagents also fire the first three, and `Stop` omits the answer and only fires once per turn.
+  // We don't install the last two.
   missedHooks: ['Stop', 'StopFailure', 'Interrupt', 'SubagentStart', 'SubagentStop'],
   createReader: (path = '') => new WireReader(SESSION_IN_PATH.exec(path)?.[1]),
 };
@@ -57,7 +57,7 @@ export const transcript: TranscriptFormat = {
 /** The transcript keeps this much of a background command's output. */
 const MAX_TAIL_BYTES = 4096;
 
-/** A text of the model. It is the answer of the turn if nothing follows. */
+/** Text that becomes the turn's answer if nothing follows. */
 interface PendingText {
   readonly id: string;
   readonly time: number;
@@ -65,8 +65,8 @@ interface PendingText {
 }
 
 /**
- * Reads `wire.jsonl`. A fork of a session starts with a copy of its lines. So the names of steps
- * leave out the session, and each copy counts once.
+ * Reads `wire.jsonl`. A fork starts with a copy of the original's lines, so step ids omit the
+ * session, which deduplicates the copies.
  */
 class WireReader implements TranscriptReader {
   turn: TranscriptTurn | undefined;
@@ -74,17 +74,17 @@ class WireReader implements TranscriptReader {
   readonly #session: string | undefined;
   readonly #starts = new TurnStarts();
   readonly #steps: TranscriptStep[] = [];
-  /** Name, id and input of each open call, as the members of a hook call. */
+  /** Each open call's name, id and input, as hook payload fields. */
   readonly #calls = new BoundedMap<object>(MAX_ITEMS);
-  /** Whether a person has allowed a call, by its id. The call itself comes after the decision. */
+  /** Whether the user approved each call. The decision is written before the call itself. */
   readonly #decisions = new BoundedMap<boolean>(MAX_ITEMS);
-  /** Names of models, by their alias in the settings. */
+  /** Model names, by their alias in the settings. */
   readonly #models = new BoundedMap<string>(MAX_ITEMS);
-  /** Model of each subagent, and its tokens so far. */
+  /** Each subagent's model and usage so far. */
   readonly #subagents = new BoundedMap<ResponseTokens>(MAX_ITEMS);
   /** Time of the latest line, in milliseconds since 1970. */
   #time = 0;
-  /** Id of the prompt of the latest turn. */
+  /** The latest turn's prompt id. */
   #prompt: string | undefined;
   #model: string | undefined;
   #isWorking = false;
@@ -94,7 +94,7 @@ class WireReader implements TranscriptReader {
   #hasStarted = false;
   #pendingText: PendingText | undefined;
 
-  /** Readers by the type of a line, or of the event in it. */
+  /** Keyed by the type of the line, or of the event that it wraps. */
   readonly #readers: Readonly<Record<string, (line: unknown) => void>> = {
     metadata: (line) => {
       this.version = `(format ${ownString(line, 'protocol_version')})`;
@@ -106,7 +106,7 @@ class WireReader implements TranscriptReader {
       this.#isCancelled ||= ownString(line, 'target') !== 'queued';
     },
     'turn.ended': (line) => this.#endTurn(ownString(line, 'reason'), own(line, 'error')),
-    // A hook of the user can reject a prompt, which then has no turn.
+    // One of the user's hooks can block a prompt, which then gets no turn.
     'prompt.completed': (line) => {
       if (ownString(line, 'reason') === 'blocked') this.#noteOtherWork(false);
     },
@@ -186,14 +186,14 @@ class WireReader implements TranscriptReader {
     this.#add('UserPromptSubmit', { members: { prompt: prompt ?? '' }, event });
   }
 
-  /** With Ctrl+S, a person adds a prompt to the turn. */
+  /** Ctrl+S adds a prompt to the running turn. */
   #steer(line: unknown): void {
     const text = readInput(line);
     if (ownString(own(line, 'origin'), 'kind') !== 'user' || text === undefined) return;
     this.#add('Steer', { id: String(this.#time), event: addedPromptEvent(AGENT, text) });
   }
 
-  /** Without a reason, the agent has left in the middle of the turn. */
+  /** No reason means that the agent exited mid-turn. */
   #endTurn(reason: string | undefined, error?: unknown): void {
     if (!this.#isWorking) {
       this.#flushText();
@@ -222,13 +222,13 @@ class WireReader implements TranscriptReader {
     this.#pendingText = undefined;
     this.#add('Stop', { members: { last_assistant_message: summary } });
     if (summary === undefined) return;
-    // If a hook has ended the turn already, as before a queued prompt, that end lacks the answer.
+    // If a hook already ended the turn, as happens before a queued prompt, that end has no answer.
     const data = { summary, is_answer: true };
     const event: HookEvent = { ...vendorEvent(AGENT, 'run.answer', data), isContent: true };
     this.#add('Answer', { event });
   }
 
-  /** Hooks have only the alias of the default model. */
+  /** Hooks only report the default model's alias. */
   #noteModel(line: unknown): void {
     const model = own(line, 'model');
     if (!isToken(model)) return;
@@ -272,7 +272,7 @@ class WireReader implements TranscriptReader {
     };
     const members = { tool_call_id: id, tool_name: tool.name, tool_input: tool.input };
     this.#calls.set(id, members);
-    // The hook would also open the request of a question, which nobody can answer any more.
+    // Bypass the hook's mapping, which could open a request that it's too late to answer.
     this.#add('PreToolUse', { id, event: { type: 'tool.requested', tool } });
   }
 
@@ -282,7 +282,7 @@ class WireReader implements TranscriptReader {
     this.#newFile = isMissing ? ownString(line, 'path') : undefined;
   }
 
-  /** Returns the diff of a call that has created a file. Its result doesn't say so. */
+  /** Returns a diff if this call created a file, which its result doesn't mention. */
   #takeCreation(input: unknown): readonly FileDiff[] {
     const path = ownString(input, 'path') ?? '';
     const content = ownString(input, 'content');
@@ -341,7 +341,7 @@ class WireReader implements TranscriptReader {
     const text = ownString(line, 'resultSummary');
     this.#addMessage({ id: `${subagent}.${this.#time}`, kind: 'report', text, subagent });
 
-    // The line has all tokens of the subagent, also those from before it was resumed.
+    // The usage is cumulative, including any from before the subagent was resumed.
     const counted = this.#subagents.get(subagent);
     const total = readTokens(own(line, 'usage'), counted?.model);
     this.#subagents.set(subagent, total);
@@ -372,7 +372,7 @@ class WireReader implements TranscriptReader {
   }
 }
 
-/** Kimi Code puts the text of each skill that a prompt names before the prompt. */
+/** Skips the text that Kimi Code prepends for each skill that a prompt mentions. */
 function readInput(line: unknown): string | undefined {
   const skills = objects(own(own(line, 'origin'), 'skillActivations'));
   return messageText(objects(own(line, 'input')).slice(skills.length));

@@ -22,10 +22,8 @@ import type { JsonObject } from '@aepkit/envelope';
 import { permission } from './permission-request.js';
 import { createPermissions } from './permissions.js';
 
-/** Name of the agent on every Event, and in its own Event types: `x.opencode.…`. */
 export const AGENT = 'opencode';
 
-/** Limits of what aepkit sees of OpenCode. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '1.18.33 and 2.2.5',
   partly: {
@@ -39,24 +37,22 @@ export const coverage: Coverage = {
   missing: {},
 };
 
-/** How a reply reaches OpenCode. Read by the collector. */
 export const replies: Replies = { plugin: true };
 
-/** How OpenCode loads plugins. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   ...createHookSettings('OpenCode', 'opencode'),
-  // Earlier versions take only a function as a plugin, which version 2 rejects.
+  // Earlier versions require a plugin to be a function, which version 2 rejects.
   versions: { program: 'opencode', oldest: '1.3.4' },
 };
 
-/** The calls of the plugin for OpenCode as Events. */
+/** Maps calls from our OpenCode plugin to Events. */
 export const adapter: AdapterDefinition = createAdapter(AGENT);
 
 /**
- * Returns how OpenCode or a fork of it loads plugins.
+ * Describes how OpenCode, or a fork of it, loads plugins.
  *
- * @param title name for people
- * @param program name of its command, after which its folders and files are named
+ * @param title the display name
+ * @param program the executable's name, which is also used for folders and files
  */
 export function createHookSettings(title: string, program: string): HookSettings {
   return {
@@ -76,18 +72,15 @@ export function createHookSettings(title: string, program: string): HookSettings
         environment,
       }),
     },
-    // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains,
-    // that file exports this plugin instead.
     emptyPlugin: "{ id: 'aepkit', server: async () => ({}), setup() {} }",
   };
 }
 
-/** Creates the adapter of OpenCode or a fork of it. `agent` is the name on its Events. */
+/** Creates an adapter for OpenCode or a fork of it. `agent` is the name on its Events. */
 export function createAdapter(agent: string): AdapterDefinition {
   const common = commonSpec(agent);
   return defineAdapter({
     ...common,
-    // Each hook call names its turn, so it is never assigned to another turn that is open.
     namedRuns: true,
     hooks: {
       ...common.hooks,
@@ -108,7 +101,7 @@ export function createAdapter(agent: string): AdapterDefinition {
         proposal: describeQuestions({ questions: readQuestions(call) }),
       }),
     },
-    // `meanwhile`: the terminal asks at the same time as aepkit, and the first answer counts.
+    // The terminal prompts at the same time as aepkit, and the first answer wins.
     requestHooks: {
       PermissionRequest: {
         terminal: 'meanwhile',
@@ -116,7 +109,7 @@ export function createAdapter(agent: string): AdapterDefinition {
       },
       Question: {
         terminal: 'meanwhile',
-        // The plugin names a question only if it can pass an answer on.
+        // The plugin only includes a request id if it can deliver the answer.
         accepts: (call) => call.token('request_id') !== undefined,
         output: formatQuestionOutput,
       },
@@ -124,10 +117,7 @@ export function createAdapter(agent: string): AdapterDefinition {
   });
 }
 
-/**
- * Returns the questions for `questionFields`, which reads `multiSelect` where OpenCode writes
- * `multiple`.
- */
+/** `questionFields` expects `multiSelect` where OpenCode has `multiple`. */
 function readQuestions(call: HookCall): readonly JsonObject[] {
   return objects(call.value('questions')).map((question) => ({
     ...question,
@@ -144,9 +134,8 @@ function formatPermissionOutput(
 }
 
 /**
- * OpenCode takes a list of labels for each question. In `values`, the id of a question or a choice
- * is its position, counted from 1. An answer that is not the id of a choice is free text, and stays
- * as it is.
+ * OpenCode expects a list of labels per question, while `values` identifies questions and choices
+ * by 1-based position. Any other answer is free text, and passes through.
  */
 function formatQuestionOutput(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;

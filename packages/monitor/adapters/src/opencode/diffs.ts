@@ -1,4 +1,4 @@
-// Reads the diffs in the metadata of a call's result, for both versions of OpenCode and for Kilo.
+// Reads diffs from a tool result's metadata, for both versions of OpenCode and for Kilo.
 import {
   compareFiles,
   type DiffText,
@@ -14,7 +14,6 @@ import {
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { groupBy } from '@aepkit/utils';
 
-/** Returns what a call has done to files, as far as its metadata says. */
 export function readDiffs(metadata: unknown, input: JsonValue | undefined): readonly FileDiff[] {
   const requested = findFileDiffs('edit', input, null);
   const files = objects(own(metadata, 'files'));
@@ -30,7 +29,7 @@ export function readDiffs(metadata: unknown, input: JsonValue | undefined): read
   return text === undefined ? [] : [{ path, change: 'modified', ...text }];
 }
 
-/** `files` follows the sections of the patch. Only the patch says where a moved file came from. */
+/** `files` parallels the patch's sections, but only the patch has a moved file's old path. */
 function readPatch(requested: readonly FileDiff[], files: readonly JsonObject[]): FileDiff[] {
   const sections = requested.filter(({ path }, index) => requested[index + 1]?.from !== path);
   if (sections.length !== files.length) return [];
@@ -43,7 +42,7 @@ function readPatch(requested: readonly FileDiff[], files: readonly JsonObject[])
   });
 }
 
-/** @param shown the diff for the terminal, which lacks the indentation that its lines share */
+/** @param shown the diff as displayed in the terminal, with common indentation stripped */
 function readText(
   file: unknown,
   shown: string | undefined,
@@ -64,11 +63,11 @@ function readText(
   return { ...text, hunks: indentHunks(text.hunks, indent) };
 }
 
-/** Finds the removed indentation from a new line that the input has with its own. */
+/** Recovers the stripped indentation by comparing an added line with the call's input. */
 function findIndent({ hunks }: DiffText, requested: FileDiff): string | undefined {
   const lines = hunks.flatMap((hunk) => hunk.lines).filter((line) => line.startsWith('+'));
   const shown = groupBy(lines, (line) => line.slice(1).trim());
-  // Only added lines are written as they are, and a replacement can begin in the middle of a line.
+  // Only added lines are written verbatim, and a replacement can start mid-line.
   const skipped = requested.form.startsWith('replace') ? 1 : 0;
   const given = requested.hunks.flatMap((hunk) =>
     hunk.lines.filter((line) => !line.startsWith('-')).slice(skipped),

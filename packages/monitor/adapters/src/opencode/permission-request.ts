@@ -10,7 +10,7 @@ import {
 
 type Views = Readonly<Record<string, ToolView>>;
 
-/** How to show the inputs of the agent's tools, except those with a path. */
+/** Tools that take a path are added by `findViews`. */
 const VIEWS: Views = {
   bash: { type: 'command', text: 'command', reason: 'description', minor: ['timeout'] },
   shell: { type: 'command', text: 'command', minor: ['timeout', 'background'] },
@@ -18,8 +18,8 @@ const VIEWS: Views = {
 };
 
 /**
- * Version 1 calls the path `filePath`, and version 2 `path`. If an input has both, we do not know
- * which counts, so it is shown as arguments.
+ * Version 1 uses `filePath` and version 2 uses `path`. If an input has both, we can't tell which
+ * applies, so it's shown as plain arguments.
  */
 function findViews(input: object): Views {
   const [path, other] = ['filePath', 'path'].filter((name) => Object.hasOwn(input, name));
@@ -31,20 +31,16 @@ function findViews(input: object): Views {
   };
 }
 
-/**
- * Returns the request for a permission prompt.
- *
- * @param knowsRules whether we know how long this program keeps a rule. A fork may differ
- */
+/** Only set `offersRules` if we know how long the agent keeps a rule, since forks may differ. */
 export function permission(call: HookCall, { offersRules }: { offersRules: boolean }): HookEvent {
-  // OpenCode gives the name of the permission as the reason. `edit` says no more than the diff.
+  // The reason is the permission's name, and `edit` adds nothing to the diff.
   const why = call.text('why') === 'edit' ? undefined : call.text('why');
   const views = findViews(call.object('tool_input') ?? {});
   const rule = offersRules ? readRule(call.object('rule')) : undefined;
   return permissionRequest(commonTool(call), { what: call.text('what'), why, views, rule });
 }
 
-/** The plugin reports the patterns that OpenCode keeps after the answer `always`. */
+/** The plugin reports the patterns that OpenCode would save on `always`. */
 function readRule(rule: unknown) {
   const name = ownString(rule, 'permission');
   const patterns = own(rule, 'patterns');

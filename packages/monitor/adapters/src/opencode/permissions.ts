@@ -2,7 +2,7 @@ import type { PermissionSettings } from '@aepkit/adapter-kit';
 
 import { inProject } from '../shared.js';
 
-/** Returns how OpenCode or a fork stores its rules for commands. `program` names the files. */
+/** @param program the base name of the settings files, which differs in forks */
 export function createPermissions(program: string): PermissionSettings {
   return {
     files: ({ folder, project }) => [

@@ -1,16 +1,16 @@
 // OpenCode allows everything by default. No flag changes that, and its background service doesn't
-// see our variables. So it only starts if the person's own settings make it ask.
+// see our environment, so we only start it if the user's own settings make it ask.
 import { own, ownString, type RemoteStart, type StartSituation } from '@aepkit/adapter-kit';
 import { elementsOf, isObject } from '@aepkit/utils';
 
 const FILES = ['opencode.json', 'opencode.jsonc'];
 const FOLDERS = ['agent', 'command', 'mode', 'plugin', 'tool'].flatMap((one) => [one, `${one}s`]);
-/** What it has to ask about, by the names in versions 1 and 2. */
+/** The actions it must ask about, under their names in versions 1 and 2. */
 const ACTIONS = [['bash', 'shell'], ['edit']];
 const OVERRIDE = /^OPENCODE_(?:PERMISSION|\w*CONFIG_CONTENT|\w*PROJECT_(?:CONFIG|DISABLE))$/;
 const ASKING = '"permission": { "edit": "ask", "bash": { "*": "ask" } }';
 
-/** It offers these providers as soon as it finds their key. Others have to be in its settings. */
+/** OpenCode enables these providers whenever it finds an API key. Others must be configured. */
 const MODEL_VENDORS = [
   ...['ANTHROPIC', 'OPENAI', 'OPENROUTER', 'GEMINI', 'GOOGLE_GENERATIVE_AI', 'XAI', 'GROQ'],
   ...['MISTRAL', 'DEEPSEEK', 'CEREBRAS', 'TOGETHER', 'FIREWORKS', 'MOONSHOT', 'MINIMAX', 'ZHIPU'],

@@ -1,4 +1,4 @@
-// Parts of messages that have the same form in both versions of OpenCode.
+// Message parts that have the same shape in both versions of OpenCode.
 import {
   countOutput,
   own,
@@ -14,16 +14,15 @@ import { readDiffs } from './diffs.js';
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
 const ABORTED =
   /User aborted the command\n<\/\w*metadata>$|^Tool execution (?:aborted|interrupted)\b/;
-/** OpenCode calls a session so until the model or a person has named it. */
+/** The placeholder title until the model or the user names the session. */
 const DEFAULT_TITLE = /^(?:New|Child) session - \d{4}-/;
 
-/** The prompt of the turn in which OpenCode compacts a session because a person has asked. */
+/** The prompt that we record for a manual compaction. */
 export const COMPACT_PROMPT = '/compact';
 
-/** How a tool call has ended. */
 export interface ToolResult {
   readonly isError: boolean;
-  /** Its output, or the message of its error. */
+  /** The output or error message. */
   readonly text: string;
   readonly metadata: unknown;
 }
@@ -31,8 +30,8 @@ export interface ToolResult {
 /** Reports the end of a tool call. */
 export function endCall(calls: SessionCalls, id: string | undefined, result: ToolResult): void {
   const { isError, text, metadata } = result;
-  // A failed command is not an error for OpenCode. `exit` is null if the command was stopped, and
-  // missing for other tools.
+  // OpenCode doesn't treat a failed command as an error. `exit` is null if the command was stopped,
+  // and missing for other tools.
   const exit = own(metadata, 'exit');
   if (!isError && (exit === undefined || exit === 0)) {
     calls.endCall(id, 'completed', withDiffs(text, readDiffs(metadata, calls.inputOf(id))));
@@ -47,19 +46,19 @@ export function endCall(calls: SessionCalls, id: string | undefined, result: Too
   }
 }
 
-/** Returns the reason that a person gave, from the error of a call that they denied. */
+/** Extracts the user's reason from a denied call's error. */
 export function findFeedback(text: string): string | undefined {
   return / with the following feedback: ([^]*)/.exec(text)?.[1];
 }
 
-/** Returns whether the output of a call says that a person has interrupted it. */
+/** Returns whether a call's output shows that the user interrupted it. */
 export function isAborted(text: string): boolean {
   return ABORTED.test(text);
 }
 
 /**
- * Returns the tokens and the cost of a response. OpenCode counts input without the cache, and up to
- * version 1.3 its output includes the reasoning.
+ * Returns a response's tokens and cost. OpenCode excludes cached tokens from input and, up to
+ * version 1.3, includes reasoning in output.
  */
 export function readTokens(response: unknown, model: string | undefined): ResponseTokens {
   const tokens = own(response, 'tokens');
@@ -80,7 +79,7 @@ export function readTokens(response: unknown, model: string | undefined): Respon
   };
 }
 
-/** Reports the title of a session as its name, unless it is a placeholder. */
+/** Reports a session's title, unless it's a placeholder. */
 export function reportTitle(calls: SessionCalls, title: string | undefined): void {
   if (title !== undefined && !DEFAULT_TITLE.test(title)) calls.named(title);
 }

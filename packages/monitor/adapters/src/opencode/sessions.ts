@@ -1,37 +1,33 @@
-// State of the plugin in both versions of OpenCode: sessions, subagents and open requests.
+// Plugin state shared by both versions of OpenCode: sessions, subagents and open requests.
 import type { PluginHost, SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-/** Maximum number of sessions, prompts, calls and requests that the plugin remembers, each. */
+/** The size limit for each of the plugin's maps. */
 export const MAX_ITEMS = 1000;
 
-/**
- * A session of OpenCode. A subagent has its own session, but reports to the session that started
- * the subagent.
- */
+/** An OpenCode session. Subagents have their own sessions, but report to the root session. */
 export interface Session<State> {
   readonly id: string;
   readonly calls: SessionCalls;
-  /** Id of the session that it reports to. */
+  /** The id of the session that it reports to. */
   readonly root: string;
-  /** The same as `id`, if this is the session of a subagent. */
+  /** Equal to `id` if this is a subagent's session. */
   readonly subagent: string | undefined;
-  /** Data that the plugin of one version needs. */
+  /** Version-specific state. */
   readonly state: State;
 }
 
-/** A permission prompt or a question without an answer. */
+/** An unanswered permission prompt or question. */
 export interface Request {
   readonly id: string;
   readonly kind: 'permission' | 'question';
-  /** Id of its tool call. Some have none, such as the warning that the agent repeats itself. */
+  /** The tool call's id. Some requests have none, such as the warning that the agent is looping. */
   readonly call: string | undefined;
-  /** Stands in for the name of the tool if there is no call. */
+  /** Used as the tool name if there's no call. */
   readonly name: string;
 }
 
-/** Members of a hook call. */
 type Members = Readonly<Record<string, JsonValue | undefined>>;
 
 /** The sessions of one folder. */
@@ -41,7 +37,7 @@ export class Sessions<State> {
   readonly #createState: (calls: SessionCalls) => State;
   readonly #sessions = new BoundedMap<Session<State>>(MAX_ITEMS);
   readonly #requests = new BoundedMap<Request & { readonly session: string }>(MAX_ITEMS);
-  /** The latest model that was reported, by id of the session. */
+  /** The last reported model, by session id. */
   readonly #models = new BoundedMap<string>(MAX_ITEMS);
   readonly #unknownTypes = new BoundedMap<true>(MAX_ITEMS);
 
@@ -52,8 +48,8 @@ export class Sessions<State> {
   }
 
   /**
-   * Returns a session that has started. Subagents share `calls` with their parent, so this also
-   * sets the time and the subagent for the next report.
+   * Looks up a started session. Subagents share `calls` with their parent, so this also sets the
+   * time and subagent for the next report.
    */
   find(id: string | undefined): Session<State> | undefined {
     const session = this.#sessions.get(id ?? '');
@@ -61,10 +57,7 @@ export class Sessions<State> {
     return session;
   }
 
-  /**
-   * Returns a session, and starts it if it is unknown. No event says that a session is resumed, so
-   * it starts with its first work in this process.
-   */
+  /** There's no event for resuming, so a session starts with its first work in this process. */
   findOrStart(id: string, model?: string): Session<State> {
     const known = this.find(id);
     if (known !== undefined) return known;
@@ -74,32 +67,31 @@ export class Sessions<State> {
     return this.#add(id, { calls, root: id });
   }
 
-  /** Reports the model of a session if it has changed. That of a subagent does not count. */
+  /** Reports a session's model if it changed. Ignored for subagents. */
   reportModel({ id, calls, subagent }: Session<State>, model: string | undefined): void {
     if (subagent !== undefined || model === undefined || model === this.#models.get(id)) return;
     this.#models.set(id, model);
     calls.report('Model', { model }, model);
   }
 
-  /** Notes that a session is a subagent of another one, unless it is known or the parent is not. */
+  /** Registers a new session as a subagent, provided that its parent is known. */
   addSubagent(id: string | undefined, parent: string | undefined): void {
     const owner = this.find(parent);
     if (id !== undefined && owner !== undefined && !this.#sessions.has(id)) this.#add(id, owner);
   }
 
-  /** Reports a new request. `members` describe it. */
+  /** Reports a new request, with `members` as its payload. */
   ask({ id: session, calls }: Session<State>, request: Request, members: Members): void {
     this.#requests.set(request.id, { ...request, session });
     const hook = request.kind === 'permission' ? 'PermissionRequest' : 'Question';
     reportRequest(calls, request, hook, { cwd: this.#folder, ...members });
   }
 
-  /** Returns an open request, with the id of the session that asks. */
   findRequest(id: string | undefined): (Request & { readonly session: string }) | undefined {
     return this.#requests.get(id ?? '');
   }
 
-  /** Reports the answer that OpenCode has taken, from its terminal or from aepkit. */
+  /** Reports the answer that OpenCode applied, whether from its terminal or from aepkit. */
   settle(id: string | undefined, answer: { readonly allowed: boolean }): void {
     const request = this.findRequest(id);
     const calls = this.find(request?.session)?.calls;
@@ -108,10 +100,7 @@ export class Sessions<State> {
     reportRequest(calls, request, 'PermissionReply', answer);
   }
 
-  /**
-   * Reports an unknown type of event once, and without its data. It may come for each word, or
-   * contain a secret.
-   */
+  /** Reports an unknown event type once and without data, since it may be noisy or hold secrets. */
   reportUnknown({ id, calls }: Session<State>, type: string): void {
     const key = `${id} ${type}`;
     if (!this.#unknownTypes.has(key)) calls.report(type);
@@ -126,7 +115,6 @@ export class Sessions<State> {
     calls.report('SessionEnd');
   }
 
-  /** Ends all sessions. */
   endAll(): void {
     for (const session of [...this.#sessions.values()]) this.end(session);
   }
@@ -139,7 +127,7 @@ export class Sessions<State> {
   }
 }
 
-/** Returns the member `rule` of a permission prompt: what the answer `always` would allow. */
+/** Builds a permission prompt's `rule`, which says what `always` would allow. */
 export function toRule(
   permission: string | undefined,
   patterns: JsonValue | undefined,

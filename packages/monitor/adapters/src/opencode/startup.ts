@@ -11,7 +11,6 @@ const INDENT = 3;
 /** The box ends with an empty line, and one that names the model. */
 const FOOTER_LINES = 2;
 
-/** How OpenCode is started. Read by `aep new` and the collector. */
 export const startup: Startup = {
   program: 'opencode',
   resumeArgs: (session) => ['--session', session],
@@ -33,8 +32,8 @@ function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefi
   const cells = rows.flatMap((line) => line.slice(edge + INDENT, end || undefined));
   const isBlank = cells.every(({ char, appearance }) => char === ' ' || appearance === 'faint');
   if (isBlank && cursorColumn === edge + INDENT) return '';
-  // The label of a long paste is faint too, but has the cursor behind it. The search field of a
-  // dialog, which can lie on top of the box, has it in front.
+  // A long paste's label is faint too, but the cursor comes after it. In a dialog's search field,
+  // which can cover the box, the cursor comes first.
   const typed = lines[cursorLine]?.slice(edge + INDENT, cursorColumn) ?? [];
   return isBlank && typed.every(({ char }) => char === ' ') ? undefined : cellText(cells).trim();
 }

@@ -14,22 +14,21 @@ import { reportTitle } from './results.js';
 import { createLineReaderV1, QUERIES_V1 } from './v1/transcript.js';
 import { createLineReaderV2, QUERIES_V2 } from './v2/transcript.js';
 
-/** The past sessions of OpenCode, which are in one SQLite database. */
+/** OpenCode keeps all its sessions in one SQLite database. */
 export const transcript: TranscriptFormat = createTranscript(AGENT, 'opencode');
 
 /**
- * Returns the format of the past sessions of OpenCode or a fork of it.
+ * Creates the transcript format for OpenCode or a fork of it.
  *
- * @param agent name on its Events
- * @param program name of its command, after which its database is named
+ * @param agent the name on its Events
+ * @param program the executable's name, which is also used for the database
  */
 export function createTranscript(agent: string, program: string): TranscriptFormat {
   return {
     // `@aepkit/agents` replaces `~/.local/share` with `XDG_DATA_HOME`, if that is set.
     folders: [`~/.local/share/${program}`],
     files: new RegExp(String.raw`^${program}[\w-]*\.db$`),
-    // Version 2 copies the sessions of version 1 into its own tables, and keeps their ids and
-    // times.
+    // Version 2 copies version 1's sessions into its own tables, preserving ids and times.
     database: [QUERIES_V1, QUERIES_V2],
     createReader: () => createReader(agent),
   };

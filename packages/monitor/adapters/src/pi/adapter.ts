@@ -8,10 +8,8 @@ import {
   type Steering,
 } from '@aepkit/adapter-kit';
 
-/** Name of the agent on every Event, and in its own Event types: `x.pi.…`. */
 export const AGENT = 'pi';
 
-/** Limits of what aepkit sees of pi. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '0.73.1',
   partly: {},
@@ -24,13 +22,10 @@ export const coverage: Coverage = {
   },
 };
 
-/** How a reply reaches pi. Read by the collector. */
 export const replies: Replies = { plugin: true };
 
-/** How pi can be stopped and paused. Read by the collector. */
 export const steering: Steering = { plugin: true };
 
-/** How pi loads extensions. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'pi',
   resumeCommand: 'pi --session',
@@ -39,15 +34,10 @@ export const hookSettings: HookSettings = {
   file: '.pi/agent/extensions/aepkit.js',
   projectFile: '.pi/extensions/aepkit.js',
   versions: { program: 'pi', oldest: '0.52.10' },
-  // JavaScript for a plugin that does nothing. The installed `aepkit.js` exports this plugin if
-  // aepkit was removed.
   emptyPlugin: '(() => {})',
 };
 
-/**
- * Turns the hook calls of our extension for pi into Events. `namedRuns`: a hook call belongs to the
- * turn that it names, even if another turn is open.
- */
+/** Maps calls from our pi extension to Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...commonSpec(AGENT),
   namedRuns: true,

@@ -1,9 +1,9 @@
 import { type FileDiff, type Hunk, ownString } from '@aepkit/adapter-kit';
 
-/** A sign, a number and a text. An added line has its new number, any other its old one. */
+/** A sign, line number and text. Added lines have their new number, and others their old one. */
 const LINE = /^([+\- ]) *(\d{1,9}) (.*)$/s;
 
-/** Returns the diff in the `details` of an edit's result. It has no path, so the input's counts. */
+/** Parses the diff in an edit result's `details`. The empty path falls back to the input's. */
 export function readDiffs(details: unknown): readonly FileDiff[] {
   const hunks: (Hunk & { readonly lines: string[] })[] = [];
   let growth = 0;

@@ -1,4 +1,4 @@
-// Reads the messages of pi, both for the plugin and for transcripts.
+// Reads pi's messages for both the plugin and transcripts.
 import {
   messageText,
   objects,
@@ -14,15 +14,11 @@ import {
 import { withCachedInput } from '../shared.js';
 import { readDiffs } from './diffs.js';
 
-/**
- * Reports a complete message. Its timestamp serves as its id, because the plugin and the transcript
- * share no other id.
- */
+/** Reports a complete message. Its timestamp is the only id that plugin and transcript share. */
 export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(ownCount(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
   const role = ownString(message, 'role');
-  // `steer` starts a turn with a prompt that may have been typed while pi worked.
   if (role === 'user') calls.steer(id, text ?? '');
   if (role === 'assistant') readResponse(calls, message, id);
   if (role === 'toolResult') {

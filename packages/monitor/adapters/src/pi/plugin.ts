@@ -11,13 +11,13 @@ import { readMessage } from './messages.js';
 
 /**
  * pi doesn't tell extensions whether it will retry after an error. By default it does so within 8
- * seconds, so a turn has failed after this many milliseconds without a retry.
+ * seconds, so we fail the turn if there's been no retry for this long.
  */
 const RETRY_WAIT_MS = 10_000;
-/** A request that the API has rejected isn't retried, unless it was a timeout or a rate limit. */
+/** 4xx responses aren't retried, except for timeouts and rate limits. */
 const REJECTED = /^4(?!08|29)\d\d\b/;
 
-/** Object that pi passes to each handler of an extension. */
+/** What pi passes to each of an extension's handlers. */
 export interface ExtensionContext {
   readonly cwd: string;
   readonly model?: { readonly id: string };
@@ -28,7 +28,7 @@ export interface ExtensionContext {
   abort(): unknown;
 }
 
-/** Object that pi passes to an extension. */
+/** What pi passes to an extension. */
 export interface ExtensionApi {
   on(name: string, handler: (event: unknown, context: ExtensionContext) => Promise<unknown>): void;
   sendUserMessage(text: string, options: { readonly deliverAs: 'followUp' }): unknown;
@@ -36,12 +36,11 @@ export interface ExtensionApi {
 
 /** Creates the extension that pi loads. */
 export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<void> {
-  // `guard` makes a handler that never fails and has no result, whatever our code does.
   return host.guard((pi: ExtensionApi) => {
     let session: { readonly id: string; readonly calls: SessionCalls } | undefined;
-    /** Why pi has opened its present session, such as `startup` or `fork`. */
+    /** Why pi opened the current session, such as `startup` or `fork`. */
     let trigger: string | undefined;
-    /** The context of the latest message. Only a context can end a turn. */
+    /** The latest message's context, which we need in order to abort a turn. */
     let latest: ExtensionContext | undefined;
     /** Whether pi may retry after the latest message. */
     let mayRetry = false;
@@ -84,7 +83,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
       type === 'stop' && id === session?.id ? latest?.abort() : undefined,
     );
 
-    // pi blocks the call if this handler fails, too. So an error must not get out.
+    // pi also blocks the call if this handler throws, so errors must not escape.
     pi.on('tool_call', async (_event, context) => {
       const reason = await waitBeforeCall(host, session?.id ?? '', context).catch(() => undefined);
       return reason === undefined ? undefined : { block: true, reason };
@@ -98,8 +97,8 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
         cancelFailure = after(backgroundTimers, RETRY_WAIT_MS, () => void fail());
         return;
       }
-      // If pi stops after a tool call, without a final answer, the turn is still open. If the turn
-      // has ended, these two calls do nothing.
+      // If pi stops after a tool call with no final answer, the turn is still open. Otherwise these
+      // are no-ops.
       if (session?.calls.hasFailed === false) current()?.answered();
       current()?.endTurn();
     });
@@ -121,7 +120,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
   });
 }
 
-/** Waits while a session is paused, and returns why its call must not run, if so. */
+/** Waits while the session is paused. Returns a reason if the call must not run. */
 async function waitBeforeCall(
   host: PluginHost,
   session: string,

@@ -14,9 +14,9 @@ import { readMessage } from './messages.js';
 
 const SESSION_OF_FILE = /_([\da-f-]{36})\.jsonl$/;
 
-/** The transcripts of pi: a file for each session, in a folder for each project. */
+/** pi writes one file per session, in a folder per project. */
 export const transcript: TranscriptFormat = {
-  // The folder of the variable has no folders for projects.
+  // A custom session folder has no per-project subfolders.
   folders: ['sessions', '$PI_CODING_AGENT_SESSION_DIR'],
   files: /^(?:[^/]+\/)?[^/]+\.jsonl$/,
   createReader: (path = '') =>
@@ -31,13 +31,11 @@ function parseHeader(line: JsonValue): SessionHeader {
   };
 }
 
-/** Reports what a line means. Returns false if its form is unknown. */
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const type = ownString(line, 'type');
   const time = ownTime(line);
   if (type === undefined || Number.isNaN(time)) return false;
-  // A forked session starts with lines that pi has copied from the original session. They are older
-  // than the header, and are left out.
+  // Lines that predate the header were copied by a fork.
   if (time < header.time) {
     if (ownString(own(line, 'message'), 'role') === 'assistant') calls.copies += 1;
     return true;
@@ -51,7 +49,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
 }
 
 function readEntry(calls: SessionCalls, message: unknown): void {
-  // Stored steps of a retry are named after its first response. `withRules` joins the two turns.
+  // A retry's stored step ids use its first response, so split here. `withRules` rejoins the turns.
   if (calls.hasFailed && ownString(message, 'role') === 'assistant') calls.endTurn();
   readMessage(calls, message);
 }

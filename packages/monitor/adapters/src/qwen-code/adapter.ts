@@ -23,10 +23,8 @@ import {
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 
-/** Name of the agent on every Event, and in its own Event types: `x.qwen-code.…`. */
 export const AGENT = 'qwen-code';
 
-/** Limits of what aepkit sees of Qwen Code. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: '0.24.4',
   partly: {
@@ -39,18 +37,15 @@ export const coverage: Coverage = {
   signals: { transcript: 'tokens' },
 };
 
-/** How Qwen Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Qwen Code',
   resumeCommand: 'qwen --resume',
   permissions,
   file: '.qwen/settings.json',
   folderVariable: 'QWEN_HOME',
-  // Milliseconds work in old and new versions. Newer ones count in seconds, but still read numbers
-  // from 1000 on as milliseconds.
+  // Newer versions use seconds, but still treat 1000 and up as milliseconds, so those always work.
   timeoutUnitMs: 1,
   entry: { name: 'aepkit' },
-  // The agent accepts comments in its settings, and skips an invalid entry.
   isLenient: true,
   switchFiles: ({ folder, project }) => [
     `${folder}/settings.json`,
@@ -61,12 +56,8 @@ export const hookSettings: HookSettings = {
 
 /** The tool whose permission prompt is a list of questions. */
 const QUESTION_TOOL = 'ask_user_question';
-/**
- * Members of a tool's input that say what a call is about. A permission prompt shows the first one
- * that the input has.
- */
+/** Input fields that summarize a call, in order of preference. */
 const SUMMARY_MEMBERS = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
-/** How to show the inputs of the agent's tools. */
 const VIEWS: Readonly<Record<string, ToolView>> = {
   run_shell_command: {
     type: 'command',
@@ -80,7 +71,7 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
 
 const common = commonSpec(AGENT);
 
-/** The hooks of Qwen Code as Events. */
+/** Maps Qwen Code's hooks to Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
   hooks: {
@@ -96,13 +87,13 @@ export const adapter: AdapterDefinition = defineAdapter({
     ),
     SessionStart: (call) => withMode(call, common.hooks.SessionStart(call) as HookEvent),
     UserPromptSubmit: startTurn,
-    // The agent calls this hook before `PreToolUse`, so the tool call has to start here.
+    // This fires before `PreToolUse`, so the tool call has to start here.
     PermissionRequest: (call) => [
       { type: 'tool.requested', tool: commonTool(call) },
       request(call),
     ],
-    // The agent calls this hook only if the tool may run, so it means "allowed". The answer is
-    // dropped if nobody was asked. `tool.requested` is dropped if the call is already known.
+    // This only fires if the tool may run, so it implies "allow". The answer is dropped if nobody
+    // was asked, and `tool.requested` is dropped if the call is already known.
     PreToolUse: (call) => [
       permissionAnswer(commonTool(call), 'allow'),
       { type: 'tool.requested', tool: commonTool(call) },
@@ -119,32 +110,26 @@ export const adapter: AdapterDefinition = defineAdapter({
   time: (call) => Date.parse(call.text('timestamp') ?? ''),
   requestHooks: {
     PermissionRequest: {
-      // `afterwards`: the terminal asks only if the hook ends without an answer.
       terminal: 'afterwards',
-      // These tools need more than a yes, so the agent shows their dialog in any case.
+      // These tools need more than a yes, so the agent always shows their dialog.
       accepts: (call) => ![QUESTION_TOOL, 'exit_plan_mode'].includes(call.required('tool_name')),
       output: permissionOutput,
     },
   },
 });
 
-/**
- * The agent also calls this hook, with an empty prompt, when it sends results of tools to the
- * model. That starts no turn.
- */
+/** This hook also fires with an empty prompt when tool results are sent, which isn't a new turn. */
 function startTurn(call: HookCall): HookEvent | undefined {
   const prompt = call.text('submitted_prompt') ?? call.text('prompt');
   return prompt === undefined ? undefined : withMode(call, promptEvent(prompt));
 }
 
-/** Adds what the agent may do without a question, such as `default` or `yolo`. */
+/** Adds the permission mode, such as `default` or `yolo`. */
 function withMode(call: HookCall, event: HookEvent): HookEvent {
   return { ...event, data: { ...event.data, permission_mode: call.token('permission_mode') } };
 }
 
-/**
- * The agent calls these hooks twice. At the first time, another hook can still reject the change.
- */
+/** These hooks fire twice. The first time, another hook can still reject the change. */
 function changeTodo(change: 'planned' | 'completed', call: HookCall): HookEvent | undefined {
   if (call.token('phase') !== 'postWrite') return undefined;
   // The model chooses the id, so it could be a sentence.
@@ -188,11 +173,9 @@ function deniedCalls(call: HookCall): readonly HookEvent[] {
 function notification(call: HookCall): HookEvent | undefined {
   const subject = call.token('notification_type');
   const message = call.text('message');
-  // `PermissionRequest` has already reported the prompt. `auth_success` comes at each start, and is
-  // not news.
+  // `PermissionRequest` already reported the prompt, and `auth_success` fires on every startup.
   if (subject === 'permission_prompt' || subject === 'auth_success') return undefined;
   if (subject !== 'idle_prompt') return { type: 'progress.status', subject, data: { message } };
-  // `unless` leaves this request out if another one of the kind `input` is open.
   return {
     type: 'attention.requested',
     subject,

@@ -2,7 +2,6 @@ import { parseAllowRules, type PermissionSettings } from '@aepkit/adapter-kit';
 
 import { inProject } from '../shared.js';
 
-/** The rules of Qwen Code for commands. */
 export const permissions: PermissionSettings = {
   files: ({ folder, project }) => [
     `${folder}/settings.json`,
@@ -10,7 +9,7 @@ export const permissions: PermissionSettings = {
   ],
   findAllowed(settings) {
     const { allow } = (settings.permissions ?? {}) as { allow?: unknown };
-    // Older versions have this list.
+    // Older versions use this list instead.
     const { allowed } = (settings.tools ?? {}) as { allowed?: unknown };
     return [allow, allowed].flatMap((rules) => parseAllowRules(rules, 'Bash', 'run_shell_command'));
   },

@@ -14,10 +14,8 @@ import {
   type ToolCall,
 } from '@aepkit/adapter-kit';
 
-/** Name of the agent on every Event, and in its own Event types: `x.vscode.…`. */
 export const AGENT = 'vscode';
 
-/** Limits of what aepkit sees of Copilot in VS Code. Read by `@aepkit/agents`. */
 export const coverage: Coverage = {
   recordedVersion: undefined,
   partly: {
@@ -37,7 +35,7 @@ export const coverage: Coverage = {
   signals: { transcript: 'what the agent says, tools that fail' },
 };
 
-/** Folders with the data of a user on Linux, macOS and Windows, and on a remote machine. */
+/** The user data folders on Linux, macOS, Windows and remote machines. */
 export const USER_FOLDERS: readonly string[] = [
   ...['.config', 'Library/Application Support', 'AppData/Roaming'].flatMap((folder) => [
     `${folder}/Code/User`,
@@ -47,25 +45,23 @@ export const USER_FOLDERS: readonly string[] = [
   '.vscode-server-insiders/data/User',
 ];
 
-/** How VS Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'VS Code',
-  // VS Code has no folder of its own for hooks. It reads that of Copilot CLI, but does not follow
-  // `COPILOT_HOME`. With two files, you can connect and disconnect each agent separately.
+  // VS Code reads hooks from Copilot CLI's folder, but ignores `COPILOT_HOME`. A separate file lets
+  // you connect and disconnect each agent independently.
   folder: '.copilot',
   file: '.copilot/hooks/aepkit-vscode.json',
   projectFile: '.github/hooks/aepkit-vscode.json',
   foundIn: USER_FOLDERS.map((folder) => `${folder}/globalStorage/github.copilot-chat`),
-  // VS Code also has `windows` for this, but Copilot CLI runs the same file and knows only this
-  // name.
+  // VS Code also accepts `windows`, but Copilot CLI runs the same file and doesn't.
   onWindows: { powerShellMember: 'powershell' },
   isFlat: true,
   isLenient: true,
 };
 
 /**
- * VS Code also runs the hooks of Copilot CLI, and on request those of Claude Code. A window without
- * a folder has no transcript. Then only the order of the members tells its calls from theirs.
+ * VS Code also runs Copilot CLI's hooks, and optionally Claude Code's. A window with no folder has
+ * no transcript, and then only the order of the payload's fields identifies the caller.
  */
 export const isCaller: IsCaller = (payload) => {
   if (!('timestamp' in payload)) return false;
@@ -75,12 +71,12 @@ export const isCaller: IsCaller = (payload) => {
   return first === 'timestamp' && second === 'hook_event_name';
 };
 
-/** The hooks of Copilot in VS Code as Events (AEP-0002 Annex A.5). */
+/** Maps the hooks of Copilot in VS Code to Events (AEP-0002 Annex A.5). */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
     SessionStart: startSession,
-    // `SessionStart` comes only for a new chat.
+    // `SessionStart` only fires for a new chat.
     UserPromptSubmit: (call) => [
       { ...startSession(call), isImplied: true },
       promptEvent(call.text('prompt')),
@@ -92,11 +88,11 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { result: call.value('tool_response') },
     }),
     ...commonHooks(AGENT, 'Stop', 'SubagentStart', 'SubagentStop'),
-    // No hook comes after a compaction.
+    // There's no hook after a compaction.
     PreCompact: commonSpec(AGENT).hooks.PostCompact,
   },
   session: (payload) => payload.session_id ?? 'unknown',
-  // Hooks do not name their turn. Only the calls that `transcript.ts` creates have `turn_id`.
+  // Hooks have no turn id. Only transcript steps set `turn_id`.
   run: (call) => call.token('turn_id'),
   time: (call) => Date.parse(call.text('timestamp') ?? ''),
 });
@@ -112,7 +108,7 @@ function startSession(call: HookCall): HookEvent {
   };
 }
 
-/** The transcript has the id of a call without the number that VS Code appends for hooks. */
+/** Strips the suffix that VS Code adds to call ids in hooks, so that they match the transcript. */
 function readTool(call: HookCall): ToolCall {
   const tool = commonTool(call);
   return { ...tool, call: tool.call?.replace(/(?<=.)__vscode-\d+$/, '') };

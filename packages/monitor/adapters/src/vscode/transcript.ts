@@ -13,7 +13,7 @@ import { ignoreErrors, parseBoundedJson } from '@aepkit/utils';
 
 import { AGENT, USER_FOLDERS } from './adapter.js';
 
-/** The transcripts of Copilot in VS Code: a file for each session, in the data of its workspace. */
+/** Copilot in VS Code writes one file per session, in the workspace's storage folder. */
 export const transcript: TranscriptFormat = {
   folders: USER_FOLDERS.map((folder) => `~/${folder}/workspaceStorage`),
   files: /^[^/]+\/github\.copilot-chat\/transcripts\/[^/]+\.jsonl$/i,
@@ -33,13 +33,12 @@ function parseHeader(line: JsonValue, workspace: string): SessionHeader {
   };
 }
 
-/** Returns the path in `{ "folder": "file:///c%3A/shop" }`. Throws for any other text. */
+/** Extracts the path from `{ "folder": "file:///c%3A/shop" }`, and throws on anything else. */
 function parseFolder(workspace: string): string {
   const url = ownString(parseBoundedJson(workspace), 'folder') ?? '';
   return decodeURIComponent(new URL(url).pathname).replace(/^\/(?=[a-z]:)/i, '');
 }
 
-/** Returns false if the form of the line is unknown. A type without a meaning here is skipped. */
 function readLine(calls: SessionCalls, line: JsonValue): boolean {
   const id = ownString(line, 'id');
   const time = ownTime(line);
@@ -69,7 +68,7 @@ function readResponse(calls: SessionCalls, data: unknown, id: string): void {
     kind: 'reasoning',
     text: ownString(data, 'reasoningText'),
   });
-  // No hook has the answer.
+  // Hooks don't include the answer, so report it as a message too.
   calls.message({ id, text, isAnswer });
   if (isAnswer) calls.answered(text);
 }

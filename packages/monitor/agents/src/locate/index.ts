@@ -1,5 +1,5 @@
-// Entry `@aepkit/agents/locate`: finds out where a tool call would really act. In a hostile
-// repository, `docs/example.desktop` can be a file in the autostart folder.
+// Works out where a tool call would really act. In a hostile repository, `docs/example.desktop`
+// could be a symlink into the autostart folder.
 import { lstat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, normalize, parse } from 'node:path';
@@ -14,13 +14,13 @@ import { systemTimers, within } from '@aepkit/utils';
 import { LinkResolver } from './links.js';
 import { findMentions, findWorkingFolder, type Mention } from './mentions.js';
 
-/** A disk that hangs must not hold up the request. */
+/** A hung disk must not block the request. */
 const MAX_WAIT_MS = 5000;
-/** More wouldn't fit beside the buttons. */
+/** Any more wouldn't fit on the permission card. */
 const MAX_DETOURS = 20;
 const MAX_PATH_CHARS = 4096;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=[\\/]|$)/;
-/** `src/../../x` begins like a path in the project, whereas `../x` hides nothing. */
+/** `src/../../x` looks like a path inside the project, whereas `../x` hides nothing. */
 const BACKTRACKS = /[^.][\\/]\.\.(?:[\\/]|$)/;
 /** `https://example.com@evil.test` hides its host. */
 const HAS_USER = /^https?:\/\/[^/\s]*@/i;
@@ -31,13 +31,14 @@ interface Place extends Detour {
 }
 
 /**
- * Returns a waiting permission prompt with the real places of its call. If a path takes a detour,
- * only a client with the preview may allow it. If the paths can't be resolved, only the terminal
- * may. Any other record stays as it is. Never rejects.
+ * Annotates a waiting permission prompt with where its paths really lead. If one takes a detour,
+ * only a client that shows the preview may allow the call. If they can't be resolved, for example
+ * because the working folder is unknown, only the terminal may. Other records pass through
+ * unchanged. Never rejects.
  *
- * Call it only on the agent's machine, for a record from the user's own hooks.
+ * Only call this on the agent's machine, for records from the user's own hooks.
  *
- * @param sessionFolder where the session was started. Default: the working folder of the call
+ * @param sessionFolder where the session started. Falls back to the call's working folder
  */
 export async function locateRequest(
   record: HookRecord,
@@ -72,7 +73,7 @@ async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''):
   const home = await resolver.resolve(root, homedir());
   const { project, worktree } = await findProject(start.path);
   const isInProject = (path: string) => isInFolder(path, worktree) || isInFolder(path, project);
-  // People know their project and home folder by these links, and `/tmp` is one on macOS.
+  // Links to the project or home folder are expected, as are top-level ones like macOS's `/tmp`.
   const isFamiliar = (link: string) =>
     start.links.includes(link) || home.links.includes(link) || dirname(link) === root;
 
@@ -120,7 +121,7 @@ function findHost(text: string): Place[] {
   return [{ text, path: new URL(text).origin, isDetour: true, isOutside: false }];
 }
 
-/** Some tools expand `~`, or remove `link/..` before they follow the link. Others don't. */
+/** Tools differ on expanding `~` and collapsing `link/..`, so try every interpretation. */
 function listReadings({ text, kind }: Mention): string[] {
   const expanded = expandHome(text);
   const all = new Set([text, expanded, normalize(expanded), expanded.trim()]);

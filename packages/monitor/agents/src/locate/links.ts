@@ -4,7 +4,7 @@ import { basename, dirname, isAbsolute, join, parse, sep } from 'node:path';
 
 import { errorCode } from '@aepkit/utils/files';
 
-/** As on Linux. */
+/** The same limits as Linux. */
 const MAX_LINKS = 40;
 const MAX_NAME_BYTES = 255;
 /** Total length of the paths that one call may visit. This limits both time and memory. */
@@ -17,11 +17,11 @@ const NOT_FOLLOWED = /^(?:\/proc\/|\\\\)/;
 /** Where a path ends up. */
 export interface Destination {
   readonly path: string;
-  /** The links on the way. */
+  /** The symlinks that were followed. */
   readonly links: readonly string[];
 }
 
-/** Resolves the paths of one tool call, and reads each link only once. */
+/** Resolves one tool call's paths, reading each link only once. */
 export class LinkResolver {
   readonly #targets = new Map<string, string | undefined>();
   readonly #signal: AbortSignal;
@@ -32,8 +32,8 @@ export class LinkResolver {
   }
 
   /**
-   * @param base an absolute path without links
-   * @throws for a loop, too many paths, or once the signal is aborted
+   * @param base an absolute path without symlinks
+   * @throws Error if there's a loop or too many paths, or the signal is aborted
    */
   async resolve(base: string, text: string, links: string[] = []): Promise<Destination> {
     const { root } = parse(text);

@@ -1,5 +1,8 @@
-// Finds everything in a tool call that could be a path. We can't know each tool and program, so
-// every word is a candidate, and the disk decides.
+// Finds everything in a tool call that could be a path. We can't know every tool and program, so
+// each word is a candidate to check on disk.
+//
+// This deliberately doesn't use `parseShell` from `@aepkit/activity`, which discards redirections,
+// substitutions, here-documents and overlong input. A path could hide in any of those.
 import type { Block } from '@aepkit/preview';
 import { ignoreErrors } from '@aepkit/utils';
 
@@ -10,20 +13,20 @@ export interface Mention {
   readonly kind: 'file' | 'folder' | 'word';
 }
 
-/** Arguments that move a command. */
+/** Tool arguments that set a command's working folder. */
 const WORKING_FOLDER = /^(?:workdir|cwd|directory|dir_path)$/;
-/** Words whose next word does. */
+/** Words that are followed by a new working folder. */
 const CHANGES_FOLDER = /^(?:cd|pushd|-C|--cwd|--prefix|--directory)$/;
-/** A word of a shell with its quotes, or a character that ends a command. */
+/** A shell word, including its quotes, or an operator. */
 const TOKEN = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()`]){1,4096}|>[|&]|[\n|&;(`<>]/g;
-/** Programs live outside the project, or link there, as `.venv/bin/python` does. */
+/** Programs are exempt, since they normally live or link outside, like `.venv/bin/python`. */
 const PROGRAM = /^(?:[\w./~-]*\/\.?s?bin\/)?[\w.-]+$/;
 const STREAM = /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd\/\d)$/;
 
 /**
- * Returns the folder in which the call asks to run its command.
+ * Returns the argument that sets the command's working folder.
  *
- * @throws if it names several, since all but one are decoys
+ * @throws Error if there are several, since all but one would be decoys
  */
 export function findWorkingFolder(blocks: readonly Block[]): Block | undefined {
   if (!blocks.some(({ type }) => type === 'command')) return undefined;

@@ -1,50 +1,47 @@
-// Finds the turns in the tree of a trace.
+// Groups a trace's span tree into turns.
 import type { AgentSpan } from './read-span.js';
 
-/** A span remembers this many of the nearest spans above it that have tokens. */
+/** How many of its nearest ancestors with token counts a span remembers. */
 const MAX_TOTALS = 4;
 
 /** The spans of one turn. */
 export interface TurnSpans {
-  /** Undefined for tool and model spans that have no agent span above them. */
+  /** The agent span, or undefined for tool and model spans that have no such ancestor. */
   readonly span: AgentSpan | undefined;
   readonly parts: Part[];
   readonly usages: Usage[];
 }
 
-/** A tool call, a request to a model, or a subagent. */
+/** A tool call, model request or subagent. */
 export interface Part {
   readonly span: AgentSpan;
   readonly children: readonly AgentSpan[];
-  /** Span id of the subagent that it belongs to, or that it is. */
+  /** The span id of the enclosing subagent, or its own if it is one. */
   readonly subagent: string | undefined;
 }
 
-/** A span whose tokens count, or a request that has none. */
+/** A span whose tokens should be counted, or a model request that reports none. */
 export interface Usage extends Pick<Context, 'subagent' | 'model' | 'totals'> {
   readonly span: AgentSpan;
 }
 
-/** What the spans above a span say about it. */
+/** What a span inherits from its ancestors. */
 interface Context {
   readonly turn: TurnSpans;
   readonly subagent?: string | undefined;
-  /** The nearest part, in this turn or subagent. */
+  /** The nearest enclosing part within this turn or subagent. */
   readonly below?: 'tool' | 'model' | undefined;
-  /** The nearest name of a model. */
   readonly model?: string | undefined;
-  /** Ids of spans that may include its tokens in their own. */
+  /** The ids of ancestors whose totals may include this span's tokens. */
   readonly totals: readonly string[];
 }
 
 /**
- * Returns the turns of a trace. Spans in a cycle of parents are in none.
+ * Groups spans into turns, dropping any whose parents form a cycle. Unless the trace `isComplete`,
+ * spans with a missing parent are held back, since that parent may put them in another turn.
  *
- * A span's tokens count if no span below it has any. Frameworks repeat sums on their agent spans,
- * and two libraries often report the same request, one inside the other.
- *
- * @param isComplete whether no more spans are expected. Until then, a span with a missing parent
- *   waits, because that parent can make it part of another turn
+ * A span's tokens only count if no descendant has any, because frameworks repeat totals on agent
+ * spans, and nested libraries often report the same request.
  */
 export function findTurns(
   spans: readonly AgentSpan[],
@@ -85,7 +82,7 @@ export function findTurns(
     return { ...context, totals: [span.spanId, ...totals].slice(0, MAX_TOTALS) };
   }
 
-  // The sender chooses the depth, so this is a queue and not a recursion.
+  // The sender controls the depth, so use a queue rather than recursion.
   const queue = findTops(spans, isComplete).map((span) => {
     const totals = span.parentSpanId === undefined ? [] : [span.parentSpanId];
     const context: Context = { turn: loose, totals };
@@ -102,7 +99,7 @@ function findSpansAboveTokens(spans: readonly AgentSpan[]): ReadonlySet<string |
   const parentOf = new Map(spans.map(({ spanId, parentSpanId }) => [spanId, parentSpanId]));
   const withTokens = spans.filter(({ tokens }) => tokens !== undefined);
   const above = new Set(withTokens.map(({ parentSpanId }) => parentSpanId));
-  // The loop also visits what it adds, and each id once.
+  // Iterating a Set also visits entries added along the way, once each.
   for (const id of above) above.add(parentOf.get(id ?? ''));
   return above;
 }

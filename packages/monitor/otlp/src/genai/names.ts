@@ -1,8 +1,8 @@
-// The GenAI conventions are not stable, so all names are in this file. In each list, the first name
-// is the current one of the conventions, which aepkit also writes. Then come older ones, and those
-// of OpenInference, the AI SDK, OpenLLMetry, Strands and Claude Code.
+// The GenAI conventions aren't stable, so every name lives in this file. Each list starts with the
+// current standard name, which is also the one we write, followed by older names and those used by
+// OpenInference, the AI SDK, OpenLLMetry, Strands and Claude Code.
 
-/** Attributes, by their meaning. */
+/** Attribute names, grouped by meaning. */
 export const NAMES = {
   operation: ['gen_ai.operation.name', 'openinference.span.kind', 'ai.operationId'],
   kind: ['traceloop.span.kind', 'llm.request.type'],
@@ -79,29 +79,28 @@ export const NAMES = {
   ],
 } as const;
 
-/** A key of {@link NAMES}. */
 export type Meaning = keyof typeof NAMES;
 
-/** Span events whose attributes stand for those of their span. */
+/** Span events whose attributes are treated as the span's own. */
 export const DETAIL_EVENTS: ReadonlySet<string> = new Set([
   'gen_ai.client.inference.operation.details',
   'gen_ai.content.prompt',
   'gen_ai.content.completion',
 ]);
 
-/** Prefixes of the attributes of an input message, where each of its members has its own. */
+/** Attribute prefixes for input messages that are flattened to one attribute per field. */
 export const FLAT_PROMPTS: readonly ((index: number) => string)[] = [
   (index) => `gen_ai.prompt.${index}`,
   (index) => `llm.input_messages.${index}.message`,
 ];
 
 /**
- * The role of a span. A `step` only groups other spans, and a `chain` is an agent or a step.
- * `execution` and `permission` are parts of a tool call.
+ * A `step` only groups other spans, and a `chain` can be an agent or a step. `execution` and
+ * `permission` are phases of a tool call.
  */
 export type Role = 'agent' | 'chain' | 'step' | 'tool' | 'model' | 'execution' | 'permission';
 
-/** Roles, by the value of the attribute `operation`, or else by the name of the span. */
+/** Keyed by the `operation` attribute, or else by span name. */
 export const ROLES: ReadonlyMap<string, Role> = new Map([
   ['invoke_agent', 'agent'],
   ['invoke_workflow', 'agent'],
@@ -136,7 +135,7 @@ export const ROLES: ReadonlyMap<string, Role> = new Map([
   ['claude_code.tool.blocked_on_user', 'permission'],
 ]);
 
-/** Roles, by the value of the attribute `kind`. As names of spans, these words prove nothing. */
+/** Keyed by the `kind` attribute. These words are too generic to trust as span names. */
 export const KINDS: ReadonlyMap<string, Role> = new Map([
   ['workflow', 'agent'],
   ['agent', 'agent'],
@@ -146,7 +145,7 @@ export const KINDS: ReadonlyMap<string, Role> = new Map([
   ['completion', 'model'],
 ]);
 
-/** Values of `gen_ai.provider.name`, for the models whose name tells it. */
+/** Infers `gen_ai.provider.name` from a model's name. */
 export const PROVIDERS: readonly { readonly models: RegExp; readonly name: string }[] = [
   { models: /^claude-/, name: 'anthropic' },
   { models: /^(?:gpt-|o\d|codex-)/, name: 'openai' },

@@ -22,8 +22,8 @@ import {
 const MAX_AGENT_CHARS = 64;
 
 /**
- * The parts of a span that become Events. Nothing else of it is kept: senders also add the ids of
- * users, command lines and system prompts.
+ * The parts of a span that become Events. Everything else is discarded, since senders also attach
+ * user ids, command lines and system prompts.
  */
 export interface AgentSpan extends Pick<
   Span,
@@ -31,33 +31,32 @@ export interface AgentSpan extends Pick<
 > {
   /** `service.name`, reduced to lower-case letters, digits, `-` and `_`. */
   readonly agent: string;
-  /** Whether its sender has no span above it. */
+  /** Whether it has no parent in the sending process. */
   readonly isRoot: boolean;
-  /** Undefined if the span is not recognized. It still connects others, and can have tokens. */
+  /** Undefined for unrecognized spans, which can still link others and carry tokens. */
   readonly role: Role | undefined;
   readonly session?: string | undefined;
   /** Where the agent works, from the span or its resource. `remote` has no credentials. */
   readonly folder?: string | undefined;
   readonly branch?: string | undefined;
   readonly remote?: string | undefined;
-  /** Name of the tool or of the agent. */
+  /** The tool's or agent's name. */
   readonly name?: string | undefined;
-  /** The prompt, or the arguments of a tool. JSON in a string is not parsed yet. */
+  /** The prompt or tool arguments. Embedded JSON hasn't been parsed yet. */
   readonly input?: JsonValue | undefined;
-  /** The answer, or the result of a tool. */
+  /** The answer or tool result. */
   readonly output?: JsonValue | undefined;
   readonly model?: string | undefined;
-  /** Undefined if it reports none. */
   readonly tokens?: Omit<ResponseTokens, 'model'> | undefined;
-  /** For the role `permission`: who has denied the call. */
+  /** For a `permission` span, who denied the call. */
   readonly deniedBy?: 'person' | 'rule' | undefined;
 }
 
 type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'error' | 'deniedBy'>;
 
 /**
- * Reads a span in the GenAI conventions, or those of OpenInference, OpenLLMetry, Strands, the AI
- * SDK or Claude Code.
+ * Normalizes a span from the GenAI conventions, OpenInference, OpenLLMetry, Strands, the AI SDK or
+ * Claude Code.
  */
 export function readSpan(given: Span): AgentSpan {
   const span = withEventDetails(given);
@@ -114,7 +113,7 @@ function readDetails(span: Span, role: Role): Details {
 
 function readTool(span: Span): Details {
   const { name, attributes, error } = span;
-  // The name of a tool is metadata, and that of a span can be any text.
+  // Tool names are stored as metadata, but a span name can contain anything.
   const spanName = isToken(name) ? name : 'tool';
   const output = findResult(span);
   const reason = typeof output === 'string' ? output : '';
@@ -137,7 +136,7 @@ function readTokens(attributes: JsonObject): AgentSpan['tokens'] {
   const output = count('outputTokens');
   const cacheRead = count('cacheReadTokens');
   const cacheWrite = count('cacheWriteTokens');
-  // By the conventions, the input includes the cache. If it is too small for that, it does not.
+  // The conventions say that input includes cached tokens. If it's too small for that, add them.
   const cached = cacheRead + cacheWrite;
   if (input + output + cached === 0) return undefined;
   return { input: input < cached ? input + cached : input, output, cacheRead, cacheWrite };
@@ -153,7 +152,7 @@ function toIdentifier(text: string | undefined): string | undefined {
 }
 
 function toAgentName(service: string): string {
-  // SDKs without a name send `unknown_service:` and the path of their program.
+  // Unconfigured SDKs send `unknown_service:` followed by the executable's path.
   const name = service.startsWith('unknown_service:') ? '' : service.slice(0, MAX_AGENT_CHARS);
   const dashed = name.toLowerCase().replace(/[^a-z0-9_-]+/g, '-');
   return dashed.replace(/^[_-]+|-+$/g, '').slice(0, MAX_AGENT_CHARS) || 'unknown_service';

@@ -13,10 +13,10 @@ import { parseOtlpJson } from '../count-parts.js';
 import type { Span } from '../span.js';
 import { DETAIL_EVENTS, FLAT_PROMPTS, type Meaning, NAMES } from './names.js';
 
-/** Claude Code sends this in place of a prompt that it may not send. */
+/** Claude Code's placeholder when prompt logging is disabled. */
 const NO_PROMPT = '<REDACTED>';
 
-/** Returns a span with the attributes that its framework has moved into events. */
+/** Merges in the attributes that some frameworks put on span events. */
 export function withEventDetails(span: Span): Span {
   const details = (span.events ?? []).filter(({ name }) => DETAIL_EVENTS.has(name));
   const moved = Object.fromEntries(details.flatMap(({ attributes }) => Object.entries(attributes)));
@@ -29,20 +29,20 @@ export function findValue(attributes: JsonObject, meaning: Meaning): JsonValue |
   return values.find((value) => value !== null);
 }
 
-/** As {@link findValue}, for a string that is not empty. */
+/** Like {@link findValue}, but only returns non-empty strings. */
 export function findString(attributes: JsonObject, meaning: Meaning): string | undefined {
   const value = findValue(attributes, meaning);
   return isNonEmptyString(value) ? value : undefined;
 }
 
-/** Senders put JSON into strings. Returns any other value as it is. */
+/** Parses JSON embedded in a string. Any other value passes through. */
 export function parseEmbedded(value: JsonValue | undefined): JsonValue | undefined {
   if (typeof value !== 'string') return value;
   const parsed = ignoreErrors(() => parseOtlpJson(value));
   return parsed ?? value;
 }
 
-/** Returns the last thing that the user has said before a span. */
+/** Returns the last user message in a span's input. */
 export function findPrompt(span: Span): string | undefined {
   const { attributes } = span;
   const plain = findString(attributes, 'prompt');
@@ -50,7 +50,7 @@ export function findPrompt(span: Span): string | undefined {
 
   const input = parseEmbedded(findValue(attributes, 'inputMessages'));
   const messages = own(input, 'messages') ?? own(input, 'prompt') ?? input;
-  // JSON that a length limit has cut off starts with the system prompt, which is never stored.
+  // Skip truncated JSON, since it starts with the system prompt, which we never store.
   if (typeof messages === 'string' && !/^\[?\s*\{\s*"/.test(messages)) return messages;
   return (
     findLastText(messages, 'user') ??
@@ -60,7 +60,7 @@ export function findPrompt(span: Span): string | undefined {
   );
 }
 
-/** Returns the last text that the model has written in a span. */
+/** Returns the model's last text in a span's output. */
 export function findAnswer(span: Span): string | undefined {
   const { attributes } = span;
   const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
@@ -103,7 +103,7 @@ function findEventValues({ events = [] }: Span, name: string): JsonValue[] {
     .filter((value) => value !== undefined);
 }
 
-/** OpenLLMetry wraps what a function was called with, as in Python: `{ args, kwargs }`. */
+/** OpenLLMetry wraps function arguments Python-style, as `{ args, kwargs }`. */
 function findFunctionInput(attributes: JsonObject): JsonValue | undefined {
   const input = parseEmbedded(findValue(attributes, 'functionInput'));
   const args = own(input, 'args');
@@ -112,13 +112,13 @@ function findFunctionInput(attributes: JsonObject): JsonValue | undefined {
   return args.length === 0 ? named : { args, ...named };
 }
 
-/** A function's argument is only known to be its prompt if there is no other. */
+/** We can only assume that an argument is the prompt if it's the only one. */
 function findOnlyText(input: JsonValue | undefined): string | undefined {
   const [only, ...others] = isObject(input) ? Object.values(input).flat() : [input];
   return others.length === 0 && isNonEmptyString(only) ? only : undefined;
 }
 
-/** The content of an event is plain text, or a message or its blocks in JSON. */
+/** An event's content is plain text, or JSON for a message or its content blocks. */
 function toText(content: JsonValue): string | undefined {
   const parsed = parseEmbedded(content);
   if (Array.isArray(parsed) && parsed.some(isObject)) return findText({ parts: parsed });
@@ -134,7 +134,7 @@ function findLastText(messages: JsonValue | undefined, role: string): string | u
 function findText(message: unknown): string | undefined {
   const parts = own(message, 'parts') ?? own(message, 'content');
   if (typeof parts === 'string') return parts;
-  // The blocks of Strands and Bedrock have no type.
+  // Blocks from Strands and Bedrock have no type.
   return elementsOf(parts)
     .filter((part) => (own(part, 'type') ?? 'text') === 'text')
     .map((part) => ownString(part, 'content') ?? ownString(part, 'text'))

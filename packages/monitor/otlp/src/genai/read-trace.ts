@@ -16,23 +16,23 @@ import { parseEmbedded } from './read-texts.js';
 /** A turn, as the hook calls that would have reported it. */
 export interface TraceTurn {
   readonly agent: string;
-  /** The session that the spans name, or else the id of the trace. */
+  /** The session id from the spans, falling back to the trace id. */
   readonly session: string;
   /**
-   * Calls for `commonSpec` of `@aepkit/adapter-kit`, in order. Their texts are not redacted. A span
-   * always gives the same step ids, so an adapter stores it once.
+   * Unredacted calls for `commonSpec` in `@aepkit/adapter-kit`, in order. Step ids are
+   * deterministic, so each span is only stored once.
    */
   readonly steps: readonly TranscriptStep[];
-  /** Ids of the steps that tool and model spans give. Only set if the turn has no agent span. */
+  /** The ids of the steps from tool and model spans. Only set if the turn has no agent span. */
   readonly looseSteps?: readonly string[];
   /**
-   * For each step with tokens, the steps that show that those tokens were counted before, when
-   * other spans of the trace were read. Skip the step if one of these is stored.
+   * Maps each usage step to other steps that would already have counted its tokens. Skip it if any
+   * of those is stored.
    */
   readonly countedBy: ReadonlyMap<string, readonly string[]>;
 }
 
-/** A step, before it is known to which turn it belongs. */
+/** A step that hasn't been assigned to a turn yet. */
 interface Call {
   readonly hook: CommonHook | 'Git' | 'PermissionRequest' | 'PermissionDenied';
   readonly time: number;
@@ -41,13 +41,13 @@ interface Call {
 }
 
 /**
- * Returns the turns in the spans of one trace from one agent, the earliest first. The order of the
- * spans does not matter, but each may come only once.
+ * Converts one agent's spans from one trace to turns, earliest first. The spans can be in any
+ * order, but must be unique.
  *
- * An outermost agent span is a turn, and an agent span below a tool span is a subagent. Tool and
- * model spans without an agent span form one turn together.
+ * Each outermost agent span is a turn, and an agent span under a tool span is a subagent. Tool and
+ * model spans with no agent span are grouped into one turn.
  *
- * @param options.isComplete false: leave out the spans whose parent may still come. Default true
+ * @param options.isComplete pass false to hold back spans whose parent may still arrive
  */
 export function readTrace(
   spans: readonly AgentSpan[],
@@ -58,7 +58,7 @@ export function readTrace(
   const turns = findTurns(spans, { isComplete }).map((turn) => readTurn(turn, first));
   turns.sort((a, b) => (a.steps[0]?.time ?? 0) - (b.steps[0]?.time ?? 0));
 
-  // A session that is only a trace cannot continue.
+  // A session identified only by its trace id can't continue, so end it.
   const last = turns.findLast(({ session }) => session === first.traceId);
   return turns.map((turn) => (turn === last ? { ...turn, steps: withExit(turn.steps) } : turn));
 }
@@ -107,16 +107,16 @@ function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentS
 }
 
 function readUsage({ span, model }: Usage, turnModel: string | undefined): Call {
-  // A sum does not say how many requests it took.
+  // An aggregate doesn't say how many requests it covers.
   const requests = span.role === 'model' ? 1 : null;
   const members = { ...span.tokens, model: model ?? turnModel, requests };
   return { hook: 'Usage', time: span.endMs, members };
 }
 
 /**
- * A trace can be read in pieces: a span comes late, a turn is idle for long, or the collector
- * restarts. Tokens were then counted by a span above. Or, for the sum on an agent span, by the
- * spans below it: when it was first read, or in a turn without an agent span.
+ * A trace can be read in pieces if a span is late, a turn idles or the collector restarts. An
+ * ancestor may then have counted these tokens already. An agent span's total may also have been
+ * counted by its descendants, either on an earlier read or in a turn without an agent span.
  */
 function findCountedBy({ span: { role, traceId, spanId }, totals }: Usage): string[] {
   const above = totals.map((id) => `Usage ${traceId} ${id}`);
@@ -127,7 +127,7 @@ function findCountedBy({ span: { role, traceId, spanId }, totals }: Usage): stri
   return [...above, ...starts, `UserPromptSubmit ${traceId} ${traceId}`];
 }
 
-/** What the agent span does not say about its turn comes from the first or last model span. */
+/** Fills in whatever the agent span lacks from the first or last model span. */
 function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
   const own = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
   const models = own.filter(({ role }) => role === 'model');
@@ -165,7 +165,7 @@ function readPart({ span, children }: Part): Call[] {
 
 function readToolCall(span: AgentSpan, children: readonly AgentSpan[]): Call[] {
   const { name = '', spanId, startMs, endMs } = span;
-  // Some models repeat their own ids of calls in each turn, and a repeated id is a duplicate.
+  // Use the span id, because some models reuse call ids in every turn.
   const tool = { name, call: spanId, input: parseEmbedded(span.input) ?? null };
   const members = { tool_name: name, tool_call_id: spanId, tool_input: tool.input };
   const start: Call = { hook: 'PreToolUse', time: startMs, members };
@@ -177,8 +177,8 @@ function readToolCall(span: AgentSpan, children: readonly AgentSpan[]): Call[] {
   }
   // `tool.denied` is only for rules (AEP-0002 §4.1).
   if (deniedBy === 'person') {
-    // Nobody can answer any more, so there is no preview. That of a deeply nested input would be a
-    // hundred times as large as its span.
+    // It's too late to answer, so skip the preview, which for deeply nested input could be a
+    // hundred times the size of the span.
     const event = permissionRequest(tool, { input: null });
     return [
       start,

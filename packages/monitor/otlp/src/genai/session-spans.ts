@@ -25,7 +25,7 @@ import {
   toAttributes,
 } from './span-parts.js';
 
-/** Outcomes that give a span the status of an error. */
+/** Outcomes that give a span an error status. */
 const ERRORS = new Set<string | undefined>(['failed', 'limited', 'crashed']);
 
 /** An activity changes only its latest rows, so older ones can be forgotten. */
@@ -34,16 +34,16 @@ const MAX_SUBAGENTS = 100;
 /** An import adds a subagent's calls to any turn of a session, after the last one has ended. */
 const MAX_TURNS = 10_000;
 
-/** The place of a span in its trace. */
+/** A span's position in its trace. */
 type Place = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
 
-/** State of the span of a turn, a call or a wait. */
+/** The span for a turn, call or wait. */
 interface RowSpan {
   readonly place: Place;
   /** The prompt or the arguments, until the span has ended. */
   input: string | undefined;
   state: 'open' | 'ended' | 'failed';
-  /** For a call that arrived after its turn had ended: when that was. */
+  /** When the turn ended, if this call arrived afterward. */
   readonly turnEndedAt?: number | undefined;
 }
 
@@ -62,42 +62,41 @@ interface Step {
 }
 
 /**
- * Turns the Events of one session into GenAI spans. One turn is one trace, with its calls,
- * subagents, waits and tokens. The same Events always give the same ids.
+ * Converts one session's Events to GenAI spans with deterministic ids. Each turn is one trace,
+ * containing its calls, subagents, waits and token usage.
  *
- * The spans have the texts of the Events. Lower each Event first, with `gate` of
- * `@aepkit/taxonomy`.
+ * Spans include the Events' text, so lower each Event first with `gate` from `@aepkit/taxonomy`.
  */
 export class SessionSpans {
   readonly #activity: SessionActivity;
   readonly #rows = new BoundedMap<RowSpan>(MAX_ROWS);
-  /** By their run. They have no texts. */
+  /** Keyed by run, with their text stripped. */
   readonly #endedTurns = new BoundedMap<Turn>(MAX_TURNS);
   readonly #subagents = new BoundedMap<Subagent>(MAX_SUBAGENTS);
-  /** The root span of the latest turn that was looked up. Its ids take time to compute. */
+  /** Caches the most recently used root span, whose ids are expensive to compute. */
   #root: { readonly name: string; readonly link: SpanLink } | undefined;
 
   constructor(source: string, session: string) {
     this.#activity = emptyActivity(source, session);
   }
 
-  /** Characters of text that wait for the end of their span. */
+  /** How many characters of text are buffered for open spans. */
   get waitingChars(): number {
     let chars = 0;
     for (const { input } of this.#rows.values()) chars += input?.length ?? 0;
     return chars;
   }
 
-  /** Returns whether an Event is of this session, and comes after all that were added. */
+  /** Returns whether an Event belongs to this session, and follows all those added so far. */
   isNext(event: AepEvent): boolean {
     return isNext(this.#activity, event);
   }
 
   /**
-   * Adds the next Event, and returns the spans that it ends. Each span is returned once. If a turn
-   * or call turns out later to have failed, that gives a child span with the error.
+   * Adds the next Event and returns the spans that it ends. Each span is only returned once, so a
+   * failure discovered later becomes a child span.
    *
-   * @throws RangeError unless {@link isNext} is true
+   * @throws RangeError if {@link isNext} is false for the Event
    */
   add(event: AepEvent): Span[] {
     const forgotten = this.#endedTurns.get(findForgottenRun(this.#activity, event) ?? '');
@@ -143,7 +142,7 @@ export class SessionSpans {
     if (turn.run !== null && turn.outcome !== 'working') {
       this.#endedTurns.set(turn.run, { ...turn, prompt: null, answer: null, error: null });
     }
-    // Only its totals have changed, and its span is out.
+    // Only the totals changed, and the span has already been emitted.
     if (before?.number === turn.number && before.outcome === turn.outcome) return;
     const span = this.#findRow(`turn ${turn.number}`, () => ({
       place: { ...this.#findRoot(turn.run ?? turn.number), links: toLinks(traceparent) },
@@ -195,7 +194,7 @@ export class SessionSpans {
       place: this.#placeChild(step, request.turn, 'wait'),
       input: undefined,
     }));
-    // An answer that is only sent has no outcome yet.
+    // An answer that's been sent but not confirmed has no outcome yet.
     const isOpen = request.outcome === 'open' || request.outcome === 'sent';
     if (!isOpen) this.#endRow(step, span, describeWait(request));
   }
@@ -235,7 +234,7 @@ export class SessionSpans {
     this.#addSpan(step, span.place, parts);
   }
 
-  /** A receiver cannot change a span that it has. */
+  /** Exported spans are immutable, so a late failure is added as a child. */
   #addFailure(step: Step, span: RowSpan | undefined, error: SpanParts['error']): void {
     if (span?.state !== 'ended') return;
     span.state = 'failed';
@@ -274,7 +273,7 @@ export class SessionSpans {
     });
   }
 
-  /** Places a span that this Event starts. Outside of turns, it has a trace of its own. */
+  /** Positions a span that this Event starts. Outside a turn, it gets its own trace. */
   #placeChild({ event }: Step, turn: number | null, kind: string): Place {
     const spanId = this.#toSpanId(kind, event.id);
     const links = toLinks(event.traceparent);
@@ -287,7 +286,7 @@ export class SessionSpans {
     return { traceId: root.traceId, spanId, parentSpanId: root.spanId, links };
   }
 
-  /** @param turn its run, or else its number */
+  /** @param turn the run id, or else the turn number */
   #findRoot(turn: string | number): SpanLink {
     const name = JSON.stringify(turn);
     if (this.#root?.name !== name) {

@@ -1,11 +1,10 @@
-// The name and attributes of the span for each kind of row.
+// Span names and attributes for each kind of activity row.
 import type { Call, Request, Turn, Usage } from '@aepkit/activity';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { cutText, own } from '@aepkit/utils';
 
 import { type Meaning, NAMES, PROVIDERS } from './names.js';
 
-/** Longest text in an attribute, in characters. */
 const MAX_TEXT_CHARS = 16_384;
 
 /** A span without its ids. */
@@ -18,13 +17,13 @@ export interface SpanParts {
   readonly error?: string | null | undefined;
 }
 
-/** The whole texts of a row, from its Events. A row itself has only their beginnings. */
+/** A row's full text, taken from its Events, since the row only keeps an excerpt. */
 export interface Texts {
   readonly input: string | undefined;
   readonly output: string | undefined;
 }
 
-/** Returns the first of these members of a payload as text, or undefined. */
+/** Returns the first of these payload fields that's present, as text. */
 export function readText(data: JsonValue | undefined, ...names: string[]): string | undefined {
   const value = names.map((name) => own(data, name) ?? null).find((found) => found !== null);
   if (value === undefined) return undefined;
@@ -48,7 +47,7 @@ export function describeTurn(turn: Turn, agent: string, { input, output }: Texts
   };
 }
 
-/** Describes a call. If no end of it was reported, it lasts until `nowMs`. */
+/** A call with no reported end lasts until `nowMs`. */
 export function describeCall(call: Call, nowMs: number, { input, output }: Texts): SpanParts {
   return {
     name: `execute_tool ${call.tool}`,
@@ -66,7 +65,6 @@ export function describeCall(call: Call, nowMs: number, { input, output }: Texts
   };
 }
 
-/** Describes the work of a subagent. */
 export function describeSubagent(
   type: string,
   rest: Pick<SpanParts, 'startMs' | 'endMs' | 'outcome'>,
@@ -75,13 +73,13 @@ export function describeSubagent(
   return { name: `invoke_agent ${type}`, attributes, ...rest };
 }
 
-/** Describes the wait for a person. The conventions have no such operation. */
+/** The conventions have no operation for waiting on the user. */
 export function describeWait({ kind, askedAt, settledAt, outcome }: Request): SpanParts {
   const endMs = settledAt ?? askedAt;
   return { name: `wait ${kind}`, startMs: askedAt, endMs, attributes: {}, outcome };
 }
 
-/** Describes tokens. Agents do not report when a request to the model began. */
+/** The span has no duration, since agents don't report when a model request began. */
 export function describeUsage(usage: Usage): SpanParts {
   const { model, time, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens } = usage;
   return {
@@ -100,7 +98,7 @@ export function describeUsage(usage: Usage): SpanParts {
   };
 }
 
-/** Returns the attributes for some values, without those that are missing. */
+/** Maps values to their standard attribute names, omitting missing ones. */
 export function toAttributes(values: Partial<Record<Meaning, JsonValue | undefined>>): JsonObject {
   const attributes: Record<string, JsonValue> = {};
   for (const [meaning, value = null] of Object.entries(values)) {

@@ -1,16 +1,16 @@
 import type { AgentSpan } from './read-span.js';
 
-/** Wait after a root, for spans in other requests that were sent at the same time. */
+/** How long to wait after a root span for others sent in concurrent requests. */
 const AFTER_ROOT_MS = 1000;
-/** Wait after an agent span whose parent has not come. That may be in another program. */
+/** How long to wait for an agent span's parent, which may be in another process. */
 const AFTER_AGENT_MS = 30_000;
 /** After this time without a new span, a trace counts as complete. */
 const IDLE_MS = 600_000;
 const MAX_SPANS = 10_000;
-/** Characters in all spans. Each can take two bytes. */
+/** Across all spans, at up to two bytes per character. */
 const MAX_CHARS = 32 * 1024 ** 2;
 
-/** The spans of a trace that should be read now. It may have been due before, with fewer. */
+/** A trace that's ready to read. It may have been returned before, with fewer spans. */
 export interface DueTrace<Caller> {
   readonly caller: Caller;
   readonly spans: readonly AgentSpan[];
@@ -25,26 +25,26 @@ interface Trace<Caller> {
   caller: Caller;
   chars: number;
   hasRoot: boolean;
-  /** When the last new span came. */
+  /** When the last new span arrived. */
   lastAt: number;
-  /** When to read the trace, although more may come. */
+  /** When to read the trace, even though more spans may follow. */
   dueAt: number;
 }
 
 interface SenderTraces<Caller> {
   readonly name: string;
-  /** The one that has been idle for longest comes first. */
+  /** Least recently active first. */
   readonly traces: Map<string, Trace<Caller>>;
-  /** The share of the limits that its traces take. */
+  /** How much of the buffer's capacity this sender uses. */
   load: number;
 }
 
 /**
- * Collects spans into traces. A span is sent when it ends, so children come before their parents,
- * often in earlier requests. A trace stays after it was due, so that a late span finds its turn.
+ * Collects spans into traces. Spans are sent as they end, so children arrive before their parents,
+ * often in earlier requests. A trace is kept after it's due, so that late spans find their turn.
  *
- * It keeps 10,000 spans and 64 MB. Beyond that, the sender with the most gives up its oldest trace.
- * It has no timer: call {@link takeDue} often. Times are in milliseconds.
+ * Beyond 10,000 spans or 64 MB, the largest sender's oldest trace is evicted. There's no timer, so
+ * poll {@link takeDue}. All times are in milliseconds.
  */
 export class TraceBuffer<Caller> {
   readonly #senders = new Map<string, SenderTraces<Caller>>();
@@ -52,7 +52,7 @@ export class TraceBuffer<Caller> {
   #spans = 0;
   #chars = 0;
 
-  /** @param identify returns the name of a sender. Traces of different senders never mix */
+  /** @param identify returns a caller's sender. Different senders' traces are never merged */
   constructor(identify: (caller: Caller) => string) {
     this.#identify = identify;
   }
@@ -62,7 +62,7 @@ export class TraceBuffer<Caller> {
     return this.#spans;
   }
 
-  /** Adds spans, and ignores those that it has. Returns the traces that had to make room. */
+  /** Adds spans, ignoring duplicates. Returns any traces that were evicted to make room. */
   add(spans: readonly AgentSpan[], caller: Caller, now: number): DueTrace<Caller>[] {
     for (const span of spans) this.#addSpan(span, caller, now);
 
@@ -75,7 +75,7 @@ export class TraceBuffer<Caller> {
     return evicted;
   }
 
-  /** Returns the traces that are due. With `Infinity`, that is all of them. */
+  /** Returns the traces that are due. Pass `Infinity` to drain the buffer. */
   takeDue(now: number): DueTrace<Caller>[] {
     const due: DueTrace<Caller>[] = [];
     for (const { traces } of this.#senders.values()) {
@@ -108,7 +108,7 @@ export class TraceBuffer<Caller> {
     this.#count(trace.owner, 1, chars);
   }
 
-  /** Each service of a trace has its own turns, so that none is counted in two sessions. */
+  /** Traces are split by service, so that no turn is counted in two sessions. */
   #findTrace({ agent, traceId }: AgentSpan, caller: Caller): Trace<Caller> {
     const name = this.#identify(caller);
     const traces = new Map<string, Trace<Caller>>();

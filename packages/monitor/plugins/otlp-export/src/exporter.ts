@@ -11,10 +11,9 @@ import { OtlpClient } from './otlp-client.js';
 import type { ExportSettings } from './settings.js';
 import { SpanFinder } from './span-finder.js';
 
-/** Limits of one batch. Receivers commonly take 4 MiB in a request. */
+/** Receivers commonly accept up to 4 MiB per request. */
 const BATCH = { maxEvents: 1000, maxChars: 1_048_576 };
 
-/** Dependencies of an {@link Exporter}. */
 interface ExporterDeps {
   readonly settings: ExportSettings;
   readonly history: History;
@@ -22,8 +21,8 @@ interface ExporterDeps {
 }
 
 /**
- * Exports one signal. It starts at the end of the log, and skips Events that are dated before that.
- * Otherwise an import would send months of history to a paid service.
+ * Exports one signal, starting at the end of the log. It skips Events dated before the export was
+ * enabled, or an import would send months of history to a paid service.
  */
 export class Exporter {
   readonly #deps: ExporterDeps;
@@ -31,7 +30,7 @@ export class Exporter {
   readonly #client: OtlpClient;
   readonly #spans: SpanFinder;
   readonly #sentOffset: SentOffset;
-  /** The end of the log before this collector took its first Event. */
+  /** The end of the log when this collector started. */
   readonly #firstOffset: number;
   /** When the export to this URL was turned on, in milliseconds since 1970. */
   #since = Date.now();
@@ -54,12 +53,12 @@ export class Exporter {
     return { signal, url, capture, waiting, sent, rejected, error };
   }
 
-  /** Returns the offset up to which nothing has to be exported any more. */
+  /** Returns the offset through which everything has been exported or skipped. */
   async readOffset(): Promise<number> {
     return (await this.#sentOffset.read()) ?? this.#firstOffset;
   }
 
-  /** Reads where the export has begun. The first time, it stores that. */
+  /** Loads the export's starting point, or saves it on the first run. */
   async load(): Promise<void> {
     const { history, settings } = this.#deps;
     const name = `exported to ${settings.url} since`;
@@ -91,18 +90,18 @@ export class Exporter {
     });
   }
 
-  /** Sends the last Events for at most this many milliseconds. The next start sends the rest. */
+  /** Drains pending Events for up to `maxMs`. The rest are sent after the next start. */
   async stop(maxMs: number): Promise<void> {
     await this.#forwarder?.drain(maxMs);
     this.#closing.abort();
     await this.#forwarder?.ended;
   }
 
-  /** All that is sent is made from the result, so nothing above the ceiling can leave. */
+  /** Everything we send is derived from this result, so nothing above the ceiling can leak. */
   #select(stored: StoredEvent): WireEvent | undefined {
     const { capture, filter } = this.#deps.settings;
     const { event } = stored;
-    // The sender of a trace can export it itself. Sending it on could form a loop.
+    // Re-exporting a received trace could create a loop, and its sender can export it directly.
     if (isFromTraces(event.source) || timeMs(event.time) < this.#since) return undefined;
     if (capture === 'redacted' && captureOf(event) === 'full') this.#warnAboutFullCapture();
     const wire = gate(stored, capture);

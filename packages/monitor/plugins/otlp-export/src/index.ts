@@ -20,7 +20,7 @@ export const otlpExportPlugin = definePlugin({
   async setup(host, values, { api, history, retention }) {
     const exporters: Exporter[] = [];
     for (const each of await loadExports(values)) {
-      // Few collectors export, and protobufjs is slow to load.
+      // Loaded lazily, because few collectors export and protobufjs is slow to load.
       const { Exporter } = await import('./exporter.js');
       const exporter = new Exporter({ settings: each, history, log: host.log });
       retention?.keepAfter(() => exporter.readOffset());

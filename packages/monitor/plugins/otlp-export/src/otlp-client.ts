@@ -15,7 +15,7 @@ import type { ExportSettings } from './settings.js';
 const TIMEOUT_MS = 30_000;
 const MAX_RESPONSE_BYTES = 65_536;
 const MAX_REASON_CHARS = 200;
-/** If this many single items get 400 before any is accepted, the fault may not be in the items. */
+/** If this many individual items get a 400 before any succeeds, they may not be the problem. */
 const MAX_REJECTED_IN_A_ROW = 32;
 
 const ADVICE: Readonly<Record<number, string>> = {
@@ -26,10 +26,10 @@ const ADVICE: Readonly<Record<number, string>> = {
   415: 'It must accept OTLP over HTTP in protobuf',
 };
 
-/** The receiver has taken nothing, so the batch is tried again. */
+/** The receiver refused the batch, which will be retried. */
 class ReceiverError extends CodedError<'batch-rejected'> {
   override readonly name = 'ReceiverError';
-  /** Delay that the receiver asks for, in milliseconds. */
+  /** From the `Retry-After` header. */
   readonly retryAfterMs: number;
 
   constructor({ status, message, retryAfterMs }: ExportResult) {
@@ -53,7 +53,7 @@ interface ExportResult extends Rejection {
 
 /** The client side of OTLP over HTTP, for one signal. */
 export class OtlpClient {
-  /** Numbers of spans or log records since the start. */
+  /** Counts of spans or log records since startup. */
   sent = 0;
   rejected = 0;
   readonly #settings: ExportSettings;
@@ -68,8 +68,10 @@ export class OtlpClient {
   }
 
   /**
-   * Sends items. If the receiver rejects their size or content, it halves them until the item at
-   * fault is alone, and drops that one. Rejects if the whole batch should be tried again.
+   * Sends items. If the receiver rejects their size or content, bisects the batch to isolate and
+   * drop the offenders.
+   *
+   * @throws Error if the whole batch should be retried
    */
   async send<T>(
     items: readonly T[],
@@ -93,8 +95,8 @@ export class OtlpClient {
         dropped.push(result);
         const isSuspect = parts.length === 0 || dropped.length >= MAX_REJECTED_IN_A_ROW;
         if (status !== 400 || !isSuspect || hasAccepted) continue;
-        // An empty request shows whether the receiver rejects everything, as it may without a
-        // header. Otherwise a few bad items would stop the export for good.
+        // An empty request distinguishes bad items, which must not block the export forever, from a
+        // receiver that rejects everything, for example over a missing header.
         hasAccepted = (await this.#post(encode([], 'protobuf'))).status < 300;
         if (!hasAccepted) throw new ReceiverError(result);
       }
@@ -102,7 +104,7 @@ export class OtlpClient {
     for (const result of dropped) this.#count(1, { ...result, rejected: 1 });
   }
 
-  /** OTLP forbids to send the rejected items of a partial success again. */
+  /** OTLP forbids resending the items rejected in a partial success. */
   #count(items: number, result: ExportResult): void {
     const rejected = Math.min(items, result.rejected);
     this.sent += items - rejected;
@@ -122,7 +124,7 @@ export class OtlpClient {
         method: 'POST',
         body,
         headers: { ...headers, 'content-type': CONTENT_TYPES.protobuf },
-        // A redirect could take the headers and the history to another host.
+        // Following a redirect could leak the headers and the history to another host.
         redirect: 'manual',
         signal,
       });
@@ -133,7 +135,7 @@ export class OtlpClient {
           `it answered ${status}, but not in OTLP. Check the URL, and that no proxy asks for a login`,
         );
       }
-      // Some receivers respond in JSON, whatever they were sent.
+      // Some receivers respond in JSON regardless of the request's encoding.
       const encoding = findEncoding(response.headers.get('content-type')) ?? 'protobuf';
       const { rejected, message } = decodeResponse(bytes, encoding, status);
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
@@ -153,7 +155,7 @@ export class OtlpClient {
   }
 }
 
-/** Returns the beginning of a body, and cancels the rest. */
+/** Reads the start of a body and cancels the rest. */
 async function readStart(response: Response): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;

@@ -9,8 +9,8 @@ import { readPrivateFile } from '@aepkit/utils/files';
 import { endpointUrl } from '@aepkit/utils/http';
 
 /**
- * Settings of the export. It ignores `OTEL_EXPORTER_OTLP_*`: a variable that is meant for another
- * program must not make the history leave the machine.
+ * The export ignores `OTEL_EXPORTER_OTLP_*`, so that a variable meant for another program can't
+ * send the history off this machine.
  */
 export const settings = {
   'otlp-export': string({
@@ -38,13 +38,13 @@ export const settings = {
   }),
 };
 
-/** A kind of telemetry. It is also the last part of its path. */
+/** A kind of telemetry, and also the last segment of its URL. */
 type Signal = 'traces' | 'logs';
 
-/** Checked settings of the export of one signal. */
+/** Validated settings for exporting one signal. */
 export interface ExportSettings {
   readonly signal: Signal;
-  /** The whole URL, such as `http://127.0.0.1:4318/v1/traces`. */
+  /** The full URL, such as `http://127.0.0.1:4318/v1/traces`. */
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly capture: Capture;
@@ -52,7 +52,9 @@ export interface ExportSettings {
 }
 
 /**
- * Returns the settings of each signal to export. Rejects with EndpointError `config-unreadable`.
+ * Returns the settings for each signal to export.
+ *
+ * @throws EndpointError `config-unreadable` if they're invalid
  */
 export async function loadExports(
   values: PluginValues<typeof settings>,
@@ -90,7 +92,7 @@ function parseBase(given: string): string {
   }
   if (search !== '')
     throw new Error('the URL must have no query. Put API keys in otlp-headers-file');
-  // Many receivers name their address with the path of a signal.
+  // Many receivers document their URL with a signal's path already appended.
   return origin + pathname.replace(/(?:\/v1\/(?:traces|logs))?\/?$/, '');
 }
 
@@ -102,7 +104,7 @@ function parseSignals(names: readonly string[]): Signal[] {
   return signals;
 }
 
-/** No error may quote a header. */
+/** Headers are secret, so errors must never quote them. */
 async function readHeaders(values: PluginValues<typeof settings>): Promise<Record<string, string>> {
   const { 'otlp-headers': text, 'otlp-headers-file': file } = values;
   const fromFile = text === undefined && file !== undefined;
@@ -112,7 +114,7 @@ async function readHeaders(values: PluginValues<typeof settings>): Promise<Recor
     .filter((pair) => pair.trim() !== '')
     .map((pair, index) => {
       const [, name, encoded = ''] = /^([\w-]+) *=(.*)$/.exec(pair.trim()) ?? [];
-      // Vendors print their headers for OTEL_EXPORTER_OTLP_HEADERS, which is percent-encoded.
+      // Vendors document headers for OTEL_EXPORTER_OTLP_HEADERS, which is percent-encoded.
       const value = (ignoreErrors(() => decodeURIComponent(encoded)) ?? encoded).trim();
       if (name === undefined || !/^[\x20-\x7e]+$/.test(value)) {
         throw new Error(`header ${index + 1} must be name=value, in ASCII`);

@@ -7,7 +7,7 @@ import { gate } from '@aepkit/taxonomy';
 import { BoundedMap } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
-/** A session that was dropped from memory is read from the history again. */
+/** Evicted sessions are rebuilt from the history. */
 const MAX_SESSIONS = 1000;
 const MAX_WAITING_CHARS = 16 * 1024 ** 2;
 
@@ -19,7 +19,7 @@ interface SessionBatch {
   readonly offsets: Set<number>;
 }
 
-/** Finds the spans that the Events of a batch end. */
+/** Finds the spans that a batch of Events completes. */
 export class SpanFinder {
   readonly #history: Pick<History, 'events'>;
   readonly #ceiling: Capture;
@@ -32,15 +32,15 @@ export class SpanFinder {
   }
 
   /**
-   * Returns the spans. The same batch may be repeated.
+   * Safe to call again with the same batch.
    *
-   * @param through offset of the end of the batch
+   * @param through the offset at the end of the batch
    */
   async find(batch: readonly Outgoing[], through: number): Promise<Span[]> {
     const found: Span[][] = [];
     for (const [key, group] of groupBySession(batch)) {
       const known = this.#sessions.get(key);
-      // Until the whole batch is added, the state is of no use for another attempt.
+      // If this fails partway, the half-updated state must not be reused by a retry.
       this.#sessions.delete(key);
       const { state, spans } =
         (await this.#continue(known, group)) ?? (await this.#rebuild(group, through));
@@ -50,7 +50,7 @@ export class SpanFinder {
     return found.flat();
   }
 
-  /** Returns undefined if an Event is late, or was added before. */
+  /** Returns undefined if an Event is out of order or repeated. */
   async #continue(state: SessionSpans | undefined, { events }: SessionBatch) {
     if (state === undefined) return undefined;
     const spans: Span[] = [];
@@ -62,7 +62,9 @@ export class SpanFinder {
     return { state, spans };
   }
 
-  /** Reads a session in its order. The spans of Events before the batch were sent already. */
+  /**
+   * Replays a session in order, keeping only this batch's spans. Earlier ones were already sent.
+   */
   async #rebuild({ source, session, offsets }: SessionBatch, through: number) {
     const state = new SessionSpans(source, session);
     const spans: Span[] = [];
@@ -76,7 +78,7 @@ export class SpanFinder {
   }
 }
 
-/** Leaves out Events that have no position in a session, such as commands. */
+/** Skips Events that have no position in a session, such as commands. */
 function groupBySession(batch: readonly Outgoing[]): Map<string, SessionBatch> {
   const sessions = new Map<string, SessionBatch>();
   for (const { wire, offset } of batch) {

@@ -4,8 +4,8 @@ import { TRACE_STEPS } from '@aepkit/plugin-live';
 import type { Receiver } from './receiver.js';
 
 /**
- * Receives traces by OTLP over HTTP, at `POST /v1/traces`, and stores their turns as sessions. It
- * accepts and discards logs and metrics, because SDKs send all three to the same address.
+ * Receives OTLP traces at `POST /v1/traces` and stores their turns as sessions. Logs and metrics
+ * are accepted and discarded, because SDKs send all three to the same endpoint.
  */
 export const otlpIngestPlugin = definePlugin({
   name: 'otlp-ingest',
@@ -13,7 +13,7 @@ export const otlpIngestPlugin = definePlugin({
   setup(host, values, { steps }) {
     let receiver: Receiver | undefined;
 
-    // Few collectors get traces, and protobufjs is slow to load.
+    // Loaded lazily, because few collectors receive traces and protobufjs is slow to load.
     async function loadReceiver(): Promise<Receiver> {
       if (steps === undefined) {
         const message =

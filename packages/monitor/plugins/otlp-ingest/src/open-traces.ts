@@ -12,7 +12,7 @@ import { BoundedMap, delay, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 const POLL_INTERVAL_MS = 250;
-/** Time after a failure of the history in which senders are asked to keep their spans. */
+/** How long to ask senders to back off after a storage failure. */
 const PAUSE_MS = 5000;
 const WARN_EVERY_MS = 60_000;
 const MAX_REPORTED_TURNS = 1000;
@@ -20,9 +20,9 @@ const MAX_REPORTED_TURNS = 1000;
 /** Why input is not stored. */
 export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
-/** Keeps spans in memory until their trace is due, and then stores its turns. */
+/** Buffers spans until their trace is due, then stores its turns. */
 export class OpenTraces {
-  /** Number of steps that were accepted, and then could not be stored. */
+  /** How many steps were accepted but couldn't be stored. */
   lostSteps = 0;
   readonly #buffer = new TraceBuffer<Principal>(senderOf);
   readonly #steps: TraceSteps;
@@ -40,8 +40,9 @@ export class OpenTraces {
   }
 
   /**
-   * Takes spans. If that pushes traces out of the buffer, the caller waits until they are stored.
-   * Rejects with RouteError 503 if spans cannot be stored now.
+   * Buffers spans, and waits for any traces that they evict to be stored.
+   *
+   * @throws {@link RouteError} 503 if spans can't be stored right now
    */
   async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
     if (this.#closing.signal.aborted || performance.now() - this.#failedAt < PAUSE_MS) {
@@ -51,7 +52,7 @@ export class OpenTraces {
     await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));
   }
 
-  /** Stores all traces as they are. */
+  /** Stores every buffered trace, complete or not. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#watching;
@@ -71,7 +72,7 @@ export class OpenTraces {
     }
   }
 
-  /** Each trace is due once more when it is complete. So only a failure at that time is a loss. */
+  /** Every trace is stored again once it's complete, so only a failure then loses data. */
   async #store(turn: TraceTurn, { caller, isComplete }: DueTrace<Principal>): Promise<void> {
     try {
       const steps = await this.#skipCounted(turn, caller);
@@ -83,7 +84,7 @@ export class OpenTraces {
       }
       if (errors.length === 0) return;
       this.#warn(turn, errors[0]);
-      // A rejected step is rejected again, so the owner needn't wait for the end of the trace.
+      // A rejected step will be rejected again, so report it without waiting for the trace to end.
       this.#report(turn, caller, describeLoss(errors[0]));
       if (isComplete) this.lostSteps += errors.length;
     } catch (error) {
@@ -95,7 +96,7 @@ export class OpenTraces {
     }
   }
 
-  /** Returns the steps of a turn, without those whose tokens other spans have counted. */
+  /** Filters out the steps whose tokens were already counted through other spans. */
   async #skipCounted({ agent, steps, countedBy }: TraceTurn, caller: Principal) {
     const counted = new Set<string>();
     const isStored = new Map<string, boolean>();
@@ -108,7 +109,7 @@ export class OpenTraces {
     return steps.filter(({ id }) => !counted.has(id));
   }
 
-  /** Spans that are sent again after their trace has left the buffer look like a new turn. */
+  /** Spans that are resent after their trace has left the buffer would look like a new turn. */
   async #isRepeated({ agent, steps, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
     if (looseSteps === undefined) return false;
     const loose = new Set(looseSteps);
@@ -118,7 +119,7 @@ export class OpenTraces {
     return true;
   }
 
-  /** A trace is read several times, but each of its turns counts once. */
+  /** A trace is read several times, but each turn is only reported once. */
   #report({ agent, steps }: TraceTurn, caller: Principal, explanation: Explanation): void {
     const key = `${agent} ${steps.at(-1)?.id}`;
     if (this.#reported.has(key)) return;

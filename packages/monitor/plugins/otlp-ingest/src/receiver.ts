@@ -37,19 +37,18 @@ const INVALID_SPAN: Explanation = {
   reason: 'rejected: invalid ids or times',
   remedy: 'A span needs valid ids, a start time, and an end time at or after it.',
 };
-/** The export of aepkit can come back through an OpenTelemetry Collector. */
+/** Our own export can loop back through an OpenTelemetry Collector. */
 const OWN_SPAN: Explanation = { reason: 'ignored: aepkit has exported them itself' };
 
-/** Dependencies of a {@link Receiver}. */
 interface ReceiverDeps {
   readonly steps: TraceSteps;
   readonly host: Pick<Host, 'log' | 'ignored'>;
   readonly maxBodyBytes: number;
 }
 
-/** The server side of OTLP over HTTP. It responds in the encoding of the request. */
+/** The server side of OTLP over HTTP. It responds in the request's encoding. */
 export class Receiver {
-  /** Numbers of spans, by what became of them. */
+  /** Span counts by outcome. */
   readonly counts = { used: 0, ignored: 0, rejected: 0 };
   readonly traces: OpenTraces;
   readonly #bodies: BodyReader;
@@ -69,7 +68,7 @@ export class Receiver {
     );
   }
 
-  /** Handles a request for another signal. */
+  /** Accepts and discards logs or metrics. */
   discard(c: Context, caller: Principal, signal: string): Promise<Response> {
     return this.#respond(c, caller, () => {
       const reason = `discarded: only traces are stored, not ${signal}`;
@@ -79,7 +78,7 @@ export class Receiver {
   }
 
   async #respond(c: Context, caller: Principal, use: UseBody): Promise<Response> {
-    // A browser sends neither type to another site without asking it first.
+    // Browsers can't send either content type cross-origin without a preflight.
     const encoding = findEncoding(c.req.header('content-type'));
     if (encoding === undefined) {
       const message = `the body must be ${CONTENT_TYPES.protobuf} or ${CONTENT_TYPES.json}. Set OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf`;
@@ -114,7 +113,7 @@ export class Receiver {
       const read = readSpan(span);
       const why = findReason(span, read, caller);
       if (why !== undefined) skipped.push({ ...why, origin: read.agent, name: span.name });
-      // An unknown span can still connect others.
+      // An unrecognized span can still link others.
       if (why === undefined || why === UNKNOWN_SPAN) allowed.push(read);
     }
     await this.traces.add(allowed, caller);
@@ -134,22 +133,22 @@ export class Receiver {
   }
 }
 
-/** Returns why a span gives no Events, or undefined if it does. */
+/** Returns why a span won't produce Events, or undefined if it will. */
 function findReason({ scope }: Span, read: AgentSpan, caller: Principal): Explanation | undefined {
   if (scope === OWN_SCOPE) return OWN_SPAN;
   if (!mayReport(caller, read)) return FORBIDDEN_SPAN;
   return read.role === undefined ? UNKNOWN_SPAN : undefined;
 }
 
-/** The name of a span can be any text, such as a query. Its first word usually says enough. */
+/** A span name can contain anything, such as a query. Its first word is usually enough. */
 function toExample(name: string): string | undefined {
   const [word] = name.split(' ', 1);
   return isToken(word) ? word : undefined;
 }
 
 /**
- * The hub checks each Event later, but by then the sender has its response. A span without a
- * session may get one from its turn.
+ * The hub checks each Event later, but by then we've already responded. A span without a session
+ * may inherit one from its turn.
  */
 function mayReport(caller: Principal, { agent, session }: AgentSpan): boolean {
   return mayAccess(caller, { agent, session: session ?? caller.only?.session?.[0] });
@@ -164,7 +163,7 @@ function describeRejection(invalid: number, forbidden: number): Rejection | unde
   return { rejected: invalid + forbidden, message: reasons.join('; ') };
 }
 
-/** Throws an error that is not about the request. */
+/** Rethrows errors that aren't the client's fault. */
 function toRouteError(error: unknown): RouteError {
   if (error instanceof RouteError) return error;
   if (!(error instanceof OtlpError)) throw error;

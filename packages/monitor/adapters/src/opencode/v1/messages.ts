@@ -1,4 +1,4 @@
-// Reads the messages of OpenCode 1, both for the plugin and for transcripts.
+// Reads OpenCode 1's messages for both the plugin and transcripts.
 import {
   messageText,
   objects,
@@ -11,16 +11,14 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { endCall, isAborted, readTokens } from '../results.js';
 
-/**
- * Returns the choices of a person in a message. A prompt without them would leave the plan mode.
- */
+/** Returns the user's mode and model. A prompt sent without them would exit plan mode. */
 export function readChoices(message: unknown): object {
   const model = own(message, 'model');
   const variant = own(model, 'variant') ?? own(message, 'variant');
   return { agent: own(message, 'agent'), model, variant };
 }
 
-/** Returns the text of a message, without what OpenCode has added. */
+/** Returns a message's text, excluding the parts that OpenCode added. */
 export function textIn(parts: unknown): string | undefined {
   return messageText(objects(parts).filter(({ synthetic }) => synthetic !== true));
 }
@@ -30,8 +28,8 @@ const TASK_NOTICE =
 const TASK_RESULT = /^(?:.*\n){1,5}?<task_(result|error)>\n([^]*)\n<\/task_\1>/;
 
 /**
- * Reports the result of a background subagent, and returns the summary of that notice. Undefined if
- * the parts of this user message have none.
+ * If this user message is a background subagent's notice, reports its result and returns its
+ * summary.
  */
 export function readTaskNotice(
   calls: SessionCalls,
@@ -45,27 +43,26 @@ export function readTaskNotice(
   return summary;
 }
 
-/** Returns whether a part of a message says that a person has asked for a compaction. */
+/** Returns whether a message part is a manual compaction. */
 export function isCompactCommand(part: unknown): boolean {
   return ownString(part, 'type') === 'compaction' && own(part, 'auto') === false;
 }
 
-/** Returns whether a part of a message says that the next call is a person's command after `!`. */
+/** Returns whether a message part announces that the next call is the user's `!` command. */
 export function isShellNotice(part: unknown): boolean {
   const isSynthetic = own(part, 'synthetic') === true;
   return isSynthetic && ownString(part, 'text') === 'The following tool was executed by the user';
 }
 
 /**
- * Starts the turn of a command after `!`. It has no call, because OpenCode does not say whether the
- * command has failed.
+ * Starts a turn for a `!` command. It has no call, since OpenCode doesn't say whether it failed.
  */
 export function startShell(calls: SessionCalls, id: string, part: unknown): void {
   const command = ownString(own(own(part, 'state'), 'input'), 'command');
   calls.startTurn(id, `! ${command ?? ''}`);
 }
 
-/** Notes how the turn of a command after `!` ends, unless the command still runs. */
+/** Records the outcome of a `!` command's turn, unless it's still running. */
 export function endShell(calls: SessionCalls, part: unknown): void {
   const state = own(part, 'state');
   if (ownString(state, 'status') !== 'completed') return;
@@ -73,10 +70,7 @@ export function endShell(calls: SessionCalls, part: unknown): void {
   else calls.answered();
 }
 
-/**
- * Reports the end of a tool call, unless the call is still open. `part` is the part of a message
- * that describes the call.
- */
+/** Reports the end of the tool call in a message part, unless it's still running. */
 export function endTool(calls: SessionCalls, part: unknown): void {
   const state = own(part, 'state');
   const status = ownString(state, 'status');
@@ -88,7 +82,7 @@ export function endTool(calls: SessionCalls, part: unknown): void {
   });
 }
 
-/** Returns whether a part of a response is a text or reasoning that the model has finished. */
+/** Returns whether a part is text or reasoning that has finished streaming. */
 export function isFinishedText(part: unknown): boolean {
   const type = ownString(part, 'type');
   return (type === 'text' || type === 'reasoning') && ownCount(own(part, 'time'), 'end') > 0;
@@ -101,23 +95,23 @@ export function readText(calls: SessionCalls, part: unknown): void {
   else calls.message({ id, kind: 'reasoning', text: ownString(part, 'text') });
 }
 
-/** State of a turn that the end of a response needs. */
+/** What we need to remember about a turn to interpret its responses. */
 export interface TurnState {
-  /** Latest text of the model. */
+  /** The model's latest text. */
   text?: string | undefined;
-  /** Id of the latest message in which a person has asked for a compaction. */
+  /** The message id of the latest manual compaction. */
   compactCommand?: string | undefined;
-  /** Id of the latest message in which a person has run a command after `!`. */
+  /** The message id of the latest `!` command. */
   shellCommand?: string | undefined;
-  /** Id of the call of the latest such command. */
+  /** The call id of the latest `!` command. */
   shellCall?: string | undefined;
-  /** Id of the latest message with the summary of a compaction. It is not for the person. */
+  /** The message id of the latest compaction summary, which isn't meant for the user. */
   summary?: string | undefined;
-  /** Start of the first call of the open response, in milliseconds since 1970. */
+  /** When the current response's first call started, in milliseconds since 1970. */
   calledAt?: number | undefined;
 }
 
-/** Reports the tokens of a complete response, and notes what it means for the turn. */
+/** Reports a completed response's usage, and updates the turn's state. */
 export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState): void {
   calls.usage(ownString(info, 'id'), readTokens(info, ownString(info, 'modelID')));
 
@@ -126,33 +120,30 @@ export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState)
   if (isAtLimit && own(info, 'summary') !== true) calls.answered(turn.text, 'length');
   else if (error !== undefined) noteError(calls, error);
   else if (ownString(info, 'finish') === 'tool-calls' || isEmpty(info, turn)) calls.unfinished();
-  // `summary` marks the message that OpenCode writes when it compacts a session. That message is
-  // not an answer to the user.
+  // `summary` marks a compaction summary, which isn't an answer to the user.
   else if (own(info, 'summary') !== true) calls.answered(turn.text);
   else if (ownString(info, 'parentID') === turn.compactCommand) calls.answered();
 }
 
-/**
- * If a person interrupts the wait for a retry, OpenCode completes the response without an error.
- */
+/** If the user interrupts a retry delay, OpenCode completes the response without an error. */
 function isEmpty(info: unknown, { text }: TurnState): boolean {
   const hasOutput = text !== undefined || ownCount(own(info, 'tokens'), 'output') > 0;
   return !hasOutput && own(info, 'finish') === undefined && own(info, 'summary') !== true;
 }
 
-/** Notes an error of OpenCode. An interruption is one of them. */
+/** OpenCode also reports interruptions as errors. */
 export function noteError(calls: SessionCalls, error: JsonValue | undefined): void {
   const name = ownString(error, 'name');
   if (name === 'MessageAbortedError') calls.unfinished();
   else if (!isLengthError(error)) calls.failed(ownString(own(error, 'data'), 'message'), name);
 }
 
-/** A turn that ends at a limit of tokens has not failed (AEP-0002 Annex A). */
+/** Hitting the token limit doesn't fail a turn (AEP-0002 Annex A). */
 function isLengthError(error: unknown): boolean {
   return ownString(error, 'name') === 'MessageOutputLengthError';
 }
 
-/** Reports the status of a session if it is a retry. `busy` and `idle` repeat what turns say. */
+/** The other statuses, `busy` and `idle`, are already implied by turns. */
 export function reportRetry(calls: SessionCalls, status: unknown): void {
   if (ownString(status, 'type') !== 'retry') return;
   calls.report('Retry', { attempt: own(status, 'attempt'), message: own(status, 'message') });

@@ -24,12 +24,12 @@ import {
 } from './messages.js';
 import { Todos } from './todos.js';
 
-/** Types of events that are not reported as unknown, because they repeat what others say. */
+/** Redundant event types, which shouldn't be reported as unknown. */
 const IGNORED = /^(?:message\.|session\.(?:created|diff)$|session\.drain)/;
-/** How long a toast stays, in milliseconds. */
+/** How long a toast stays visible. */
 const NOTICE_MS = 30_000;
 
-/** Object that OpenCode 1 passes to a plugin. */
+/** What OpenCode 1 passes to a plugin. */
 export interface PluginInput {
   readonly directory: string;
   /**
@@ -41,14 +41,14 @@ export interface PluginInput {
   };
 }
 
-/** Handlers of a plugin, by the name of the hook. */
+/** A plugin's handlers, by hook name. */
 export type PluginHooks = Readonly<
   Record<string, (input?: unknown, output?: unknown) => Promise<void>>
 >;
 
 /**
- * Returns the handlers for one folder. They leave out `chat.params` and `chat.headers`, which
- * contain the API key of the provider.
+ * Returns the handlers for one folder. We avoid `chat.params` and `chat.headers`, which expose the
+ * provider's API key.
  */
 export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
   const project = new Project(host, input);
@@ -83,21 +83,20 @@ interface QueuedPrompt {
 
 type Handler = (session: Session<TurnState>, data: unknown) => void;
 
-/** Turns the events of one folder into hook calls. */
+/** Turns one folder's events into hook calls. */
 class Project {
   readonly #host: PluginHost;
   readonly #client: PluginInput['client'];
   readonly #sessions: Sessions<TurnState>;
   readonly #todos: Todos;
-  /** Prompts that the model has not read yet, by id of their message. */
+  /** Prompts that the model hasn't read yet, by message id. */
   readonly #queued = new BoundedMap<QueuedPrompt>(MAX_ITEMS);
-  /** Id of the message that has announced a command after `!`, by id of the session. */
+  /** The id of the message that announced a `!` command, by session id. */
   readonly #shellCommands = new BoundedMap<string>(MAX_ITEMS);
-  /** Ids of the responses of the model, and of their text parts, that have been reported. */
+  /** The ids of responses and text parts that we've already reported. */
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
-  /** Mode and model of the latest prompt, by id of the session. */
+  /** The latest prompt's mode and model, by session id. */
   readonly #choices = new BoundedMap<object>(MAX_ITEMS);
-  /** Handlers of events, by type. */
   readonly #handlers: Readonly<Record<string, Handler>> = {
     'message.part.updated': (session, data) => this.#readPart(session, own(data, 'part')),
     'message.updated': (session, data) => this.#readMessage(session, own(data, 'info')),
@@ -174,13 +173,12 @@ class Project {
   startTool(call: unknown, input: JsonValue | undefined): void {
     const session = ownString(call, 'sessionID');
     const tool = ownString(call, 'tool');
-    // Before `find` takes the time of the call. A later time could put a text part after its call.
+    // Read the clock before `find` timestamps the call, or text could be ordered after its call.
     const now = this.#host.now();
     const found = this.#sessions.find(session);
     found?.calls.startCall(ownString(call, 'callID'), tool, input);
     if (found !== undefined) found.state.calledAt ??= now;
-    // With `task_id`, the agent continues a subagent. Another process may have started that
-    // subagent, so it can be unknown here.
+    // `task_id` resumes a subagent, which we may not know if another process started it.
     if (tool === 'task') this.#sessions.addSubagent(ownString(input, 'task_id'), session);
   }
 
@@ -203,7 +201,7 @@ class Project {
     else if (!IGNORED.test(type)) this.#sessions.reportUnknown(session, type);
   }
 
-  /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
+  /** Delivers a decision made in aepkit, unless the terminal answered first. */
   decide(output: JsonValue): unknown {
     const request = this.#sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
@@ -221,8 +219,8 @@ class Project {
   }
 
   /**
-   * Starts the turn of a prompt that the model reads now. With it, the model reads the prompts that
-   * were typed before, also those that an Esc has left in the queue.
+   * Starts a turn for the prompt that the model is now reading. It also reads any earlier queued
+   * prompts at this point, including those left over after Esc.
    */
   #startQueued({ id: session, calls }: Session<TurnState>, last: string): void {
     if (!this.#queued.has(last)) return;
@@ -234,14 +232,14 @@ class Project {
     }
   }
 
-  /** No hook announces a command after `!`, and it can be the first work of its session. */
+  /** No hook announces a `!` command, which can be a session's first activity. */
   #followShell(part: unknown): void {
     const name = ownString(part, 'sessionID') ?? '';
     if (isShellNotice(part)) this.#shellCommands.set(name, ownString(part, 'messageID') ?? '');
     const message = this.#shellCommands.get(name);
     if (message === undefined || ownString(part, 'type') !== 'tool') return;
     this.#shellCommands.delete(name);
-    // A fork repeats the parts of commands that have ended.
+    // A fork replays the parts of finished commands.
     if (ownString(own(part, 'state'), 'status') !== 'running') return;
     const { calls, state } = this.#sessions.findOrStart(name);
     if (calls.isWorking) return;
@@ -258,7 +256,7 @@ class Project {
       state.compactCommand = ownString(part, 'messageID') ?? '';
       calls.startTurn(state.compactCommand, COMPACT_PROMPT);
     } else if (own(part, 'time') !== undefined) {
-      // Only the parts of an answer have a time. Those of a prompt are not text of the model.
+      // Only response parts have a time, which distinguishes them from prompt parts.
       state.text = textIn([part]) ?? state.text;
       this.#readText(session, part);
     }
@@ -269,8 +267,8 @@ class Project {
     const isSummary = ownString(part, 'messageID') === state.summary;
     if (!isFinishedText(part) || isSummary || this.#reported.has(id)) return;
     this.#reported.set(id, true);
-    // The end of a text part can come after the start of the next call, so its start counts. If a
-    // response arrives in one piece, even that is later than the call.
+    // Text can end after the next call starts, so use its start time. If the response arrives in
+    // one chunk, even that is too late.
     const beforeCall = (state.calledAt ?? Infinity) - 1;
     const time = Math.min(ownCount(own(part, 'time'), 'start'), beforeCall);
     readText(calls.at(time, subagent), part);
@@ -297,8 +295,7 @@ class Project {
       .flat()
       .filter((pattern) => typeof pattern === 'string');
     const permission = ownString(data, 'permission');
-    // The name of the permission serves as the reason. `bash` would only repeat the name of the
-    // tool.
+    // Use the permission's name as the reason, except `bash`, which just repeats the tool name.
     const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
     const rule = toRule(permission, own(data, 'always'), 'in this folder, until OpenCode restarts');
     this.#ask(session, data, 'permission', { what: command ?? patterns.join('\n'), why, rule });

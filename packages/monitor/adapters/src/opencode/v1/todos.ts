@@ -4,11 +4,11 @@ import { BoundedMap } from '@aepkit/utils';
 import { MAX_ITEMS } from '../sessions.js';
 
 /**
- * Finds what has changed in to-do lists. OpenCode sends the whole list each time, and its steps
- * have no ids. So a step is known by its text, and gets a number.
+ * Diffs to-do lists. OpenCode sends the whole list each time, without ids, so we match items by
+ * their text and assign our own.
  */
 export class Todos {
-  /** The latest list of each session. */
+  /** Each session's latest list. */
   readonly #lists = new BoundedMap<ReadonlyMap<string, Step>>(MAX_ITEMS);
   readonly #now: () => number;
   #lastId = 0;
@@ -18,7 +18,7 @@ export class Todos {
     this.#now = now;
   }
 
-  /** Reports the steps that are new in the list of a session, and those that it has completed. */
+  /** Reports the items that were added or completed. */
   update(calls: SessionCalls, session: string, todos: unknown): void {
     const before = this.#lists.get(session);
     const after = new Map<string, Step>();
@@ -36,7 +36,7 @@ export class Todos {
     this.#lists.set(session, after);
   }
 
-  /** The numbers start at the time, so that another process does not repeat them in a session. */
+  /** Ids are based on the time, so that another process won't reuse them in the same session. */
   #createId(): string {
     this.#lastId = Math.max(this.#lastId + 1, this.#now());
     return this.#lastId.toString(36);

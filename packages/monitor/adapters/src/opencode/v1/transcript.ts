@@ -1,4 +1,4 @@
-// Reads the past sessions of OpenCode 1.
+// Reads sessions from OpenCode 1's database.
 import {
   type DatabaseQueries,
   type LineReader,
@@ -25,10 +25,7 @@ import {
   type TurnState,
 } from './messages.js';
 
-/**
- * A row for each session without a parent. The others are subagents: `LINES` reads them with their
- * parent.
- */
+/** One row per top-level session. `LINES` reads subagents along with their parent. */
 const SESSIONS = `
   SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
   FROM session JOIN message ON message.session_id = session.id
@@ -36,8 +33,8 @@ const SESSIONS = `
   GROUP BY session.id`;
 
 /**
- * A line for each message of a session and its subagents. A forked session starts with copied
- * messages. They are older than the session, and are left out.
+ * One line per message in a session and its subagents. Messages that predate the session were
+ * copied by a fork, and are skipped.
  */
 const LINES = `
   WITH RECURSIVE
@@ -53,16 +50,14 @@ const LINES = `
   WHERE message.session_id IN family AND message.time_created >= root.time_created
   ORDER BY message.time_created, message.id`;
 
-/** Queries for the tables of OpenCode 1. */
 export const QUERIES_V1: DatabaseQueries = { sessions: SESSIONS, lines: LINES };
 
-/** Creates the reader of the lines of one session. */
+/** Creates a line reader for one session. */
 export function createLineReaderV1(): LineReader {
   const turn: TurnState = {};
   return (calls, line) => readMessage(calls, line, turn);
 }
 
-/** Reports what a line means. Returns false if its form is unknown. */
 function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boolean {
   const info = own(line, 'info');
   const id = ownString(info, 'id');

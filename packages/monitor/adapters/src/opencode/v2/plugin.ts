@@ -16,13 +16,13 @@ import { MAX_ITEMS, type Session, Sessions, toRule } from '../sessions.js';
 import { waitBeforeCall } from '../steering.js';
 import { Turns } from './turns.js';
 
-/** Types of events that are not reported as unknown, because they are details of known ones. */
+/** Event types that only add detail to known ones, and shouldn't be reported as unknown. */
 const IGNORED =
   /^session\.(?:(?:compaction|execution|inbox|instructions|message|reasoning|step|text|tool|usage)\.|(?:created|idle|shell\.started|status|synthetic|viewed)$)/;
-/** Events that show work in a session. */
+/** Events that indicate activity in a session. */
 const STARTS = new Set(['session.inbox.enqueued', 'session.shell.started', 'session.step.started']);
 
-/** Object that OpenCode 2 passes to a plugin. */
+/** What OpenCode 2 passes to a plugin. */
 export interface PluginContext {
   readonly app?: { readonly version: string };
   readonly location: { readonly directory: string };
@@ -42,12 +42,12 @@ export interface PluginContext {
   };
 }
 
-/** Follows the events of one folder. Returns the function that stops it. */
+/** Subscribes to one folder's events, and returns a cleanup function. */
 export function startV2(
   host: PluginHost,
   context: PluginContext,
 ): (() => Promise<void>) | undefined {
-  // OpenCode 1 calls this too, besides its own entry.
+  // OpenCode 1 calls this too, in addition to its own entry point.
   if (context.app === undefined || context.app.version.startsWith('1.')) return undefined;
 
   const project = new Project(host, context);
@@ -71,27 +71,26 @@ export function startV2(
   });
 }
 
-/** State of a session, from its events so far. */
 interface State {
   readonly turns: Turns;
   model?: string | undefined;
-  /** Text of the model in the open step. */
+  /** The model's text in the current step. */
   text?: string | undefined;
   /** Id of the latest compaction. */
   compaction?: string | undefined;
   /** Id of the latest tool call. */
   call?: string | undefined;
-  /** When the model has last started a step, in milliseconds since 1970. */
+  /** When the model last started a step, in milliseconds since 1970. */
   stepAt?: number;
 }
 
 type Handler = (session: Session<State>, data: unknown) => void;
 
-/** Turns the events of one folder into hook calls. */
+/** Turns one folder's events into hook calls. */
 class Project {
   readonly #context: PluginContext;
   readonly #sessions: Sessions<State>;
-  /** Data of `session.created`, by id of the session. */
+  /** `session.created` payloads, by session id. */
   readonly #created = new BoundedMap<unknown>(MAX_ITEMS);
   /** Prompts that the model has not read yet, by id. */
   readonly #prompts = new BoundedMap<string>(MAX_ITEMS);
@@ -99,7 +98,6 @@ class Project {
   readonly #tools = new BoundedMap<{ name: string | undefined; command?: string | undefined }>(
     MAX_ITEMS,
   );
-  /** Handlers of events, by type. */
   readonly #handlers: Readonly<Record<string, Handler>> = {
     'session.inbox.enqueued': (session, data) => this.#enqueue(session, data),
     'session.inbox.delivered': (session, data) => this.#deliver(session, data),
@@ -153,7 +151,7 @@ class Project {
   }
 
   event(event: unknown): void {
-    // The server has one stream for all folders. Events about a whole session name no folder.
+    // The server has one stream for all folders. Session-wide events have no folder.
     const folder = ownString(own(event, 'location'), 'directory');
     if (folder !== undefined && folder !== this.#context.location.directory) return;
 
@@ -175,7 +173,7 @@ class Project {
     else if (!IGNORED.test(type)) this.#sessions.reportUnknown(session, type);
   }
 
-  /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
+  /** Delivers a decision made in aepkit, unless the terminal answered first. */
   decide(output: JsonValue): unknown {
     const request = this.#sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
@@ -233,7 +231,7 @@ class Project {
     this.#tools.set(id, { name, command: ownString(input, 'command') });
     state.call = id;
     calls.startCall(id, name, input);
-    // With `sessionID`, the agent continues a subagent, which an earlier process may have started.
+    // `sessionID` resumes a subagent, which an earlier process may have started.
     if (name === 'subagent') this.#sessions.addSubagent(ownString(input, 'sessionID'), session);
   }
 
@@ -249,10 +247,10 @@ class Project {
     const call = ownString(own(data, 'source'), 'id');
     const name = ownString(data, 'action') ?? 'permission';
     const resources = [own(data, 'resources')].flat().filter((each) => typeof each === 'string');
-    // The resources of a shell command are its parts, without the operators between them.
+    // For a shell command, `resources` omits the operators between its parts.
     const command = name === 'shell' ? this.#tools.get(call ?? '')?.command : undefined;
     const what = command ?? resources.join('\n');
-    // The name of the action serves as the reason. `shell` would only repeat the name of the tool.
+    // Use the action's name as the reason, except `shell`, which just repeats the tool name.
     const why = name === 'shell' ? undefined : name.replaceAll('_', ' ');
     const rule = toRule(name, own(data, 'save'), 'in this project, from now on');
     this.#sessions.ask(
@@ -266,7 +264,7 @@ class Project {
   #askQuestions(session: Session<State>, form: unknown): void {
     const id = ownString(form, 'id');
     if (id === undefined) return;
-    // The form of an MCP server does not name its call.
+    // Forms from MCP servers don't identify their call.
     const call = ownString(own(own(form, 'metadata'), 'tool'), 'id') ?? session.state.call;
     const questions = objects(own(form, 'fields')).map(toQuestion);
     this.#sessions.ask(session, { id, kind: 'question', call, name: 'question' }, { questions });
@@ -315,7 +313,7 @@ function modelIn(data: unknown): string | undefined {
   return ownString(own(data, 'model'), 'id');
 }
 
-/** Returns the field of a form as a question of OpenCode 1. */
+/** Converts a form field to OpenCode 1's question format. */
 function toQuestion(field: JsonObject): JsonObject {
   const header = ownString(field, 'title') ?? ownString(field, 'key') ?? '';
   return {

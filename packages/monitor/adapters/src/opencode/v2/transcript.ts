@@ -1,4 +1,4 @@
-// Reads the past sessions of OpenCode 2.
+// Reads sessions from OpenCode 2's database.
 import {
   type DatabaseQueries,
   type LineReader,
@@ -13,7 +13,7 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
 import { type Step, Turns } from './turns.js';
 
-/** A row for each session without a parent. `LINES` reads the others, which are subagents. */
+/** One row per top-level session. `LINES` reads subagents along with their parent. */
 const SESSIONS = `
   SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
   FROM session_v2 AS session JOIN session_message AS message ON message.session_id = session.id
@@ -21,9 +21,9 @@ const SESSIONS = `
   GROUP BY session.id`;
 
 /**
- * A line for each message of a session and its subagents. A forked session starts with copied
- * messages. They are older than the session, and are left out. For a command after `!`,
- * `hasWorked` is 1 if the model has started a step while it ran.
+ * One line per message in a session and its subagents. Messages that predate the session were
+ * copied by a fork, and are skipped. For a `!` command, `hasWorked` is 1 if the model started a
+ * step while it ran.
  */
 const LINES = `
   WITH RECURSIVE
@@ -42,15 +42,14 @@ const LINES = `
   WHERE message.session_id IN family AND message.time_created >= root.time_created
   ORDER BY message.time_created, message.seq`;
 
-/** Queries for the tables of OpenCode 2. */
 export const QUERIES_V2: DatabaseQueries = { sessions: SESSIONS, lines: LINES };
 
 /** Sets the time of the next report to `item.time[name]`. */
 type SetTime = (item: unknown, name: string) => SessionCalls;
 
-/** Creates the reader of the lines of one session. */
+/** Creates a line reader for one session. */
 export function createLineReaderV2(): LineReader {
-  // A subagent starts no turn, so all of them can share one object.
+  // Subagents never start turns, so they can all share one instance.
   let known: { readonly own: Turns; readonly subagents: Turns } | undefined;
   return (calls, line) => {
     const message = own(line, 'message');
@@ -88,7 +87,7 @@ function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime):
       turns.idle(ownString(message, 'outcome'), own(message, 'error'));
       break;
     default:
-    // The others say nothing about turns, such as a change of the model.
+    // Other messages, such as a model change, don't affect turns.
   }
 }
 
@@ -111,7 +110,7 @@ function readStep(turns: Turns, step: Step, at: SetTime): void {
   at(message, 'completed');
   const text = messageText(content.filter(({ type }) => type === 'text').slice(-1));
   turns.endStep({ ...step, text });
-  // If a person rejects a call, OpenCode stops without a message `idle`.
+  // If the user rejects a call, OpenCode stops without an `idle` message.
   if (ownString(own(message, 'error'), 'type') === 'aborted') turns.idle('interrupted');
 }
 

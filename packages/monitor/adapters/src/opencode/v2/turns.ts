@@ -1,4 +1,4 @@
-// Makes turns of the messages of OpenCode 2, both for the plugin and for transcripts.
+// Groups OpenCode 2's messages into turns, for both the plugin and transcripts.
 import {
   hasText,
   messageText,
@@ -13,10 +13,10 @@ import { BoundedMap } from '@aepkit/utils';
 import { COMPACT_PROMPT, endCall, findFeedback, readTokens } from '../results.js';
 import { MAX_ITEMS } from '../sessions.js';
 
-/** The tag in which OpenCode passes the report of a subagent to the model. */
+/** The tags that OpenCode wraps around a subagent's report. */
 const REPORT_TAGS = /^<subagent [^\n]*>\n|\n<\/subagent>$/g;
 
-/** A response of the model, or a compaction. */
+/** A model response or a compaction. */
 export interface Step {
   readonly id: string | undefined;
   readonly model: string | undefined;
@@ -25,36 +25,36 @@ export interface Step {
   readonly end: unknown;
 }
 
-/** What OpenCode puts around the output of a background command. */
+/** The tags that OpenCode wraps around a background command's output. */
 const SHELL_TAGS = /^<shell [^]*?">\n|(?:\n\nExited with code \d+)?\n<\/shell>$/g;
 
 /**
- * The turns of one session. OpenCode calls itself idle while a subagent works in the background.
- * Here the turn lasts until the agent has read the notices of its subagents.
+ * Tracks one session's turns. OpenCode reports itself idle while a subagent works in the
+ * background, but we keep the turn open until the agent has read every subagent's notice.
  */
 export class Turns {
   readonly #calls: SessionCalls;
-  /** Ids of the subagents whose notice has not come yet. */
+  /** The subagents whose notice hasn't arrived yet. */
   readonly #background = new BoundedMap<true>(MAX_ITEMS);
-  /** Description of the latest notice that no step has followed. */
+  /** The latest notice's description, until a step follows. */
   #notice: string | undefined;
-  /** The open response, and the number of its texts. They have no ids of their own. */
+  /** The current response, and a counter for its text parts, which have no ids. */
   #step = { id: '', texts: 0 };
   #isCompacting = false;
   #isIdle = true;
 
-  /** For the session of a subagent, `calls` must be set to that subagent before each method. */
+  /** For a subagent's session, point `calls` at that subagent before calling any method. */
   constructor(calls: SessionCalls) {
     this.#calls = calls;
   }
 
-  /** The model gets a prompt of a person. */
+  /** Handles the delivery of a user's prompt to the model. */
   prompt(id: string, text: string | undefined): void {
     this.#isIdle = false;
     this.#calls.steer(id, text ?? '');
   }
 
-  /** OpenCode has a notice for the model, such as the result of a subagent. */
+  /** Handles a notice to the model, such as a subagent's result. */
   notice(id: string, message: unknown): void {
     this.#notice = ownString(message, 'description');
     const about = own(message, 'metadata');
@@ -71,7 +71,7 @@ export class Turns {
     this.#calls.message({ id, kind: 'report', text, subagent });
   }
 
-  /** The model starts a response. If no turn is open, a notice has made it continue. */
+  /** A response that starts outside a turn must have been triggered by a notice. */
   startStep(id: string): void {
     if (!this.#calls.isWorking) this.#calls.startNoticeTurn(id, this.#notice);
     this.#calls.continued(id);
@@ -80,7 +80,6 @@ export class Turns {
     this.#isIdle = false;
   }
 
-  /** The model has finished a text, or some reasoning. */
   endText(type: 'text' | 'reasoning', text: string | undefined): void {
     if (!hasText({ text })) return;
     this.#step.texts += 1;
@@ -89,7 +88,7 @@ export class Turns {
     else this.#calls.message({ id, kind: 'reasoning', text });
   }
 
-  /** A tool call has ended. `state` has its `content`, `metadata` and `error`. */
+  /** @param state the call's `content`, `metadata` and `error` */
   endTool(id: string | undefined, state: unknown): void {
     const error = own(state, 'error');
     const metadata = own(state, 'metadata');
@@ -103,7 +102,6 @@ export class Turns {
     if (subagent !== undefined && isInBackground) this.#background.set(subagent, true);
   }
 
-  /** A response of the model has ended. */
   endStep({ id, model, text, end }: Step): void {
     this.#calls.usage(id, readTokens(end, model));
     const error = own(end, 'error');
@@ -114,11 +112,10 @@ export class Turns {
   }
 
   /**
-   * A command that the person has run with `!` has ended. It becomes a turn only now, because
-   * OpenCode runs it in the background and takes prompts meanwhile. The caller leaves it out if the
-   * model has worked since its start.
+   * Reports a finished `!` command as a whole turn. It can't start earlier, because OpenCode runs
+   * it in the background and keeps accepting prompts. Skip this if the model has worked meanwhile.
    *
-   * @param shell the message or the event with its `command`, `status`, `exit` and `time`
+   * @param shell the message or event with its `command`, `status`, `exit` and `time`
    */
   endShell(id: string, shell: unknown, output: unknown): void {
     const calls = this.#calls;
@@ -140,13 +137,12 @@ export class Turns {
     calls.endTurn();
   }
 
-  /** A compaction starts. It is a turn if a person has asked for it. */
+  /** A manual compaction is a turn of its own. */
   startCompaction(id: string, reason: string | undefined): void {
     this.#isCompacting = reason === 'manual' && !this.#calls.isWorking;
     if (this.#isCompacting) this.#calls.startTurn(id, COMPACT_PROMPT);
   }
 
-  /** A compaction has ended. */
   endCompaction({ id, model, end }: Step): void {
     this.#calls.usage(id, readTokens(end, model));
     const error = own(end, 'error');
@@ -156,7 +152,7 @@ export class Turns {
     else this.#noteError(error);
   }
 
-  /** OpenCode has stopped working. `outcome` is `succeeded`, `failed` or `interrupted`. */
+  /** @param outcome `succeeded`, `failed` or `interrupted` */
   idle(outcome: string | undefined, error?: unknown): void {
     this.#isIdle = true;
     if (outcome === 'failed') this.#noteError(error);
@@ -165,7 +161,7 @@ export class Turns {
     if (this.#background.size === 0) this.#calls.endTurn();
   }
 
-  /** A subagent was interrupted, so the turn cannot count on its notice. */
+  /** Stops waiting for an interrupted subagent's notice. */
   giveUpOn(subagent: string): void {
     if (!this.#background.has(subagent)) return;
     this.#background.delete(subagent);
