@@ -185,7 +185,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       expect([code, JSON.parse(stdout), stderr]).toEqual([0, reply('allow'), '']);
       await hook(agent, { ...asks(agent), hook_event_name: 'PostToolUse' }, []).exit;
       await desk.event(({ type, session }) => type === 'attention.resolved' && session === agent);
-      const [, , , command, ack, answered, resolved] = of(desk, agent);
+      const [, , , command, ack, answered, resolved] = mine(of(desk, agent));
       expect(mine(of(desk, agent)).map(({ type }) => type)).toEqual([
         'attention.requested',
         'control.attention.respond',

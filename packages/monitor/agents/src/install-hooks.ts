@@ -148,10 +148,7 @@ async function wantedEvents(agent: Agent, options: InstallOptions): Promise<read
   const { title } = agent.hookSettings;
   const { hooks, requestHooks } = agent.adapter;
   if (holdS !== undefined && holdS > MAX_APPROVAL_WAIT_S) {
-    throw new HookError(
-      'unsupported',
-      `a hook can wait for an answer for at most ${MAX_APPROVAL_WAIT_S} seconds`,
-    );
+    throw new HookError('unsupported', `the hold time is at most ${MAX_APPROVAL_WAIT_S} seconds`);
   }
   if (holdS !== undefined && Object.keys(requestHooks).length === 0) {
     throw new HookError('unsupported', `${title} doesn't let hooks answer requests`);
