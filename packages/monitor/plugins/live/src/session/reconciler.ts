@@ -1,6 +1,7 @@
 // Hooks are fast, but none of them fires for Esc, "No" or a crash. The reconciler polls each live
 // session twice a second, and stores whatever its Events are missing. It compares states rather
 // than queuing changes, so a restart loses nothing. The rules are in adapter-kit's `reconcile.ts`.
+// For its part in ending a turn, see docs/contributing/turns.md.
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 
