@@ -46,7 +46,6 @@ export function connect(
 }
 
 interface RequestOptions extends ConnectOptions {
-  /** Default: GET. */
   readonly method?: string;
   /** Body, sent as JSON. */
   readonly json?: object;

@@ -5,9 +5,9 @@ import type { Selection } from '@aepkit/mcp/scope';
 type Caller = Pick<Client, 'call'>;
 
 /** The routes that accept a session filter. */
-const FILTERED = /^GET \/api\/(?:sessions|search|facets|usage|waits|tools|insights)$/;
+const FILTERED = /^GET \/api\/(?:sessions|search|facets|usage|insights)$/;
 /** These cover all sessions, and can't be limited. */
-const UNFILTERED = /^GET \/api\/(?:find|projects)\b/;
+const UNFILTERED = /^GET \/api\/projects\b/;
 
 /**
  * Returns a client that lists, searches and counts only the selected sessions. Every other route

@@ -55,9 +55,9 @@ export type IsAwaited = (event: AepEvent, isResult: boolean) => boolean;
 
 interface SendOptions {
   readonly flags: CommandFlags;
-  /** Default: the first result. */
+  /** If omitted, `--wait` ends at the first result. */
   readonly isAwaited?: IsAwaited | undefined;
-  /** Default: over the WebSocket. */
+  /** Replaces delivery over the WebSocket. */
   readonly deliver?: Deliver | undefined;
   /** The flags that a retry needs in addition to `--id`. */
   readonly repeatFlags?: string | undefined;
