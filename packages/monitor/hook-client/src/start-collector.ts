@@ -47,9 +47,8 @@ export async function startCollector(
   env: Environment,
 ): Promise<boolean> {
   const { folder, start, startEnv, collector } = target;
-  if (folder === undefined || start === undefined || startEnv === undefined || isCi(env))
-    return false;
-  if (await isRunning(collector)) return false;
+  if (folder === undefined || start === undefined || startEnv === undefined) return false;
+  if (isCi(env) || (await isRunning(collector))) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
 
   const agentFolders = await agentFolderVariables();

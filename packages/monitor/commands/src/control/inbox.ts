@@ -164,8 +164,8 @@ async function walkRequests(
     const event = listUnseen()[0]?.event;
     if (event === undefined) {
       const state = seen.size === 0 ? ALL_CLEAR : 'No more requests.';
-      if (!watch) return context.say(state);
-      context.say(`${state} Watching for requests. Press Ctrl-C to quit.`);
+      context.say(watch ? `${state} Watching for requests. Press Ctrl-C to quit.` : state);
+      if (!watch) return;
       while (isIdle()) {
         signal.throwIfAborted();
         await changed.wait();

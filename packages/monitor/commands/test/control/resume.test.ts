@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 
-import { createOwnerToken, ownerTokenFile, writeOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile, writeOwnerToken } from '@aepkit/access/owner-token';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -42,7 +42,7 @@ async function setUp({ shown = 'other', session = {}, program = 'kitty' }) {
     'GET /api/sessions/7/terminal': () => ({ terminal }),
     'POST /api/sessions/7/terminal/focus': () => ({ shown: true }),
   });
-  const owner = { url: api.url, token: createOwnerToken(), pid: process.pid };
+  const owner = { url: api.url, token: `aepk_${'t'.repeat(43)}`, pid: process.pid };
   await writeOwnerToken(ownerTokenFile(home.path), owner);
   onTestFinished(async () => {
     server.close();
