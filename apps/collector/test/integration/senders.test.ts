@@ -10,9 +10,9 @@ import { type Collector, startCollector } from '../../src/index.js';
 import { asOwner, ndjson, post, readLive, readReplay } from '../support.js';
 import {
   as,
+  buildRequest,
   happen,
   type Member,
-  buildRequest,
   startTeam,
   type Team,
   tokenOf,

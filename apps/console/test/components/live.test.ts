@@ -5,8 +5,8 @@ import { expect } from 'vitest';
 import {
   applyUpdate,
   loadAll,
-  type SessionRequest,
   openRequests,
+  type SessionRequest,
   sessions,
   tick,
 } from '../../src/data/live.js';

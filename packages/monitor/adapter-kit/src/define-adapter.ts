@@ -7,8 +7,8 @@ import type { AdapterSpec } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
 import type { AdapterOptions, HookAdapter, TerminalPrompt } from './hook-adapter.js';
 import type { HookEvent } from './hook-event.js';
-import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { type CallDescription, describeCall } from './read-call.js';
+import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { TableAdapter } from './table-adapter.js';
 
 /** An agent's adapter, before it has any session state. */

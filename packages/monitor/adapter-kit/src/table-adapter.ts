@@ -41,10 +41,10 @@ import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
 import type { Observation } from './observation.js';
-import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { type CallReader, readCall } from './read-call.js';
 import { firstString } from './read-json.js';
 import { reconcile } from './reconcile.js';
+import { createOutput, findTerminalPrompt } from './request-hooks.js';
 import { forSession } from './session-secrets.js';
 
 const DEFAULT_MAX_CONTENT_BYTES = 262_144;

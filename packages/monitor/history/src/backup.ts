@@ -5,13 +5,13 @@ import { type Database, withDatabase } from './database.js';
 import { damagedError, HistoryError, toHistoryError, withFileErrors } from './errors.js';
 import {
   createTempFile,
-  fileSize,
-  unusedPath,
-  hasContent,
   ensureFile,
+  fileSize,
+  hasContent,
   lockFile,
   readSchemaVersion,
   syncFile,
+  unusedPath,
   writeAtomically,
 } from './prepare-file.js';
 import { openStored } from './read-history.js';

@@ -11,9 +11,9 @@ import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
 import {
+  ensureFile,
   fileSize,
   hasContent,
-  ensureFile,
   lockFile,
   prepareFile,
   readSchemaVersion,

@@ -6,7 +6,7 @@ import { replaceHistory } from './backup.js';
 import { type Database, withDatabase } from './database.js';
 import { findProblem, HistoryError } from './errors.js';
 import { migrate } from './migrations.js';
-import { hasContent, ensureFile, readSchemaVersion } from './prepare-file.js';
+import { ensureFile, hasContent, readSchemaVersion } from './prepare-file.js';
 import { NO_SOURCE } from './schema.js';
 
 export interface Rescued {

@@ -52,7 +52,7 @@ it('a backup that is made during writes can be restored, with marks and checkpoi
     Array.from({ length: 20 }, (_, index) => history.append([prompt(1000 + index, 's1')])),
   );
   await making;
-  await expect(backupHistory(path, copy)).rejects.toThrow('exists already');
+  await expect(backupHistory(path, copy)).rejects.toThrow('already exists');
   expect(() => restoreHistory(path, copy)).toThrow(expect.objectContaining({ code: 'locked' }));
   await history.append([prompt(2000, 'later')]);
   await history.close();

@@ -206,7 +206,9 @@ if (tested.isFile) {
     const deletion = store.history.delete([1]);
     await expect.poll(() => store.history.sessions()).toEqual([]);
     expect(await Promise.race([deletion, store.history.append([at(0)])])).toEqual(['admitted']);
-    await expect(deletion).rejects.toThrow(/still in the file, because another program reads it/);
+    await expect(deletion).rejects.toThrow(
+      /still in the file, because another program is reading it/,
+    );
     reader.close();
     await (await store.reopen()).prune({});
     expect(filesWith(store.path, SECRET)).toEqual([]);

@@ -21,7 +21,6 @@ const STOPPED = {
   filesDone: 1,
   bytes: 9,
   bytesDone: 3,
-  bytesPerSecond: null,
   remainingMs: null,
   damagedFiles: [],
   leftOut: [{ reason: 'unreadable', count: 1, example: '/past/\u001b.jsonl' }],

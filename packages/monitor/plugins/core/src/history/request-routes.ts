@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
 import { computeOutcome, readPermission } from '@aepkit/activity';
-import { type SessionRequest, ROUTES } from '@aepkit/api';
+import { ROUTES, type SessionRequest } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/client/control';
 import { type AepEvent, type JsonObject, timeMs, type WireEvent } from '@aepkit/envelope';
