@@ -1,4 +1,4 @@
-// The first sender of a session owns it: see `aepkit.append` in `schema.ts`.
+// A session is owned by its first sender, as enforced by `aepkit.append` in `schema.ts`.
 import type { Query } from './database.js';
 import { digestName, unescaped } from './sql.js';
 

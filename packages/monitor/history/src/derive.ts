@@ -391,7 +391,7 @@ export function rederive(db: Database, events: readonly ChangedEvent[]): void {
   }
 }
 
-/** Removes the activity of a session and its rows. */
+/** Removes a session's activity and rows. */
 export function clearDerived(db: Database, session: number): void {
   db.run('DELETE FROM activities WHERE session = ?', session);
   db.run('DELETE FROM outdated WHERE session = ?', session);

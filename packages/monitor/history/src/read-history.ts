@@ -111,7 +111,7 @@ function openUpgraded(path: string): Database {
   return openStored(path);
 }
 
-/** Opens a history for reading, whether or not it is in use. Throws HistoryError. */
+/** Opens a history for reading, even while it's in use, and checks its schema version. */
 export function openStored(path: string): Database {
   if (statSync(path).size === 0) {
     throw new HistoryError('not-a-history', `${path} is empty. Check its path`);

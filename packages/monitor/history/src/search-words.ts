@@ -82,7 +82,7 @@ export class SearchWords {
     const start = from > 0 ? '…' : '';
     return {
       text: `${start}${part}${to < text.length ? '…' : ''}`,
-      // `…` folds to three dots, which a word could match. So only `part` is searched.
+      // Search only `part`, since `…` folds to three dots that a word could match.
       matches: this.locate(part).map(([first, end]) => [first + start.length, end + start.length]),
     };
   }

@@ -29,7 +29,7 @@ export class WriterClient {
     });
   }
 
-  /** Rejects with HistoryError. */
+  /** @throws {@link HistoryError} if the task fails or the thread dies. */
   async call<Task extends keyof WriterTasks>(
     task: Task,
     ...values: Parameters<WriterTasks[Task]>

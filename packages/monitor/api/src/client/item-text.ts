@@ -81,7 +81,7 @@ export function describeFold({ id, fold }: ConversationItem): string | undefined
   return fold?.id === id ? formatCount(fold.steps, 'more step') : undefined;
 }
 
-/** Returns "a.ts, b.ts and 2 more". Undefined if no name is stored. */
+/** Returns "a.ts, b.ts and 2 more", or undefined if no names were stored. */
 function listNames(
   all: readonly (string | null)[],
   total: number,

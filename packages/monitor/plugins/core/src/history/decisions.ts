@@ -50,8 +50,10 @@ export interface GivenDecision {
 }
 
 /**
- * Answers a request. Rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
- * `not-shown`, `ambiguous` or `not-accepted`.
+ * Answers a request.
+ *
+ * @throws {@link RouteError} if the decision can't be delivered: `unknown-request`, `settled`,
+ * `invalid-answer`, `not-shown`, `ambiguous` or `not-accepted`.
  */
 export async function decideRequest(given: GivenDecision): Promise<CommandOutcome> {
   const request = await findOpenRequest(given);
@@ -113,7 +115,7 @@ async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
   );
 }
 
-/** Returns how a request was settled. Undefined if the history does not say so yet. */
+/** Returns how a request was settled, or undefined if that hasn't been recorded yet. */
 async function findFirstDecision(
   request: AepEvent,
   { history, sessionId, principal }: GivenDecision,

@@ -54,7 +54,7 @@ const TIER_FACTORS = new Map([
 /** The first models with a fast mode had a higher surcharge. */
 const EARLY_FAST = { models: /claude-opus-4[.-][67]/, factor: 6 };
 
-/** Returns the {@link EstimateCost} of a collector. */
+/** Loads the collector's cost estimator. */
 export type Prices = () => Promise<EstimateCost>;
 
 /**

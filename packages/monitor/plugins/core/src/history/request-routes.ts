@@ -83,8 +83,8 @@ async function readRequestPage(history: History, { state, before, limit }: Reque
   const next = page[limit - 1]?.askedAt;
   if (next === undefined) return { rows: page };
 
-  // `next` is a time, and the following page skips that millisecond. So this page needs all
-  // requests of that millisecond, even above `limit`.
+  // The next page skips the whole millisecond of `next`, so include all of its requests here, even
+  // beyond `limit`.
   const lastMillisecond = await history.rows('requests', {
     outcomes,
     since: next,

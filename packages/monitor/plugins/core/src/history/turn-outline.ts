@@ -52,8 +52,7 @@ export async function readOutline(
   const last = known.at(-1);
   let firsts = new Map<string, CallOutline>();
   if (earlier !== undefined && last !== undefined) {
-    // An Event that arrives late can change earlier calls. So read the last known call again, and
-    // start over if it differs.
+    // A late Event can change earlier calls, so reread the last one and start over if it differs.
     const [again] = await history.rows('calls', { ...query, after: last.number - 1, limit: 1 });
     const hasChanged = COLUMNS.some((name) => again?.[name] !== last[name]);
     if (hasChanged) return await readOutline(history, { summary, turn });

@@ -206,10 +206,7 @@ interface RowTarget {
   readonly time?: number | undefined;
 }
 
-/**
- * Returns the time of an Event, and the call that it starts or ends. Rejects with RouteError
- * `unknown-event`.
- */
+/** Returns an Event's time and the call that it starts or ends. Rejects with `unknown-event`. */
 export async function findTarget(
   history: HistoryReader,
   { sessionId, turn, event }: { sessionId: number; turn?: number; event: string },

@@ -54,7 +54,7 @@ export const retentionPlugin = definePlugin({
     const lastUse = await findLastUse(history);
     const inOrder = serial();
 
-    /** Returns the time before which sessions have expired. Undefined without a limit. */
+    /** Returns the expiry cutoff, or undefined if there is no age limit. */
     async function findCutoff({ isConfirmed = false } = {}): Promise<number | undefined> {
       const keepMs = days === 0 ? Infinity : days * DAY_MS;
       const { now, trusted, hasJumped } = await readClock(history, {

@@ -21,7 +21,7 @@ interface Writer {
   readonly openFiles: OpenFiles | undefined;
 }
 
-/** Returns the files of a session that could be in a conflict. Undefined if there are none. */
+/** Returns the files that could conflict with another session, or undefined if there are none. */
 export function findOpenFiles(activity: SessionActivity, sender: string): OpenFiles | undefined {
   const { endedAt, lastAt, source } = activity;
   if (endedAt !== null || Date.now() - lastAt >= QUIET_AFTER_MS) return undefined;

@@ -42,7 +42,7 @@ export function matchAll(entries: readonly Entry[], predicates: Predicates): rea
   return Object.values(predicates).reduce((rest, test) => rest.filter(test), entries);
 }
 
-/** Throws RouteError `key-needed`: even the number of matches would reveal a path or a branch. */
+/** Path and branch filters need content access, since even a match count would reveal them. */
 export function toPredicates(filter: SessionFilter, caller: Principal): Predicates {
   const { project, folder, branch, agent, outcome, since, until } = filter;
   if ((project ?? folder ?? branch ?? filter.scope) !== undefined) requireContentAccess(caller);

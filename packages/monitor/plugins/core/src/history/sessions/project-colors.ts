@@ -18,7 +18,7 @@ const PROJECT_COLORS: StateDefinition<Readonly<Record<string, number>>> = {
   ifLost: 'Projects get new colors.',
 };
 
-/** Returns the color of each project of a history, by its path. */
+/** Maps each project's path to its color. */
 export type FindColors = () => Promise<ReadonlyMap<string, number>>;
 
 /** Gives each new project the color that the fewest projects have, and remembers it. */
