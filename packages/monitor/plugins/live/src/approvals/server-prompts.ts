@@ -1,7 +1,15 @@
-// An agent's hook for a permission prompt can come before the agent has decided whether to ask
-// anybody, and can only answer by keeping the terminal waiting. If the agent's server runs the
-// session, that hook call is just a hint. The request is stored when the server shows the prompt,
-// and our connection to the server waits for the decision in place of the hook.
+// An agent's permission hook can fire before the agent has decided whether to ask anyone, and can
+// only answer by blocking the terminal. So if the agent's server runs the session, the hook call is
+// just a hint, and our connection to the server waits for the decision instead.
+//
+// A prompt goes through these states:
+//
+//     hinted → held, once the server lists it, or listed if there's no way to hold it
+//     hinted → unlisted, if the server is waiting on it but doesn't list it
+//     hinted → gone, if the agent decides without asking
+//     held → gone, once the server drops it. `Holds` then closes its request
+//     listed → unlisted, once the server drops it
+//     unlisted → gone, once the server stops waiting, which means the terminal has answered
 import { join } from 'node:path';
 
 import { senderOf } from '@aepkit/access';
@@ -19,7 +27,7 @@ import { createIdFactory } from '@aepkit/envelope/internal';
 import type { Host } from '@aepkit/plugin';
 import { after, backgroundTimers } from '@aepkit/utils';
 
-import { HOOKS } from '../ingest/hook-principal.js';
+import { FROM_HOOKS, HOOKS } from '../ingest/hook-principal.js';
 import type { HookIngest } from '../ingest/ingest.js';
 import { connectToServer, type OpenConnection } from '../session/agent-server.js';
 import type { LiveSession } from '../session/live-session.js';
@@ -27,6 +35,7 @@ import type { SessionPart } from '../session/part.js';
 import type { Reconciler } from '../session/reconciler.js';
 import { askInTerminal, closeAsAnsweredInTerminal, type CloseRequest } from './approval-events.js';
 import type { Approvals } from './approvals.js';
+import type { PendingApproval } from './holds.js';
 
 /** The server sends a prompt and the matching status within this time of each other. */
 const SETTLE_MS = 1000;
@@ -61,26 +70,24 @@ export function withoutRequest({ preview: _preview, ...record }: HookRecord): Ho
   return { ...record, events: [{ type, capture: 'none' }] };
 }
 
-/** A stored request. */
-interface Shown {
-  readonly request: AepEvent | undefined;
-  /** Set if it waits for a decision. */
-  readonly abandon?: (() => void) | undefined;
-}
+/** `id` is the server's id for the prompt. */
+type Prompt =
+  | { readonly state: 'hinted'; readonly hint: Hint; readonly time: number }
+  | { readonly state: 'held'; readonly id: string; readonly pending: PendingApproval }
+  | { readonly state: 'listed'; readonly id: string; readonly request: AepEvent | undefined }
+  | { readonly state: 'unlisted'; readonly request: AepEvent };
+
+type PromptIn<State> = Extract<Prompt, { state: State }>;
 
 /** A session's permission prompts, as reported by the agent's server. */
 export class ServerPrompts implements SessionPart {
   readonly #session: LiveSession;
   readonly #deps: ServerPromptsDeps;
   readonly #agent: Agent | undefined;
-  /** By the server's id of the prompt. */
-  readonly #shown = new Map<string, Shown>();
-  /** Requests that only the terminal can answer. Each closes when the server stops waiting. */
-  #inTerminal: AepEvent[] = [];
-  /** Hook calls whose prompt the server hasn't shown. */
-  #hints: (Hint & { readonly time: number })[] = [];
-  #isWaiting = false;
-  /** Whether the server runs the session, while it's being watched. */
+  readonly #prompts = new Set<Prompt>();
+  /** Whether the server last said that it's waiting for the user. */
+  #serverState: 'working' | 'waiting' = 'working';
+  /** Set while connecting or connected. Resolves to whether the server runs the session. */
   #watching: Promise<boolean> | undefined;
   #connection: OpenConnection | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -92,7 +99,7 @@ export class ServerPrompts implements SessionPart {
   }
 
   get isBusy(): boolean {
-    return this.#shown.size > 0;
+    return this.#inState('held', 'listed').length > 0;
   }
 
   /**
@@ -107,7 +114,8 @@ export class ServerPrompts implements SessionPart {
     // With `--hold`, the hook can still answer the kinds of prompt that the server can't.
     const staysWithHook = hint.payload === undefined || (hint.isHeld && !this.#canAnswer(hint));
     if (!staysWithHook && (await this.#watch())) {
-      this.#hints = [...this.#hints, { ...hint, time: Date.now() }].slice(-MAX_HINTS);
+      this.#prompts.add({ state: 'hinted', hint, time: Date.now() });
+      this.#remove(this.#inState('hinted').slice(0, -MAX_HINTS));
       this.#settleLater();
       return true;
     }
@@ -132,7 +140,7 @@ export class ServerPrompts implements SessionPart {
   #watch(): Promise<boolean> {
     this.#watching ??= new Promise((resolve) => {
       void this.#follow(() => resolve(true))
-        .catch((error: unknown) => this.#giveUp(error))
+        .catch((error: unknown) => this.#fallBackToHooks(error))
         .catch((error: unknown) => this.#logError(error))
         .finally(() => {
           this.#connection?.close();
@@ -148,10 +156,8 @@ export class ServerPrompts implements SessionPart {
     const agent = this.#agent;
     const server = agent?.steering?.server;
     if (agent === undefined || server?.prompts === undefined || tracker === undefined) return;
-    const socket = join(
-      tracker.transcript?.account ?? agentFolder(agent.hookSettings),
-      server.socket,
-    );
+    const account = tracker.transcript?.account ?? agentFolder(agent.hookSettings);
+    const socket = join(account, server.socket);
     // Without a server, the agent runs its turns in the terminal.
     const connection = await connectToServer(socket).catch(() => undefined);
     this.#connection = connection;
@@ -161,41 +167,52 @@ export class ServerPrompts implements SessionPart {
       onState();
       await this.#update(state);
     }
-    this.#hints = [];
+    this.#remove(this.#inState('hinted'));
   }
 
   async #update({ isWaiting, prompts }: PromptState): Promise<void> {
-    if (isWaiting !== this.#isWaiting) this.#settleLater();
-    this.#isWaiting = isWaiting;
-    for (const [id, { request, abandon }] of this.#shown) {
-      if (prompts.some((prompt) => prompt.id === id)) continue;
-      this.#shown.delete(id);
-      if (abandon !== undefined) abandon();
-      else if (request !== undefined) this.#inTerminal.push(request);
-      this.#settleLater();
+    const serverState = isWaiting ? 'waiting' : 'working';
+    if (serverState !== this.#serverState) this.#settleLater();
+    this.#serverState = serverState;
+
+    for (const prompt of this.#inState('held', 'listed')) {
+      if (!prompts.some(({ id }) => id === prompt.id)) this.#unlist(prompt);
     }
-    // These hints either announced the listed prompts, or were decided without the user.
-    if (prompts.length > 0) this.#hints = this.#hints.filter((hint) => !this.#canAnswer(hint));
+    if (prompts.length > 0) {
+      // These hints either announced the listed prompts, or were decided without the user.
+      this.#remove(this.#inState('hinted').filter(({ hint }) => this.#canAnswer(hint)));
+    }
     for (const prompt of prompts) {
-      if (!this.#shown.has(prompt.id)) this.#shown.set(prompt.id, await this.#show(prompt));
+      const isKnown = this.#inState('held', 'listed').some(({ id }) => id === prompt.id);
+      if (!isKnown) this.#prompts.add(await this.#open(prompt));
     }
   }
 
-  async #show({ id, time, payload, answer }: ServerPrompt): Promise<Shown> {
+  #unlist(prompt: PromptIn<'held' | 'listed'>): void {
+    this.#prompts.delete(prompt);
+    if (prompt.state === 'held') prompt.pending.abandon();
+    else if (prompt.request) this.#prompts.add({ state: 'unlisted', request: prompt.request });
+    this.#settleLater();
+  }
+
+  async #open({ id, time, payload, answer }: ServerPrompt): Promise<Prompt> {
     const { approvals } = this.#deps;
     // The key is deterministic, so that a restarted collector finds the same request.
     const idempotencyKey =
       createIdFactory()(time).slice(0, ULID_TIME_DIGITS) +
       deriveIdempotencyKey(id).slice(ULID_TIME_DIGITS);
     const deadline = approvals.deadline(this.#session.name.agent, Infinity, HOOKS);
-    if (deadline === undefined) return { request: await this.#store(payload, { idempotencyKey }) };
+    if (deadline === undefined) {
+      return { state: 'listed', id, request: await this.#store(payload, { idempotencyKey }) };
+    }
 
     const record = this.#read(payload, { idempotencyKey, isWaiting: true });
     const { pending } = await approvals.take(record, deadline, HOOKS);
-    void pending?.result
+    if (pending === undefined) return { state: 'listed', id, request: undefined };
+    void pending.result
       .then(async ({ decision }) => decision && (await answer(decision)))
       .catch((error: unknown) => this.#logError(error));
-    return { request: pending?.request, abandon: pending?.abandon };
+    return { state: 'held', id, pending };
   }
 
   #settleLater(): void {
@@ -207,24 +224,26 @@ export class ServerPrompts implements SessionPart {
 
   /** Handles the prompts that the server waits on but doesn't list. */
   async #settle(): Promise<void> {
-    if (!this.#isWaiting) {
-      await this.#closeAll(this.#inTerminal.splice(0), closeAsAnsweredInTerminal);
-      return;
+    if (this.#serverState === 'waiting') {
+      await this.#promoteHints((hint) => !this.isBusy || !this.#canAnswer(hint));
+    } else {
+      const requests = this.#remove(this.#inState('unlisted')).map(({ request }) => request);
+      await this.#closeAll(requests, closeAsAnsweredInTerminal);
     }
-    await this.#showHints((hint) => this.#shown.size === 0 || !this.#canAnswer(hint));
   }
 
-  async #showHints(isAsked: (hint: Hint) => boolean): Promise<void> {
-    const fresh = this.#hints.filter(({ time }) => Date.now() - time < MAX_HINT_MS);
-    this.#hints = fresh.filter((hint) => !isAsked(hint));
-    for (const { payload } of fresh.filter(isAsked)) {
-      const request = await this.#store(payload);
-      if (request !== undefined) this.#inTerminal.push(request);
+  /** Turns hints into requests that only the terminal can answer. */
+  async #promoteHints(isAsked: (hint: Hint) => boolean): Promise<void> {
+    this.#remove(this.#inState('hinted').filter(({ time }) => Date.now() - time >= MAX_HINT_MS));
+    const asked = this.#remove(this.#inState('hinted').filter(({ hint }) => isAsked(hint)));
+    for (const { hint } of asked) {
+      const request = await this.#store(hint.payload);
+      if (request !== undefined) this.#prompts.add({ state: 'unlisted', request });
     }
   }
 
   /** Without the server, hints become requests, and only the terminal can answer. */
-  async #giveUp(error: unknown): Promise<void> {
+  async #fallBackToHooks(error: unknown): Promise<void> {
     if (this.#session.isClosed) return;
     this.#deps.ignored.add({
       sender: senderOf(HOOKS),
@@ -234,16 +253,24 @@ export class ServerPrompts implements SessionPart {
       example: error instanceof Error ? error.message : undefined,
       remedy: 'Answer permission prompts in the terminal. If this keeps happening, update aepkit.',
     });
-    const waiting = [...this.#shown.values()].filter(({ abandon }) => abandon !== undefined);
-    this.#shown.clear();
+    const held = this.#inState('held').map(({ pending }) => pending.request);
+    this.#remove(this.#inState('held', 'listed'));
     this.#cancelTimer?.();
-    await this.#closeAll(
-      waiting.flatMap(({ request }) => request ?? []),
-      askInTerminal,
+    await this.#closeAll(held, askInTerminal);
+    if (this.#session.observe().isReviewed !== true) await this.#promoteHints(() => true);
+    this.#remove(this.#inState('unlisted'));
+    this.#serverState = 'working';
+  }
+
+  #inState<State extends Prompt['state']>(...states: State[]): PromptIn<State>[] {
+    return [...this.#prompts].filter((prompt): prompt is PromptIn<State> =>
+      states.some((state) => state === prompt.state),
     );
-    if (this.#session.observe().isReviewed !== true) await this.#showHints(() => true);
-    this.#inTerminal = [];
-    this.#isWaiting = false;
+  }
+
+  #remove<T extends Prompt>(prompts: readonly T[]): readonly T[] {
+    for (const prompt of prompts) this.#prompts.delete(prompt);
+    return prompts;
   }
 
   async #closeAll(requests: readonly AepEvent[], close: CloseRequest): Promise<void> {
@@ -258,8 +285,7 @@ export class ServerPrompts implements SessionPart {
 
   /** Stores a prompt that only the terminal can answer. */
   async #store(payload: unknown, options: ReadOptions = {}): Promise<AepEvent | undefined> {
-    const from = { principal: HOOKS, via: 'adapter' } as const;
-    const events = await this.#deps.hookIngest.take(this.#read(payload, options), from);
+    const events = await this.#deps.hookIngest.take(this.#read(payload, options), FROM_HOOKS);
     return events.find(({ event }) => event.type === 'attention.requested')?.event;
   }
 
@@ -276,6 +302,6 @@ export class ServerPrompts implements SessionPart {
 
   #logError(err: unknown): void {
     const { agent } = this.#session.name;
-    this.#deps.log.warn({ agent, err }, "cannot follow a prompt of the agent's server");
+    this.#deps.log.warn({ agent, err }, "cannot follow a prompt on the agent's server");
   }
 }
