@@ -24,6 +24,9 @@ const WRAPPED_LINE = /.{1,300}(?: |$)|.{1,300}(?!@)/gu;
 /** A fenced block, or a line that a review has quoted below its path and number. */
 const CODE = /^ *```[^]*?^ *```|^> {5}.*/gm;
 
+/** The lines that a review quotes, as far as they're numbered consecutively. */
+const REVIEW_QUOTE = /(, lines? (\d{1,9})(?:-\d+)?:)((?:\n>(?: {5}[-+ ].*)?$)+)/gm;
+
 const ENDINGS: Partial<Record<Outcome, string>> = {
   limited: ', which hit its usage limit',
   crashed: ', which crashed',
@@ -46,12 +49,10 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
   const { from, searchableId, hideSecrets } = options;
   const opening = `You're taking over from ${from}${ENDINGS[activity.outcome ?? 'done'] ?? ''}.`;
   // Redact before truncating, which could leave a fragment of a secret that no rule recognizes.
-  const clean: Clean = (text) =>
-    escapeAttachments(
-      visibleText(
-        hideSecrets(text.toWellFormed().replace(LINE_BREAK, '\n').replace(INVISIBLE, '')),
-      ),
-    ).trim();
+  const clean: Clean = (text) => {
+    const normalized = text.toWellFormed().replace(LINE_BREAK, '\n').replace(INVISIBLE, '');
+    return escapeAttachments(visibleText(hideSecrets(normalized))).trim();
+  };
   if (!hasConversation(recap)) {
     return `${opening} Its conversation wasn't saved, so look at the uncommitted changes and the latest commits here, then ask me what to do next.`;
   }
@@ -111,13 +112,13 @@ function writeList(
   const all = items.map((item) => `> - ${shorten(item.replace(/\s+/g, ' '), MAX_ITEM_CHARS)}`);
   const lines = takeWithin(all, budget);
   const rest = total - lines.length;
-  return [...lines, ...(rest > 0 ? [`> - and ${formatCount(rest, `more ${noun}`)}`] : [])].join(
-    '\n',
-  );
+  if (rest > 0) lines.push(`> - and ${formatCount(rest, `more ${noun}`)}`);
+  return lines.join('\n');
 }
 
 function quote(text: string, maxChars: number): string {
   const lines = text
+    .replace(REVIEW_QUOTE, citeRedactedLines)
     .replace(CODE, omitRedactedLines)
     .split('\n')
     .flatMap((line) => line.match(WRAPPED_LINE) ?? '');
@@ -127,6 +128,17 @@ function quote(text: string, maxChars: number): string {
 /** The next agent would mistake a placeholder for the real code, and might write it back. */
 function omitRedactedLines(code: string): string {
   return code.replace(/^(> {5})?.*\[REDACTED:.*/gm, '$1… a redacted line: see the file');
+}
+
+/** Like {@link omitRedactedLines}, where a review's citation tells us the line numbers. */
+function citeRedactedLines(_match: string, citation: string, first: string, code: string): string {
+  let number = Number(first) - 1;
+  // A removed line has no number in the file.
+  const cited = code.replace(/^>(?! {5}-).*/gm, (line) => {
+    number += 1;
+    return line.includes('[REDACTED:') ? `>     … line ${number} is redacted: see the file` : line;
+  });
+  return citation + cited;
 }
 
 function shorten(text: string, maxChars: number): string {

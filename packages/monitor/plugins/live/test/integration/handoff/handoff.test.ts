@@ -161,7 +161,7 @@ it('a handoff leaves out code that redaction has changed', async () => {
   await turn(`1. a.ts, line 7:\n>     + ${code}\n\nWhy?`, `Now:\n\`\`\`\n${code}\nrun();\n\`\`\``);
   const { text } = await read();
   expect(text).not.toContain('REDACTED');
-  expect(text).toMatch(/a\.ts, line 7:\n> > +… a redacted line[^]*see the file\n> run\(\);/);
+  expect(text).toMatch(/a\.ts, line 7:\n> > +… line 7 is redacted[^]*see the file\n> run\(\);/);
 });
 
 it('a huge session fits into 8,000 characters, and no cut exposes part of a secret', async () => {
