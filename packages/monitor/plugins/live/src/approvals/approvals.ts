@@ -43,7 +43,7 @@ export class Approvals {
   readonly #deps: ApprovalsDeps;
   readonly #holds: PartDefinition<Holds>;
   /** A prompt reserves its slot before it's stored. */
-  readonly #places = new FairBudget(MAX_PENDING_APPROVALS);
+  readonly #slots = new FairBudget(MAX_PENDING_APPROVALS);
 
   constructor(deps: ApprovalsDeps) {
     this.#deps = deps;
@@ -66,23 +66,23 @@ export class Approvals {
     const { times, sessions } = this.#deps;
     const limit = times.get(agent);
     // `waitMs` is NaN if the hook command did not offer to wait.
-    const canWait = waitMs >= 1 && !sessions.isClosed && this.#places.hasRoom(caller);
+    const canWait = waitMs >= 1 && !sessions.isClosed && this.#slots.hasRoom(caller);
     return limit !== undefined && canWait ? Date.now() + Math.min(limit, waitMs) : undefined;
   }
 
   /** Stores a call that may wait until `deadline`. Rejects as {@link HookIngest.take} does. */
   async take(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {
-    const hasPlace = this.#places.take(principal);
-    const leavePlace = (): void => {
-      if (hasPlace) this.#places.release(principal);
+    const hasSlot = this.#slots.take(principal);
+    const releaseSlot = (): void => {
+      if (hasSlot) this.#slots.release(principal);
     };
     let stored: StoredCall | undefined;
     try {
       stored = await this.#store(await this.#locate(record, principal), deadline, principal);
       return stored;
     } finally {
-      if (stored?.pending === undefined) leavePlace();
-      else void stored.pending.result.then(leavePlace);
+      if (stored?.pending === undefined) releaseSlot();
+      else void stored.pending.result.then(releaseSlot);
     }
   }
 

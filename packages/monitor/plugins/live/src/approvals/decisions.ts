@@ -42,6 +42,6 @@ export function checkDecision(
   const answer = defined({ option, text });
   if (option === 'deny') return { decision: defined({ behavior: option, message: text }), answer };
   // Fail closed on any option that we don't know.
-  if (option !== 'allow') return 'this option cannot be carried out here';
+  if (option !== 'allow') return 'this option is only available in the terminal';
   return checkAllow(request, sender) ?? { decision: { behavior: option }, answer };
 }

@@ -58,14 +58,15 @@ export async function findRepeatedApprovals(
       tool: latest.tool,
       text: latest.text,
       times: allowed.length,
-      waitedMs: allowed.reduce(
-        (sum, each) => sum + (each.settledAt ?? each.askedAt) - each.askedAt,
-        0,
-      ),
+      waitedMs: allowed.reduce((sum, request) => sum + waitedMs(request), 0),
       hasRule: latest.answer === ALWAYS_ALLOW,
     });
   }
   return approvals.sort((a, b) => b.waitedMs - a.waitedMs);
+}
+
+function waitedMs({ askedAt, settledAt }: Request): number {
+  return (settledAt ?? askedAt) - askedAt;
 }
 
 /** Returns the agent of each selected session, by session id. */

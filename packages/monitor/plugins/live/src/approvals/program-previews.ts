@@ -32,7 +32,7 @@ interface Held {
 }
 
 /** Adds the route that receives previews from local programs. `close` drops them all. */
-export function takeProgramPreviews(
+export function serveProgramPreviews(
   host: Pick<Host, 'route' | 'hub'>,
   history: Pick<History, 'event' | 'findSender'>,
 ): PreviewSource & { close(): void } {
@@ -52,7 +52,9 @@ export function takeProgramPreviews(
     held.get(key)?.release();
     held.set(key, entry);
     addAbortListener(signal, release);
-    void result.then(() => held.get(key) === entry && held.delete(key));
+    void result.then(() => {
+      if (held.get(key) === entry) held.delete(key);
+    });
 
     const body = new ReadableStream<Uint8Array>({
       start: (controller) => controller.enqueue(Buffer.from('\n')),
@@ -72,13 +74,9 @@ export function takeProgramPreviews(
     }
     const real = await bodies.take(c, caller, (bytes) => {
       // Any agent can read the agent key, and could post harmless text for someone else's request.
-      const isGenuine = digestPreview(bytes) === own(request.data, PREVIEW_DIGEST);
-      return isGenuine
-        ? own(
-            ignoreErrors(() => parsePayload(bytes)),
-            'request',
-          )
-        : undefined;
+      if (digestPreview(bytes) !== own(request.data, PREVIEW_DIGEST)) return undefined;
+      const body = ignoreErrors(() => parsePayload(bytes));
+      return own(body, 'request');
     });
     if (!isObject(real)) {
       throw new RouteError(400, 'invalid-body', "this isn't the text that the request announced");

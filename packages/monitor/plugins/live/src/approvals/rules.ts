@@ -7,6 +7,7 @@ import { definePlugin } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
+import { tryLoadAgent } from '../shared/agents.js';
 import { mapHookError } from '../shared/errors.js';
 import { findRepeatedApprovals, type RepeatedApproval } from './often-allowed.js';
 
@@ -56,7 +57,7 @@ async function viewApproval({
   hasRule: _hasRule,
   ...approval
 }: RepeatedApproval): Promise<OftenAllowed> {
-  const agent = await AGENTS.get(approval.agent)?.();
+  const agent = await tryLoadAgent(approval.agent);
   const allow = agent?.hookSettings.permissions?.allow;
   if (agent === undefined || allow?.tool !== approval.tool) return { ...approval, offer: null };
   const rule = createRule(agent, approval.text);

@@ -1,4 +1,3 @@
-import { OWNER } from '@aepkit/access';
 import {
   describeGuardrailReason,
   GUARDRAIL_SUBJECT,
@@ -13,13 +12,14 @@ import { coalesced } from '@aepkit/utils';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
+import { findOwnSummary } from '../shared/summaries.js';
 import type { PauseRequest, Pauses } from '../steering/index.js';
 import type { BlindSpots } from './blind-spots.js';
 import { checkCost, findLoop, type OpenTurn, type Spending, sumSince, sumTurn } from './rules.js';
-import { type GuardrailValues, isOn } from './settings.js';
+import type { GuardrailValues } from './settings.js';
 
 /** If no one answers within this time, the turn is stopped. */
-const ANSWER_MS = 600_000;
+const DECISION_TIMEOUT_MS = 600_000;
 /** A turn with this many calls and no tokens isn't just late in reporting them. */
 const CALLS_WITHOUT_TOKENS = 10;
 /**
@@ -81,7 +81,7 @@ export class Guardrails implements SessionPart {
   }
 
   onEvent({ type }: AepEvent): void {
-    if (!isOn(this.#context.values) || this.#session.isClosed) return;
+    if (!hasLimit(this.#context.values) || this.#session.isClosed) return;
     if (!TRIGGERS.has(plainType(type))) return;
     this.#checking = this.#checkSoon();
   }
@@ -99,17 +99,12 @@ export class Guardrails implements SessionPart {
     }
     // At capture level `none`, the request would have no payload and couldn't be answered.
     if (!running.allowsNumbers || !pauses.canAsk(name)) return;
-    const summaries = await history.sessions({ session: name.session, senders: [OWNER] });
-    const summary = summaries.find(({ agent }) => agent === name.agent);
+    const summary = await findOwnSummary(history, name);
     const turn = summary?.activity?.recentTurns.findLast(({ outcome }) => outcome === 'working');
     if (summary === undefined || turn === undefined || turn.run === null) return;
 
-    const { sessionId } = summary;
-    const open = {
-      sessionId,
-      turn,
-      findCommandDigest: (id: string) => running.findCommandDigest(id),
-    };
+    const findCommandDigest = (id: string) => running.findCommandDigest(id);
+    const open = { sessionId: summary.sessionId, turn, findCommandDigest };
     const violation = await this.#findViolation(open, turn.run);
     // Another pause may have begun in the meantime. The rules are rechecked when it ends.
     if (violation === undefined || !pauses.canAsk(name)) return;
@@ -190,7 +185,7 @@ export function toPauseRequest(reason: GuardrailReason, onContinue: () => void):
     subject: GUARDRAIL_SUBJECT,
     prompt: describeGuardrailReason(reason),
     data: { [GUARDRAIL_SUBJECT]: reason },
-    waitMs: ANSWER_MS,
+    waitMs: DECISION_TIMEOUT_MS,
     onContinue,
     // Otherwise the same failures would hold the very call that the note asks for.
     onNote: reason.rule === 'failures' ? onContinue : undefined,
@@ -199,4 +194,8 @@ export function toPauseRequest(reason: GuardrailReason, onContinue: () => void):
 
 function hasCostLimit(values: GuardrailValues): boolean {
   return values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0;
+}
+
+function hasLimit(values: GuardrailValues): boolean {
+  return values['guardrail-failures'] > 0 || hasCostLimit(values);
 }

@@ -6,6 +6,8 @@ import { type EstimateCost, findCost } from '@aepkit/plugin-core';
 
 /** Failures are only counted among a turn's most recent calls. */
 const RECENT_CALLS = 500;
+/** An Event's clock may be slightly ahead of ours. */
+const CLOCK_SKEW_MS = 60_000;
 
 type Call = StoredRow<'calls'>;
 
@@ -82,7 +84,8 @@ export async function sumTurn(
   estimateCost: EstimateCost,
 ): Promise<Spending> {
   const spending = new Spending();
-  for await (const usage of history.usage({ sessionId, since: turn.startedAt, until: soon() })) {
+  const until = Date.now() + CLOCK_SKEW_MS;
+  for await (const usage of history.usage({ sessionId, since: turn.startedAt, until })) {
     if (usage.turn === turn.number) spending.add(usage, estimateCost);
   }
   return spending;
@@ -95,15 +98,11 @@ export async function sumSince(
   estimateCost: EstimateCost,
 ): Promise<Spending> {
   const spending = new Spending();
-  for await (const usage of history.usage({ senders: [OWNER], since, until: soon() })) {
+  const until = Date.now() + CLOCK_SKEW_MS;
+  for await (const usage of history.usage({ senders: [OWNER], since, until })) {
     spending.add(usage, estimateCost);
   }
   return spending;
-}
-
-/** The clock of an Event may be a little ahead. */
-function soon(): number {
-  return Date.now() + 60_000;
 }
 
 /**

@@ -28,9 +28,3 @@ export const guardrailSettings = {
 };
 
 export type GuardrailValues = PluginValues<typeof guardrailSettings>;
-
-export function isOn(values: GuardrailValues): boolean {
-  return (
-    values['guardrail-failures'] + values['guardrail-turn-usd'] + values['guardrail-day-usd'] > 0
-  );
-}

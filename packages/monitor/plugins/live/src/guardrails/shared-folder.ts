@@ -4,7 +4,6 @@
 // index, objects and ignore patterns are never read, since an agent could craft them to crash us.
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 
-import { OWNER } from '@aepkit/access';
 import {
   coversFile,
   type FileState,
@@ -25,13 +24,14 @@ import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 import type { FileWork } from '../ingest/file-work.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
+import { findOwnSummary } from '../shared/summaries.js';
 import { type GuardrailsContext, toPauseRequest } from './guardrails.js';
 
 const MAX_FILES = 1000;
 const MAX_LISTED_FILES = 12;
 /** A hung disk must not hang the agent. Hooks wait slightly longer than these timeouts. */
-const CHECK_MS = 15_000;
-const SETTLE_MS = 2000;
+const CHECK_TIMEOUT_MS = 15_000;
+const SETTLE_TIMEOUT_MS = 2000;
 const THREATS = ['discard', 'stash', 'stage', 'commit'] as const;
 
 /** A session's latest edit of a file. */
@@ -80,10 +80,8 @@ export class SharedFolderGuard implements SessionPart {
     // Track edits even while the guardrail is off, so that enabling it protects work in progress.
     for (const edit of edits) {
       const path = resolve(folder, edit.path);
-      this.#edits.set(path, {
-        path,
-        state: stateAfterEdit(edit.change, this.#edits.get(path)?.state),
-      });
+      const state = stateAfterEdit(edit.change, this.#edits.get(path)?.state);
+      this.#edits.set(path, { path, state });
     }
     if (command === undefined || !this.#context.values['guardrail-shared-folder']) return;
 
@@ -94,7 +92,7 @@ export class SharedFolderGuard implements SessionPart {
       const { agent } = this.#session.name;
       this.#context.log.warn({ err, agent }, 'cannot check a shared folder');
     });
-    await within(backgroundTimers, end === undefined ? CHECK_MS : SETTLE_MS, done);
+    await within(backgroundTimers, end === undefined ? CHECK_TIMEOUT_MS : SETTLE_TIMEOUT_MS, done);
   }
 
   /** A commit settles every session's files, no matter which session made it. */
@@ -112,7 +110,7 @@ export class SharedFolderGuard implements SessionPart {
 
   async #check(actions: readonly GitAction[], input: JsonValue): Promise<void> {
     const { name, running } = this.#session;
-    const deadline = Date.now() + CHECK_MS;
+    const deadline = Date.now() + CHECK_TIMEOUT_MS;
     // At capture level `none`, the request would have no payload and couldn't be answered.
     if (actions.length === 0 || running?.allowsNumbers !== true) return;
     const run = await this.#findOpenRun();
@@ -131,16 +129,14 @@ export class SharedFolderGuard implements SessionPart {
     const sessionId = owner && (await owner.#readSummary())?.sessionId;
     if (effect === undefined || sessionId === undefined) return undefined;
 
-    const taken = threats.flatMap((threat) => threat.files);
+    const atRisk = threats.flatMap((threat) => threat.files);
     const count = listNames(files.filter((file) => file.owner === owner)).length;
-    const request = toPauseRequest(
-      { rule: 'shared-folder', effect, files: count, sessionId },
-      () => {
-        if (effect === 'stage') for (const { edit } of taken) this.#staged.set(edit, run);
-      },
-    );
+    const reason = { rule: 'shared-folder', effect, files: count, sessionId } as const;
+    const request = toPauseRequest(reason, () => {
+      if (effect === 'stage') for (const { edit } of atRisk) this.#staged.set(edit, run);
+    });
     const hasText = this.#session.running?.allowsPreviews === true;
-    return hasText ? { ...request, preview: await this.#describe(input, taken) } : request;
+    return hasText ? { ...request, preview: await this.#describe(input, atRisk) } : request;
   }
 
   async #findThreats(actions: readonly GitAction[], run: string): Promise<Threat[]> {
@@ -197,10 +193,8 @@ export class SharedFolderGuard implements SessionPart {
     return turns?.findLast(({ outcome }) => outcome === 'working')?.run ?? undefined;
   }
 
-  async #readSummary(): Promise<SessionSummary | undefined> {
-    const { agent, session } = this.#session.name;
-    const summaries = await this.#context.history.sessions({ session, senders: [OWNER] });
-    return summaries.find((summary) => summary.agent === agent);
+  #readSummary(): Promise<SessionSummary | undefined> {
+    return findOwnSummary(this.#context.history, this.#session.name);
   }
 
   async #readTitle(): Promise<string> {
@@ -210,9 +204,9 @@ export class SharedFolderGuard implements SessionPart {
   }
 
   /** Builds the preview: the command, plus each session's files if its capture level allows. */
-  async #describe(input: JsonValue, taken: readonly OpenFile[]) {
+  async #describe(input: JsonValue, atRisk: readonly OpenFile[]) {
     const lists = Array.from(
-      Map.groupBy(taken, ({ owner }) => owner),
+      Map.groupBy(atRisk, ({ owner }) => owner),
       async ([owner, files]) => ({
         type: 'argument' as const,
         name: await owner.#readTitle(),
@@ -235,7 +229,6 @@ function listNames(files: readonly OpenFile[]): string[] {
 
 function formatNames(names: readonly string[]): string {
   const more = names.length - MAX_LISTED_FILES;
-  return [...names.slice(0, MAX_LISTED_FILES), ...(more > 0 ? [`and ${more} more`] : [])].join(
-    '\n',
-  );
+  const listed = names.slice(0, MAX_LISTED_FILES).join('\n');
+  return more > 0 ? `${listed}\nand ${more} more` : listed;
 }

@@ -7,6 +7,7 @@ import { API, readRecap } from '@aepkit/plugin-core';
 import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
+import { tryLoadAgent } from '../shared/agents.js';
 import { hasConversation, writeHandoff } from './text.js';
 
 /** Writes the prompt that hands a session off to another agent. */
@@ -26,7 +27,7 @@ export const handoffPlugin = definePlugin({
       const recap = await readRecap(history, sessionId, caller);
       const text = writeHandoff(recap, {
         // Senders choose their agent names, so only names that we know may appear unquoted.
-        from: (await AGENTS.get(summary.agent)?.())?.hookSettings.title ?? 'another agent',
+        from: (await tryLoadAgent(summary.agent))?.hookSettings.title ?? 'another agent',
         searchableId: (await hasHistorySearch(agent)) ? sessionId : undefined,
         hideSecrets: (each) => redaction.hideSecrets(each, summary),
       });

@@ -45,7 +45,7 @@ export function createHookProofs(
 ): HookProofs {
   const hookKey = createSecret(HOOK_KEY_BYTES);
   let ownPort: string | undefined;
-  const ofHooks = new WeakSet<object>();
+  const provenConnections = new WeakSet<object>();
   const writtenFiles: string[] = [];
 
   return {
@@ -59,11 +59,11 @@ export function createHookProofs(
         createHookProof({ secret, host, nonce }),
       );
       const index = proofs.findIndex((proof) => isSameProof(proof.challenge, challenge));
-      if (index === 0 && connection !== undefined) ofHooks.add(connection);
+      if (index === 0 && connection !== undefined) provenConnections.add(connection);
       return proofs[index]?.response;
     },
 
-    isHook: (connection) => ofHooks.has(connection),
+    isHook: (connection) => provenConnections.has(connection),
 
     async writeHookKey(address, folders = []) {
       // Hook commands connect to this exact address, because another user could be listening on the

@@ -20,13 +20,14 @@ import type { HookValues } from '../ingest/settings.js';
 import { spoolFolders } from '../ingest/spools.js';
 import { hookFolders } from '../shared/hook-folders.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
+import type { HookRoute } from './route.js';
 import { openHookSocket } from './socket.js';
 
 interface HookServerDeps {
   readonly host: Pick<Host, 'access' | 'log' | 'route'>;
   readonly data: string;
   readonly ingest: Pick<Ingest, 'adapters' | 'spools'>;
-  readonly handleCall: RouteHandler;
+  readonly route: HookRoute;
   readonly startCommand: (() => Promise<CommandSettings['start']>) | undefined;
 }
 
@@ -48,13 +49,13 @@ export class HookServer {
   }
 
   addRoutes(): void {
-    const { host, handleCall } = this.#deps;
+    const { host, route } = this.#deps;
     host.route('/hooks/:agent', ['GET'], 'open', (c) => this.#prove(c));
     // The owner's calls must have the same sender whether they arrive by socket, port or spool.
     host.route('/hooks/:agent', ['POST'], 'emit', (c, caller) =>
-      handleCall(c, this.#proofs.isHook(findConnection(c)) ? HOOKS : caller),
+      route.handle(c, this.#proofs.isHook(findConnection(c)) ? HOOKS : caller),
     );
-    this.socketRoutes.set('/hooks/:agent', handleCall);
+    this.socketRoutes.set('/hooks/:agent', (c, caller) => route.handle(c, caller));
   }
 
   /** Call this before `listen`, so that a new call can't overtake older ones in a spool. */

@@ -14,7 +14,7 @@ import {
   TICKET_HEADER,
   TICKET_TYPE,
 } from '@aepkit/hook-client/protocol';
-import { type BatchLimits, json, RouteError, type RouteHandler } from '@aepkit/plugin';
+import { type BatchLimits, json, RouteError } from '@aepkit/plugin';
 import {
   BoundedMap,
   countJsonValues,
@@ -47,10 +47,9 @@ const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
 const PARENT_HEADER = 'aep-parent';
 const MAX_REPORTS = 256;
 
-export interface HookRouteDeps {
+interface HookRouteDeps extends Ingest {
   readonly limits: BatchLimits;
   readonly agents: readonly Agent[];
-  readonly ingest: Ingest;
   readonly approvals: Approvals;
   readonly sessions: Sessions;
   readonly serverPrompts: PartDefinition<ServerPrompts>;
@@ -63,76 +62,116 @@ interface HookRequest {
   readonly principal: Principal;
 }
 
-/** Stores the body of a request. Returns its Events, or the whole response. */
-type TakeBody = (request: HookRequest, bytes: Uint8Array) => Promise<StoredCall | Response>;
+type BodyResult = StoredCall | Response;
 
-/** Creates the handler of `POST /hooks/{agent}`. */
-export function hookRoute(deps: HookRouteDeps): RouteHandler {
-  const { limits, approvals, sessions, serverPrompts, reconciler } = deps;
-  const { hookIngest, spools, largeCalls, stats } = deps.ingest;
-  const adapters = deps.ingest.adapters.byAgent;
-  const agents = new Map(deps.agents.map((agent) => [agent.adapter.agent, agent]));
-  const { maxBodyBytes, maxLines: maxRecords } = limits;
-  const bodies = bodyReader({ maxBodyBytes });
-  const turns = new FairQueue();
+/** Handles `POST /hooks/{agent}`. */
+export class HookRoute {
+  readonly #deps: HookRouteDeps;
+  readonly #agents: ReadonlyMap<string, Agent>;
+  readonly #bodies: ReturnType<typeof bodyReader>;
+  readonly #queue = new FairQueue();
   /** By idempotency key, so that a retried call waits for the original check. */
-  const reports = new BoundedMap<Promise<void>>(MAX_REPORTS);
+  readonly #reports = new BoundedMap<Promise<void>>(MAX_REPORTS);
+
+  constructor(deps: HookRouteDeps) {
+    this.#deps = deps;
+    this.#agents = new Map(deps.agents.map((agent) => [agent.adapter.agent, agent]));
+    this.#bodies = bodyReader({ maxBodyBytes: deps.limits.maxBodyBytes });
+  }
+
+  async handle(c: Context, principal: Principal): Promise<Response> {
+    const adapter = this.#deps.adapters.byAgent.get(c.req.param('agent') ?? '');
+    if (adapter === undefined) {
+      const advice = 'unknown agent. See GET /api/agents for the supported ones';
+      throw new RouteError(404, 'unknown-agent', advice);
+    }
+
+    const type = c.req.header('content-type')?.split(';', 1)[0]?.trim().toLowerCase();
+    if (type === TICKET_TYPE || type === LISTEN_TYPE) {
+      const request = { c, principal, agent: adapter.agent, type };
+      return respondAfterWait(request, this.#deps.sessions);
+    }
+    // Any web page can post text and forms cross-origin, but not these two types.
+    if (type !== RECORDS_TYPE && type !== 'application/json') {
+      throw new RouteError(
+        415,
+        'unsupported-media-type',
+        `send a hook payload as application/json, or records as ${RECORDS_TYPE}`,
+        { connection: 'close' },
+      );
+    }
+
+    // Wait for the decision afterwards, once the body no longer counts toward the byte budget.
+    const taken = await this.#readAndTake({ c, adapter, principal }, type);
+    if (taken instanceof Response) return taken;
+
+    const accepted = taken.events.length;
+    if (taken.pending === undefined) return json({ accepted }, 202);
+    const { outcome, decision } = await waitForDecision(c, taken.pending);
+    return json({ accepted, held: outcome, decision }, 200);
+  }
 
   /** Any local user can send without a key, and must not receive what the owner types. */
-  const findDeadline = ({ agent }: HookAdapter, caller: Principal, waitMs: number) =>
-    caller.authenticated ? approvals.deadline(agent, waitMs, caller) : undefined;
+  #findDeadline({ agent }: HookAdapter, caller: Principal, waitMs: number) {
+    return caller.authenticated ? this.#deps.approvals.deadline(agent, waitMs, caller) : undefined;
+  }
 
   /** Finds the agent's process through the hook's, which exits as soon as we respond. */
-  const withProcess = async (record: HookRecord, request: HookRequest): Promise<HookRecord> => {
+  async #withProcess(record: HookRecord, request: HookRequest): Promise<HookRecord> {
     const parent = request.c.req.header(PARENT_HEADER);
     const { isHook = false } = request.principal;
-    if (parent === undefined || !isHook || !reconciler.needsProcess(record)) return record;
+    if (parent === undefined || !isHook || !this.#deps.reconciler.needsProcess(record)) {
+      return record;
+    }
     return defined({ ...record, process: await findAgentProcess(parent) });
-  };
+  }
 
   /** Builds the response to a call that isn't waiting for a decision. */
-  const accept = (body: object, place: PausePointId, principal: Principal): Response => {
+  #accept(body: object, pausePoint: PausePointId, principal: Principal): Response {
     const response = json(body, 202);
-    const { expectsJson = false } = agents.get(place.agent)?.hookSettings ?? {};
+    const { expectsJson = false } = this.#agents.get(pausePoint.agent)?.hookSettings ?? {};
     if (expectsJson) response.headers.set(EXPECTS_JSON_HEADER, '1');
-    if (
-      principal.isHook === true &&
-      sessions.get(place)?.pausePoints?.isArmed(place.hook) === true
-    ) {
-      response.headers.set(TICKET_HEADER, formatTicket(place));
+    const session = principal.isHook === true ? this.#deps.sessions.get(pausePoint) : undefined;
+    if (session?.pausePoints?.isArmed(pausePoint.hook) === true) {
+      response.headers.set(TICKET_HEADER, formatTicket(pausePoint));
     }
     return response;
-  };
+  }
 
   /** Only the owner's hooks have a server and a transcript on this machine. */
-  const takeOver = async (record: HookRecord, hint: Hint, { isHook }: Principal) =>
-    isHook === true && (await sessions.get(record)?.part(serverPrompts).takeOver(hint)) === true;
+  async #takeOver(record: HookRecord, hint: Hint, { isHook }: Principal) {
+    const { sessions, serverPrompts } = this.#deps;
+    const prompts = isHook === true ? sessions.get(record)?.part(serverPrompts) : undefined;
+    return (await prompts?.takeOver(hint)) === true;
+  }
 
   /** Runs before we respond, so that a guardrail can still hold this call. */
-  const reportWork = async (record: HookRecord, read: ReadCall, payload: unknown) => {
-    const definition = payload === undefined ? undefined : agents.get(record.agent)?.adapter;
+  async #reportWork(record: HookRecord, read: ReadCall, payload: unknown) {
+    const definition = payload === undefined ? undefined : this.#agents.get(record.agent)?.adapter;
     const work = definition ? findFileWork(definition.describe(payload).events) : read.work;
     if (work === undefined) return;
     const { key } = record;
-    const report = reports.get(key ?? '') ?? sessions.get(record)?.onFileWork(work, read.folder);
-    if (key !== undefined && report !== undefined) reports.set(key, report);
+    const report =
+      this.#reports.get(key ?? '') ??
+      this.#deps.sessions.get(record)?.onFileWork(work, read.folder);
+    if (key !== undefined && report !== undefined) this.#reports.set(key, report);
     await report;
-  };
+  }
 
-  const takePayload: TakeBody = async (request, bytes) => {
+  async #takePayload(request: HookRequest, bytes: Uint8Array): Promise<BodyResult> {
     const { c, principal } = request;
     const hooksOf = request.adapter.agent;
     const isLarge = bytes.length > LARGE_CALL_BYTES;
     const payload = isLarge ? undefined : decodeOrReject(() => parsePayload(bytes));
-    const adapter = adapters.get((await findCaller(hooksOf, payload)) ?? '');
+    const adapter = this.#deps.adapters.byAgent.get((await findCaller(hooksOf, payload)) ?? '');
     if (adapter === undefined) return { events: [] };
     // Spooled calls are older, so store them first.
-    await spools.flush();
+    await this.#deps.spools.flush();
 
     // A large call hasn't been parsed yet, so it might be a request.
     const mayWait = isLarge || adapter.terminalPrompt(payload) !== undefined;
     const waitMs = Number(c.req.header(WAIT_HEADER));
-    const deadline = mayWait ? findDeadline(adapter, principal, waitMs) : undefined;
+    const deadline = mayWait ? this.#findDeadline(adapter, principal, waitMs) : undefined;
 
     const options = {
       idempotencyKey: c.req.header(IDEMPOTENCY_KEY_HEADER),
@@ -143,59 +182,51 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
       expiresAt: deadline,
     };
     const read = isLarge
-      ? await largeCalls.read({ agent: adapter.agent, bytes, options }, principal)
+      ? await this.#deps.largeCalls.read({ agent: adapter.agent, bytes, options }, principal)
       : readPayload(adapter, payload, options);
     if (read === undefined) return { events: [] };
     const hint = { hook: read.record.hook, payload, isHeld: deadline !== undefined };
-    const isTakenOver = mayWait && (await takeOver(read.record, hint, principal));
-    const record = await withProcess(
+    const isTakenOver = mayWait && (await this.#takeOver(read.record, hint, principal));
+    const record = await this.#withProcess(
       isTakenOver ? withoutRequest(read.record) : read.record,
       request,
     );
 
     const taken: StoredCall =
       deadline === undefined || isTakenOver
-        ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
-        : await approvals.take(record, deadline, principal);
+        ? { events: await this.#deps.hookIngest.take(record, { principal, via: 'adapter' }) }
+        : await this.#deps.approvals.take(record, deadline, principal);
     // These paths are read with the owner's permissions, so no other sender may choose them.
     if (principal.isHook === true) {
-      reconciler.setPaths(record, read);
-      await reportWork(record, read, payload);
+      this.#deps.reconciler.setPaths(record, read);
+      await this.#reportWork(record, read, payload);
     }
     if (taken.pending !== undefined) return taken;
-    return accept({ accepted: taken.events.length }, record, principal);
-  };
+    return this.#accept({ accepted: taken.events.length }, record, principal);
+  }
 
-  const takeRecords: TakeBody = async ({ c, adapter, principal }, bytes) => {
-    const text = decodeOrReject(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-    const lines = text.split('\n');
-    if (lines.at(-1) === '') lines.pop();
-    if (lines.length > maxRecords) {
-      throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
-    }
-    if (ignoreErrors(() => countJsonValues(text, { maxDepth: Infinity })) === undefined) {
-      throw new RouteError(413, 'too-large', `a request has at most ${MAX_JSON_VALUES} values`);
-    }
-    const records = lines.map(parseLine);
+  async #takeRecords(
+    { c, adapter, principal }: HookRequest,
+    bytes: Uint8Array,
+  ): Promise<BodyResult> {
+    const records = parseRecords(bytes, this.#deps.limits.maxLines);
     // A new call must not overtake older ones in a spool.
-    if (c.req.header(IDEMPOTENCY_KEY_HEADER) !== undefined) await spools.flush();
+    if (c.req.header(IDEMPOTENCY_KEY_HEADER) !== undefined) await this.#deps.spools.flush();
 
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
-      const deadline = findDeadline(adapter, principal, waitMs);
+      const deadline = this.#findDeadline(adapter, principal, waitMs);
       // The record already advertises that aepkit can answer it, so it can't be stored as an
       // ordinary call.
       if (deadline === undefined) {
-        throw new RouteError(
-          412,
-          'not-held',
-          `this call cannot wait here; send it without ${WAIT_HEADER}`,
-        );
+        const advice = `this call cannot wait here; send it without ${WAIT_HEADER}`;
+        throw new RouteError(412, 'not-held', advice);
       }
-      return approvals.take(await hookIngest.parse(records[0], principal), deadline, principal);
+      const record = await this.#deps.hookIngest.parse(records[0], principal);
+      return this.#deps.approvals.take(record, deadline, principal);
     }
 
-    const { events, known, rejected } = await hookIngest.takeAll(records, {
+    const { events, known, rejected } = await this.#deps.hookIngest.takeAll(records, {
       principal,
       via: 'adapter',
     });
@@ -205,57 +236,38 @@ export function hookRoute(deps: HookRouteDeps): RouteHandler {
       detail: error.message,
     }));
     const body = { accepted: events.length, known, refused: errors };
-    return accept(body, readPlace(records.at(-1)), principal);
-  };
+    return this.#accept(body, readPausePoint(records.at(-1)), principal);
+  }
 
-  const readAndTake = (request: HookRequest, takeBody: TakeBody): ReturnType<TakeBody> => {
+  #readAndTake(request: HookRequest, type: string): Promise<BodyResult> {
     /** Distinguishes read errors from storage errors. */
     let isBodyRead = false;
-    const taken = bodies.take(request.c, request.principal, (bytes) => {
+    const taken = this.#bodies.take(request.c, request.principal, (bytes) => {
       isBodyRead = true;
-      return turns.run(request.principal, () => takeBody(request, bytes));
+      return this.#queue.run(request.principal, () =>
+        type === RECORDS_TYPE
+          ? this.#takeRecords(request, bytes)
+          : this.#takePayload(request, bytes),
+      );
     });
     return taken.catch((error: unknown) => {
-      if (isUnreadable(error)) stats.onUnreadable(request.adapter.agent, error.message);
+      if (isUnreadable(error)) this.#deps.stats.onUnreadable(request.adapter.agent, error.message);
       throw !isBodyRead && error instanceof RouteError ? toBodyError(error) : error;
     });
-  };
+  }
+}
 
-  return async (c, principal) => {
-    const adapter = adapters.get(c.req.param('agent') ?? '');
-    if (adapter === undefined) {
-      throw new RouteError(
-        404,
-        'unknown-agent',
-        'this agent is unknown. GET /api/agents lists the agents',
-      );
-    }
-
-    const type = c.req.header('content-type')?.split(';', 1)[0]?.trim().toLowerCase();
-    if (type === TICKET_TYPE || type === LISTEN_TYPE) {
-      const request = { c, principal, agent: adapter.agent, type };
-      return respondAfterWait(request, sessions);
-    }
-    // Any web page can post text and forms cross-origin, but not these two types.
-    if (type !== RECORDS_TYPE && type !== 'application/json') {
-      throw new RouteError(
-        415,
-        'unsupported-media-type',
-        `the body is a hook payload in application/json, or records in ${RECORDS_TYPE}`,
-        { connection: 'close' },
-      );
-    }
-
-    const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
-    // Wait for the decision afterwards, once the body no longer counts toward the byte budget.
-    const taken = await readAndTake({ c, adapter, principal }, takeBody);
-    if (taken instanceof Response) return taken;
-
-    const accepted = taken.events.length;
-    if (taken.pending === undefined) return json({ accepted }, 202);
-    const { outcome, decision } = await waitForDecision(c, taken.pending);
-    return json({ accepted, held: outcome, decision }, 200);
-  };
+function parseRecords(bytes: Uint8Array, maxRecords: number): unknown[] {
+  const text = decodeOrReject(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+  const lines = text.split('\n');
+  if (lines.at(-1) === '') lines.pop();
+  if (lines.length > maxRecords) {
+    throw new RouteError(413, 'too-large', `send at most ${maxRecords} records`);
+  }
+  if (ignoreErrors(() => countJsonValues(text, { maxDepth: Infinity })) === undefined) {
+    throw new RouteError(413, 'too-large', `send at most ${MAX_JSON_VALUES} JSON values`);
+  }
+  return lines.map(parseLine);
 }
 
 /** An unknown level counts as `none`, so that a typo never stores more than intended. */
@@ -264,7 +276,7 @@ function readCeiling(c: Context): Capture | undefined {
   return level === undefined || isCapture(level) ? level : 'none';
 }
 
-function readPlace(record: unknown): PausePointId {
+function readPausePoint(record: unknown): PausePointId {
   const read = (name: string): string => ownString(record, name) ?? '';
   return { agent: read('agent'), session: read('session'), hook: read('hook') };
 }
@@ -280,7 +292,7 @@ function isUnreadable(error: unknown): error is Error {
 function decodeOrReject<T>(decode: () => T): T {
   const value = ignoreErrors(decode);
   if (value === undefined) {
-    throw new RouteError(400, 'invalid-payload', 'the body is not JSON in UTF-8');
+    throw new RouteError(400, 'invalid-payload', 'the body must be UTF-8 encoded JSON');
   }
   return value;
 }

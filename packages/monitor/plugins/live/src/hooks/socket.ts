@@ -45,16 +45,13 @@ export async function openHookSocket(
     await rm(path, { force: true });
     await once(server.listen(path), 'listening');
   } catch (error) {
-    log.warn(
-      { err: error, path },
-      'cannot open the socket for hooks: they use the port, which takes longer',
-    );
+    log.warn({ err: error, path }, 'cannot open the hook socket; falling back to the port');
     return undefined;
   }
 
   // A failed accept, such as when file descriptors run out, must not crash the process.
   server.on('error', (error) => {
-    log.error({ err: error }, 'the socket for hooks failed');
+    log.error({ err: error }, 'the hook socket failed');
   });
   return async () => {
     await within(systemTimers, MAX_CLOSE_MS, once(server.close(), 'close'));

@@ -38,7 +38,7 @@ export async function respondAfterWait(
 ): Promise<Response> {
   // Anyone else could intercept a prompt, or end a pause.
   if (principal.isHook !== true) {
-    throw new RouteError(403, 'not-proven', 'only the hook commands of the owner can wait here');
+    throw new RouteError(403, 'not-proven', "only the owner's hook commands can wait here");
   }
   const detail = 'the body must be a ticket or a session id';
   const invalid = new RouteError(400, 'invalid-payload', detail, { connection: 'close' });
@@ -51,11 +51,13 @@ export async function respondAfterWait(
     const { plugin } = sessions.open({ agent, session: body }, { isOwn: true });
     return json({ message: await plugin.poll(signal) }, 200);
   }
-  const place = parseTicket(body);
-  if (place === undefined) throw invalid;
+  const pausePoint = parseTicket(body);
+  if (pausePoint === undefined) throw invalid;
   writeProcessing(c);
   const wantedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
   const waitMs = Math.min(wantedMs, 1000 * MAX_PAUSE_S);
-  const response = await sessions.get(place)?.pausePoints?.arrive({ ...place, waitMs, signal });
+  const response = await sessions
+    .get(pausePoint)
+    ?.pausePoints?.arrive({ ...pausePoint, waitMs, signal });
   return json(response ?? { verdict: 'go' }, 200);
 }

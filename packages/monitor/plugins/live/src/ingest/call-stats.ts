@@ -52,8 +52,8 @@ export class CallStats {
 
   onUnreadable(agent: string, reason: string): void {
     this.#countRejection(agent);
-    this.onLost(1, `a call of ${agent} was unreadable`);
-    this.#deps.log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
+    this.onLost(1, `a call from ${agent} was unreadable`);
+    this.#deps.log.warn({ agent, reason }, 'dropped an unreadable hook call');
   }
 
   onLost(count: number, reason: string): void {

@@ -5,7 +5,7 @@ import { runsForeignHooks } from '@aepkit/agents';
 import { BoundedMap } from '@aepkit/utils';
 
 /** The maximum gap between a call and its copy. Agents may run their hooks sequentially. */
-const MAX_APART_MS = 30_000;
+const MAX_GAP_MS = 30_000;
 /** Limits both the distinct calls that are remembered and the repeats of each. */
 const MAX_CALLS = 1000;
 
@@ -29,7 +29,7 @@ export class DuplicateCalls {
     if (!runsForeignHooks(agent)) return false;
     const digest = hash('sha256', JSON.stringify([agent, session, hook, run, events]));
     const equal = this.#seen.get(digest) ?? [];
-    const recent = equal.filter((call) => Math.abs(time - call.time) <= MAX_APART_MS);
+    const recent = equal.filter((call) => Math.abs(time - call.time) <= MAX_GAP_MS);
 
     const original = recent.find((call) => !call.hooksOf.has(hooksOf));
     if (original !== undefined) {

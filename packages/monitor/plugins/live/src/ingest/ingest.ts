@@ -40,7 +40,7 @@ export interface RejectedRecord {
   readonly error: AdapterError | EnvelopeError | HubError;
 }
 
-export interface RecordsTaken {
+export interface BatchResult {
   /** The Events that were stored. */
   events: WireEvent[];
   /** How many records were already stored. */
@@ -134,7 +134,7 @@ export class HookIngest {
   }
 
   /** Like {@link takeAll}, for records that this process has created and needn't validate. */
-  takeRead(records: readonly HookRecord[], from: Ingress): Promise<RecordsTaken> {
+  takeRead(records: readonly HookRecord[], from: Ingress): Promise<BatchResult> {
     const calls = records.map((record, index) => ({ index, record }));
     return this.#takeCalls(calls, from);
   }
@@ -143,7 +143,7 @@ export class HookIngest {
    * Validates and stores records in order. Rejects on a transient error, after which it's safe to
    * retry the whole batch.
    */
-  async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
+  async takeAll(records: readonly unknown[], from: Ingress): Promise<BatchResult> {
     const invalid: RejectedRecord[] = [];
     const calls: IndexedRecord[] = [];
     const slices = new Slices();
@@ -152,7 +152,7 @@ export class HookIngest {
       try {
         calls.push({ index, record: await this.parse(value, from.principal) });
       } catch (error) {
-        if (!isFinal(error)) throw error;
+        if (!isPermanent(error)) throw error;
         invalid.push({ index, error });
       }
     }
@@ -318,7 +318,7 @@ export class HookIngest {
   async #storeCalls(
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
-    { from, taken }: { readonly from: Ingress; readonly taken: RecordsTaken },
+    { from, taken }: { readonly from: Ingress; readonly taken: BatchResult },
   ): Promise<void> {
     const [first] = calls;
     if (first === undefined) return;
@@ -339,7 +339,7 @@ export class HookIngest {
       this.#observer.onEvents?.(first.record, events);
       for (const event of events) taken.events.push(event);
     } catch (error) {
-      if (!isFinal(error)) throw error;
+      if (!isPermanent(error)) throw error;
       if (calls.length === 1) {
         taken.rejected.push({ index: first.index, error });
         return;
@@ -348,8 +348,8 @@ export class HookIngest {
     }
   }
 
-  async #takeCalls(calls: readonly IndexedRecord[], from: Ingress): Promise<RecordsTaken> {
-    const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
+  async #takeCalls(calls: readonly IndexedRecord[], from: Ingress): Promise<BatchResult> {
+    const taken: BatchResult = { events: [], known: 0, rejected: [] };
     // Consecutive calls from the same session share a commit.
     for (const group of groupAdjacent(calls, isSameSession)) {
       const { agent, session } = group[0].record;
@@ -407,7 +407,7 @@ function isSameSession({ record: a }: IndexedRecord, { record: b }: IndexedRecor
 }
 
 /** Returns whether the same record would be rejected again. */
-export function isFinal(error: unknown): error is RejectedRecord['error'] {
+export function isPermanent(error: unknown): error is RejectedRecord['error'] {
   if (error instanceof HubError) {
     return !['unavailable', 'overloaded', 'closing'].includes(error.code);
   }

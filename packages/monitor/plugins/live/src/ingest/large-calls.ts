@@ -65,8 +65,8 @@ export interface StepReading extends Pick<LargeCall, 'hasCommonHooks'> {
  * a dedicated thread, which other senders can't tie up.
  */
 export class LargeCalls {
-  readonly #ofOwner = createThread();
-  readonly #ofOthers = createThread();
+  readonly #ownerThread = createThread();
+  readonly #sharedThread = createThread();
   readonly #secrets: SessionSecrets;
   readonly #settings: () => CaptureSettings;
 
@@ -86,7 +86,7 @@ export class LargeCalls {
    * @throws {@link AdapterError} `invalid-payload` or `invalid-record`
    */
   async read(call: LargeCall | LargeRecord, caller: Principal): Promise<ReadCall | undefined> {
-    const thread = caller.isHook === true ? this.#ofOwner : this.#ofOthers;
+    const thread = caller.isHook === true ? this.#ownerThread : this.#sharedThread;
     try {
       const { stranger } = call.options;
       const known = this.#secrets.entries(stranger);
@@ -115,7 +115,7 @@ export class LargeCalls {
 
   /** Terminates the threads, which rejects any calls in flight. */
   async close(): Promise<void> {
-    await Promise.all([this.#ofOwner.close(), this.#ofOthers.close()]);
+    await Promise.all([this.#ownerThread.close(), this.#sharedThread.close()]);
   }
 
   async #readRecord(call: LargeCall | LargeRecord, caller: Principal): Promise<HookRecord> {

@@ -4,26 +4,21 @@ import { spoolFolder } from '@aepkit/config/folders';
 import type { RedactionValues } from '@aepkit/config/redaction';
 import type { PluginValues } from '@aepkit/plugin';
 
-/** Hook commands follow these settings too. */
-const captureSettings = {
+export const hookSettings = {
+  spool: folder(() => spoolFolder() ?? 'off', {
+    help: 'Folder where hooks that use `AEP_URL` queue their calls while the collector is down, or `off` to ignore it. All other hooks use the data folder.',
+  }),
   capture: choice({
     values: ['default', 'none', 'metadata', 'redacted', 'full'],
     default: 'default',
     live: true,
     editable: true,
-    help: 'How much of a hook call is stored. `redacted` is text without secrets. `default` is names and numbers, with readable permission prompts and folder names. `metadata` leaves those out, too.',
+    help: 'How much content to store. `redacted` keeps text with secrets removed. `default` keeps names and numbers, plus permission prompts and folder names, which `metadata` also omits.',
   }),
   'capture-category': list({
     live: true,
-    help: 'Other capture levels for some categories of Events, such as `tool=redacted,attention=metadata`.',
+    help: 'Overrides the capture level by Event category, such as `tool=redacted,attention=metadata`.',
   }),
-};
-
-export const hookSettings = {
-  spool: folder(() => spoolFolder() ?? 'off', {
-    help: 'Folder where hooks with `AEP_URL` leave their calls while no collector runs. `off`: calls are not collected from there. Other hooks use the data folder.',
-  }),
-  ...captureSettings,
   autostart: boolean({
     flag: false,
     default: false,
@@ -33,7 +28,7 @@ export const hookSettings = {
   }),
   hold: list({
     defaultText: '3600',
-    help: "How many seconds an agent's request waits for your answer in aepkit, or for one agent: `AGENT=55`. 0 turns it off.",
+    help: "How many seconds an agent's request waits for your decision in aepkit. Use `AGENT=55` to set it for one agent, or 0 to turn it off.",
   }),
 };
 

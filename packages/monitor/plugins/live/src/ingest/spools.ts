@@ -10,10 +10,10 @@ import { FROM_HOOKS } from './hook-principal.js';
 import type { HookIngest } from './ingest.js';
 import type { HookValues } from './settings.js';
 
-const POLL_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 /** How often `flush` tries to drain a spool that another process has locked. */
 const MAX_TRIES = 50;
-const TRY_MS = 20;
+const RETRY_DELAY_MS = 20;
 /** Space set aside in case the disk fills up, enough for about a thousand calls. */
 const RESERVE_BYTES = 4 * 1024 ** 2;
 
@@ -48,7 +48,7 @@ export class HookSpools {
     this.#folders = folders;
     while (!this.#closing.signal.aborted) {
       await this.flush({ maxTries: 1 });
-      await delay(backgroundTimers, POLL_MS, this.#closing.signal);
+      await delay(backgroundTimers, POLL_INTERVAL_MS, this.#closing.signal);
     }
   }
 
@@ -95,27 +95,21 @@ export class HookSpools {
     const { log } = this.#deps;
     const { signal } = this.#closing;
     try {
-      for (
-        let tries = 0;
-        tries < maxTries && !signal.aborted && hasLinesOrLosses(path);
-        tries += 1
-      ) {
+      for (let tries = 0; tries < maxTries; tries += 1) {
+        if (signal.aborted || !hasLinesOrLosses(path)) break;
         const spool = await openSpool({ path });
         // Report losses first, because draining fails for as long as the disk is full.
         this.#reportDropped(path, await spool.takeDropped());
         const { busy, delivered } = await spool.drain((lines) => this.#store(path, lines), {
           signal,
         });
-        if (busy) await sleep(TRY_MS);
+        if (busy) await sleep(RETRY_DELAY_MS);
         if (delivered > 0 && path === this.#reserved) await this.keepReserve(path);
       }
       this.#failing.delete(path);
     } catch (error) {
       if (!this.#failing.has(path) && !signal.aborted) {
-        log.error(
-          { spool: path, err: error },
-          'cannot take hook calls from the spool; trying again',
-        );
+        log.error({ spool: path, err: error }, 'cannot drain the spool; retrying');
       }
       this.#failing.add(path);
     }
@@ -125,7 +119,7 @@ export class HookSpools {
     if (dropped === 0) return;
     const { log, onLost } = this.#deps;
     onLost(dropped, 'the disk was full, or too many calls waited for the collector');
-    log.warn({ spool, dropped }, 'hook calls are lost: the spool or its disk was full');
+    log.warn({ spool, dropped }, 'dropped hook calls because the spool or its disk was full');
   }
 
   async #store(spool: string, lines: readonly string[]): Promise<void> {
@@ -137,22 +131,17 @@ export class HookSpools {
       onLost(taken, 'its session belongs to another sender: see aep access list senders');
     }
     if (rejected.length > taken) {
-      onLost(rejected.length - taken, 'a call that waited for the collector was unreadable');
+      onLost(rejected.length - taken, 'a spooled call was unreadable');
     }
     for (const { index, error } of rejected) {
       // A hook command that cannot read a call leaves the reason in `lost`.
-      log.warn(
-        {
-          spool,
-          agent: own(records[index], 'agent'),
-          reason: own(records[index], 'lost') ?? error.message,
-        },
-        'a hook call is lost: it cannot be read',
-      );
+      const reason = own(records[index], 'lost') ?? error.message;
+      const agent = own(records[index], 'agent');
+      log.warn({ spool, agent, reason }, 'dropped an unreadable hook call');
     }
     log.info(
       { spool, calls: lines.length - rejected.length - known, known, events: events.length },
-      'stored hook calls that had waited',
+      'stored spooled hook calls',
     );
   }
 }

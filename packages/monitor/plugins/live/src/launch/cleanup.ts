@@ -9,7 +9,7 @@ import type { Ender } from './ender.js';
 
 const POLL_INTERVAL_MS = 500;
 /** How long a successor has to start its first turn. It may show a dialog first. */
-const TAKE_OVER_WITHIN_MS = 600_000;
+const TAKEOVER_TIMEOUT_MS = 600_000;
 
 interface CleanupDeps {
   readonly data: string;
@@ -28,7 +28,7 @@ export async function endPredecessor(
   from: SessionName,
   to: SessionName,
 ): Promise<void> {
-  const signal = AbortSignal.any([deps.closing, AbortSignal.timeout(TAKE_OVER_WITHIN_MS)]);
+  const signal = AbortSignal.any([deps.closing, AbortSignal.timeout(TAKEOVER_TIMEOUT_MS)]);
   while (((await deps.findSummary(to))?.activity?.turns ?? 0) === 0) {
     if (!(await delay(backgroundTimers, POLL_INTERVAL_MS, signal))) return;
   }

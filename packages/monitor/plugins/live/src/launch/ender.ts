@@ -1,6 +1,5 @@
 // Implements "End session" for the page, `aep end`, handoffs, uninstalling and removing a phone.
 import { OWNER } from '@aepkit/access';
-import { AGENTS } from '@aepkit/agents';
 import { isRunning, parseProcess } from '@aepkit/agents/process';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { RouteError } from '@aepkit/plugin';
@@ -9,6 +8,7 @@ import { delay, ignoreErrors, systemTimers } from '@aepkit/utils';
 import type { LiveSession } from '../session/live-session.js';
 import type { LiveSessionInfo } from '../session/services.js';
 import type { Sessions } from '../session/sessions.js';
+import { tryLoadAgent } from '../shared/agents.js';
 import { Channels } from '../steering/channels.js';
 import { findPane } from '../terminal/find-pane.js';
 import type { FindTerminal } from '../terminal/index.js';
@@ -16,7 +16,7 @@ import { closePrivateTerminal, findPrivateTerminal } from '../terminal/private-t
 
 const POLL_INTERVAL_MS = 100;
 /** How long an agent gets to react to a stop or a signal. */
-const REACT_WITHIN_MS = 8000;
+const REACTION_TIMEOUT_MS = 8000;
 
 interface EnderDeps {
   readonly data: string;
@@ -62,7 +62,8 @@ export class Ender {
     // Stop the turn first, or a service would keep working and a process would appear to crash.
     const isIdle = quitsCleanly || (await this.#stopTurn(summary, session));
     if (socket !== undefined) await closePrivateTerminal(socket);
-    if (!(process === undefined ? isIdle : await endProcess(process))) {
+    const hasStopped = process === undefined ? isIdle : await endProcess(process);
+    if (!hasStopped) {
       throw cannotEnd('the agent may still be working in the background. Check its session');
     }
     if (session?.running !== undefined) await recordEnd(session);
@@ -93,7 +94,7 @@ export class Ender {
     const run = await findOpenRun();
     if (run === undefined || session === undefined) return run === undefined;
 
-    const channels = new Channels({ agent: await AGENTS.get(agent)?.(), session, findTerminal });
+    const channels = new Channels({ agent: await tryLoadAgent(agent), session, findTerminal });
     const [interrupt] = (await channels.findStop())?.attempts ?? [];
     if (interrupt === undefined) return false;
     await interrupt(run, () => true).catch(() => undefined);
@@ -102,7 +103,7 @@ export class Ender {
 }
 
 async function quitsOnSignal(agent: string, running: LiveSessionInfo): Promise<boolean> {
-  const isDeclared = (await AGENTS.get(agent)?.())?.steering?.quitsOnSigterm === true;
+  const isDeclared = (await tryLoadAgent(agent))?.steering?.quitsOnSigterm === true;
   return isDeclared && !['unknown', 'gone'].includes(running.observe().state);
 }
 
@@ -125,7 +126,7 @@ async function recordEnd(session: LiveSession): Promise<void> {
 }
 
 async function waitUntil(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
-  const signal = AbortSignal.timeout(REACT_WITHIN_MS);
+  const signal = AbortSignal.timeout(REACTION_TIMEOUT_MS);
   while (!(await isDone())) {
     if (!(await delay(systemTimers, POLL_INTERVAL_MS, signal))) return await isDone();
   }

@@ -7,7 +7,7 @@ import { delay, systemTimers } from '@aepkit/utils';
 import { checkText } from '../replies/text.js';
 import { Typist } from '../replies/typing.js';
 import type { Snapshot } from '../terminal/pane.js';
-import { noteTyping, readPrivateTerminal } from '../terminal/private-terminal.js';
+import { recordTyping, readPrivateTerminal } from '../terminal/private-terminal.js';
 
 const POLL_INTERVAL_MS = 500;
 const STALLED_INTERVAL_MS = 2000;
@@ -32,6 +32,8 @@ export function checkPrompt(prompt: string, { input }: Startup, { isLocal = fals
   return checkText(prompt, { commands, noun: 'prompt' });
 }
 
+export type TypeOutcome = 'done' | 'exited' | 'not-taken' | 'aborted';
+
 interface TypeOptions {
   /** From {@link checkPrompt}. If undefined, just wait until the agent is ready. */
   readonly prompt: string | undefined;
@@ -51,13 +53,13 @@ export async function typePrompt(
   socket: string,
   { input }: Startup,
   { prompt, signal, onPoll, guard = (type) => type() }: TypeOptions,
-): Promise<'done' | 'exited' | 'not-taken' | 'aborted'> {
+): Promise<TypeOutcome> {
   const pane = (await readPrivateTerminal(socket))?.pane;
   if (pane === undefined) return 'exited';
   // Nothing else in the pane reads keys, so they can only go to the agent.
   const typist = new Typist(() => Promise.resolve({ ...pane, readState: () => 'idle' }));
   const type = async (text: string): Promise<boolean> => {
-    await noteTyping(socket);
+    await recordTyping(socket);
     return await typist.type(text, input);
   };
 
@@ -70,9 +72,7 @@ export async function typePrompt(
     if (screen === undefined) return 'exited';
     // After a failed attempt, our own text may still be in the input.
     const isReady =
-      attempts === 0
-        ? input.read(screen) === ''
-        : (await typist.findObstacle(input, false)) === undefined;
+      attempts === 0 ? input.read(screen) === '' : (await typist.findObstacle(input)) === undefined;
     readyPolls = isReady ? readyPolls + 1 : 0;
     isStalled = !isReady && detectStall(screen);
     onPoll?.(isStalled);

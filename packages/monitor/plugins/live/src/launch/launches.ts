@@ -11,7 +11,7 @@ import {
   type PrivateTerminal,
   readPrivateTerminal,
 } from '../terminal/private-terminal.js';
-import { typePrompt } from './first-prompt.js';
+import { type TypeOutcome, typePrompt } from './first-prompt.js';
 import { obstacle, refuse } from './obstacles.js';
 import { type StartableAgent, startAgent } from './start-agent.js';
 
@@ -22,7 +22,7 @@ const MAX_REMEMBERED = 200;
 /** How long the user has to answer a startup dialog. */
 const MAX_WAIT_MS = 600_000;
 /** How long an agent has to report its session after receiving the prompt. */
-const REPORT_WITHIN_MS = 60_000;
+const REPORT_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_MS = 500;
 
 /** A launch whose agent, folder and prompt have been validated. */
@@ -53,9 +53,9 @@ export class Launches {
   /** By terminal socket. */
   readonly #followers = new Map<string, Promise<void>>();
   /** Starts are serialized, so that concurrent ones can't exceed a limit or run twice. */
-  readonly #inTurn = serial();
+  readonly #startQueue = serial();
   /** Prompts are serialized too, since the `Matcher` may only have their order to go by. */
-  readonly #oneAtATime = serial();
+  readonly #promptQueue = serial();
   readonly #closing = new AbortController();
   #startTimes: number[] = [];
 
@@ -84,13 +84,13 @@ export class Launches {
    * @throws {@link RouteError} if `plan` refuses or a limit is reached.
    */
   start(id: string, plan: () => Promise<LaunchPlan>): Promise<Launch> {
-    return this.#inTurn(async () => this.get(id) ?? (await this.#start(id, await plan())));
+    return this.#startQueue(async () => this.get(id) ?? (await this.#start(id, await plan())));
   }
 
   /** Waits until every start in flight has a terminal, and every typed prompt has a session. */
   async settle(): Promise<void> {
-    await this.#inTurn(() => Promise.resolve());
-    await this.#oneAtATime(() => Promise.resolve());
+    await this.#startQueue(() => Promise.resolve());
+    await this.#promptQueue(() => Promise.resolve());
   }
 
   /** Leaves the agents running. Prompts that weren't typed yet are lost. */
@@ -144,7 +144,7 @@ export class Launches {
       signal,
       onPoll: (isStalled) => update(isStalled ? { state: 'waiting', message } : {}),
       guard: (type) =>
-        this.#oneAtATime(async () => {
+        this.#promptQueue(async () => {
           if (!isStillAllowed() || !(await type())) return false;
           session = await this.#waitForSession(socket, agent.name);
           return true;
@@ -155,11 +155,11 @@ export class Launches {
     const sessionId =
       outcome === 'done' ? name && (await this.#deps.findSessionId(name)) : undefined;
     if (sessionId !== undefined) update({ state: 'started', sessionId });
-    else if (!this.#closing.signal.aborted) update(await giveUp(socket, plan, outcome === 'done'));
+    else if (!this.#closing.signal.aborted) update(await giveUp(socket, plan, outcome));
   }
 
   async #waitForSession(socket: string, agent: string): Promise<string | undefined> {
-    const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(REPORT_WITHIN_MS)]);
+    const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(REPORT_TIMEOUT_MS)]);
     do {
       const terminal = await readPrivateTerminal(socket);
       if (terminal === undefined || terminal.exitCode !== undefined) break;
@@ -171,7 +171,7 @@ export class Launches {
 }
 
 /** Closes a terminal that nobody has used, so that it doesn't count towards the limit. */
-async function giveUp(socket: string, plan: LaunchPlan, wasTyped: boolean) {
+async function giveUp(socket: string, plan: LaunchPlan, outcome: TypeOutcome) {
   const { title, startup } = plan.agent;
   const terminal = await readPrivateTerminal(socket);
   if (terminal === undefined || terminal.exitCode !== undefined) {
@@ -179,7 +179,7 @@ async function giveUp(socket: string, plan: LaunchPlan, wasTyped: boolean) {
     const advice = `To see why, run ${startup.program} in ${withTilde(plan.folder)}.`;
     return { ...failed(`${title} exited${code}. ${advice}`), attachCommand: null };
   }
-  if (wasTyped) {
+  if (outcome === 'done') {
     return failed(`${title} has your prompt, but hasn't reported a session. Run aep doctor.`);
   }
 

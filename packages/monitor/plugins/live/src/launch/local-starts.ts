@@ -9,7 +9,8 @@ import type { State, StateDefinition } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
 import * as Type from 'typebox';
 
-import { digest, type Place, type Setting } from './project-settings.js';
+import { digest } from '../shared/digest.js';
+import type { Place, Setting } from './project-settings.js';
 
 const MAX_ENTRIES = 500;
 
@@ -41,7 +42,7 @@ export const LOCAL_STARTS: StateDefinition<Saved> = {
 
 export class LocalStarts {
   /** Serializes the tasks that update this state. */
-  readonly inTurn: ReturnType<typeof serial> = serial();
+  readonly enqueue: ReturnType<typeof serial> = serial();
   readonly #state: State<Saved>;
 
   constructor(state: State<Saved>) {
@@ -54,7 +55,7 @@ export class LocalStarts {
 
   /** Waits for the updates that are queued so far. */
   settled(): Promise<void> {
-    return this.inTurn(() => Promise.resolve());
+    return this.enqueue(() => Promise.resolve());
   }
 
   /**
@@ -68,36 +69,26 @@ export class LocalStarts {
     return places.flatMap((place) => starts.filter((each) => each.place === place));
   }
 
-  noteStart(start: Omit<Start, 'place'>, worktree: string | undefined): Promise<void> {
+  recordStart(start: Omit<Start, 'place'>, worktree: string | undefined): Promise<void> {
     const others = this.#saved.starts.filter(({ session }) => session !== start.session);
     const starts = [...others, { ...start, place: worktree === undefined ? '' : digest(worktree) }];
     return this.#state.save({ ...this.#saved, starts: starts.slice(-MAX_ENTRIES) });
   }
 
-  noteSettings(agent: string, folder: string, all: readonly Setting[]): Promise<void> {
+  recordSettings(agent: string, folder: string, all: readonly Setting[]): Promise<void> {
     const digests = Object.fromEntries(all.map((each) => [digest(each.path), each.digest ?? '?']));
     const settings = put(this.#saved.settings, digest(agent, folder), digests);
     let { rules } = this.#saved;
     for (const { path, rules: saved } of all) {
-      if (saved !== undefined) {
-        rules = put(
-          rules,
-          digest(path),
-          saved.map((rule) => digest(rule)),
-        );
-      }
+      if (saved !== undefined) rules = withRules(rules, path, saved);
     }
     return this.#state.save({ ...this.#saved, settings, rules });
   }
 
   /** Marks the `added` rules in a file as approved. */
-  noteRules({ path, rules: present = [] }: Setting, added: readonly string[]): Promise<void> {
+  approveRules({ path, rules: present = [] }: Setting, added: readonly string[]): Promise<void> {
     const accepted = present.filter((rule) => added.includes(rule) || this.#hasRule(path, rule));
-    const rules = put(
-      this.#saved.rules,
-      digest(path),
-      accepted.map((rule) => digest(rule)),
-    );
+    const rules = withRules(this.#saved.rules, path, accepted);
     return this.#state.save({ ...this.#saved, rules });
   }
 
@@ -109,20 +100,20 @@ export class LocalStarts {
     const { project, worktree, folder } = place;
     const { settings } = this.#saved;
     const own = settings[digest(agent, folder)];
-    const toNoted = (path: string): string =>
+    const toSavedPath = (path: string): string =>
       own === undefined && isInFolder(path, worktree)
         ? join(project, relative(worktree, path))
         : path;
-    const noted = settings[digest(agent, toNoted(folder))] ?? {};
+    const approved = settings[digest(agent, toSavedPath(folder))] ?? {};
 
     return all.find(({ path, digest: now, rules }) => {
-      const notedPath = toNoted(path);
+      const savedPath = toSavedPath(path);
       const isAccepted = (rule: string) =>
-        this.#hasRule(path, rule) || this.#hasRule(notedPath, rule);
+        this.#hasRule(path, rule) || this.#hasRule(savedPath, rule);
       if (rules?.every(isAccepted) === false) return true;
       // The file with the rules isn't checked in, so a new worktree lacks it.
-      if (rules !== undefined && now === '' && notedPath !== path) return false;
-      return now !== (noted[digest(notedPath)] ?? '');
+      if (rules !== undefined && now === '' && savedPath !== path) return false;
+      return now !== (approved[digest(savedPath)] ?? '');
     });
   }
 
@@ -131,6 +122,12 @@ export class LocalStarts {
   }
 }
 
+function withRules(table: Saved['rules'], file: string, rules: readonly string[]) {
+  const digests = rules.map((rule) => digest(rule));
+  return put(table, digest(file), digests);
+}
+
+/** Returns a copy with `key` as its newest entry, evicting the oldest if it's full. */
 function put<T>(
   table: Readonly<Record<string, T>>,
   key: string,

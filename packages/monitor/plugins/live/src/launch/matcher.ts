@@ -10,7 +10,7 @@ import { findForegroundDevice } from '../terminal/agent-terminal.js';
 import { findPane } from '../terminal/find-pane.js';
 import {
   listPrivateTerminals,
-  noteSession,
+  recordSession,
   type PrivateTerminal,
 } from '../terminal/private-terminal.js';
 
@@ -61,7 +61,7 @@ export class Matcher {
     if (terminal === undefined) return;
     if (terminal.session === undefined) await this.#deps.onFirstSession(terminal, name);
     else if (known === undefined) this.#leave({ agent: name.agent, session: terminal.session });
-    await noteSession(terminal.socket, name.session);
+    await recordSession(terminal.socket, name.session);
   }
 
   /** An agent that never reported a session doesn't report leaving it either. */

@@ -11,6 +11,7 @@ import { REOPEN_SESSION } from '../session/services.js';
 import { SESSIONS } from '../session/sessions.js';
 import type { SessionName } from '../shared/session-name.js';
 import { checkSharedStore } from '../shared/shared-store.js';
+import { findOwnSummary } from '../shared/summaries.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { findAlternative } from './alternative.js';
 import { endPredecessor, endStartedBy } from './cleanup.js';
@@ -57,11 +58,11 @@ export const launchPlugin = definePlugin({
   check: (values) => checkSharedStore(settings, values),
   async setup({ access, log, notices, state }, values, services) {
     const { api, history, data, sessions, readLimits, setAlternatives } = services;
-    let isOn = values['start-sessions'];
+    let current = values;
+    const isOn = () => current['start-sessions'];
     const isCentral = values.store !== undefined;
     const isLive = (name: SessionName) => sessions.find(name) !== undefined;
-    const findSummary = async ({ agent, session }: SessionName) =>
-      (await history.sessions({ session, senders: [OWNER] })).find((each) => each.agent === agent);
+    const findSummary = (name: SessionName) => findOwnSummary(history, name);
     const findSessionId = async (name: SessionName) => (await findSummary(name))?.sessionId;
     const warn = (message: string) => (err: unknown) => log.warn({ err }, message);
 
@@ -88,28 +89,18 @@ export const launchPlugin = definePlugin({
       },
     });
 
-    const deps = {
-      data,
-      history,
-      launches,
-      worktrees,
-      interrupted,
-      ender,
-      planner: new Planner({
-        data,
-        access,
-        worktrees,
-        starts,
-        isCentral,
-        isOn: () => isOn,
-        isLive,
-      }),
-    };
+    const planner = new Planner({ data, access, worktrees, starts, isCentral, isOn, isLive });
+    const deps = { data, history, launches, worktrees, interrupted, ender, planner };
     optionRoutes(api, deps);
     startRoutes(api, deps);
     if (isCentral) return undefined;
     setAlternatives?.((sessionId) =>
-      findAlternative(sessionId, { history, worktrees, limits: readLimits?.() ?? [], isOn }),
+      findAlternative(sessionId, {
+        history,
+        worktrees,
+        limits: readLimits?.() ?? [],
+        isOn: isOn(),
+      }),
     );
 
     // Only on explicit removal, since any local program can get browsers signed out.
@@ -134,7 +125,7 @@ export const launchPlugin = definePlugin({
         matching = match();
       },
       reload(changed) {
-        isOn = changed['start-sessions'];
+        current = changed;
       },
       async stop() {
         closing.abort();

@@ -1,5 +1,4 @@
 // Computes digests of a project's agent settings, which any agent may have tampered with.
-import { hash } from 'node:crypto';
 import { lstat, opendir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,6 +9,8 @@ import { isInFolder } from '@aepkit/config/folders';
 import type { FoundProject } from '@aepkit/installation/repository';
 import { isObject, own, tryParseJson } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
+
+import { digest } from '../shared/digest.js';
 
 const MAX_FILES = 20_000;
 const MAX_RULES = 5000;
@@ -32,10 +33,6 @@ export interface Setting {
   readonly latest: { readonly path: string; readonly time: number };
   /** Only set for the file that holds saved rules. They're excluded from its digest. */
   readonly rules?: readonly string[];
-}
-
-export function digest(...parts: readonly unknown[]): string {
-  return hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 22);
 }
 
 /** Returns a folder and its ancestors below the home folder or the root, outermost first. */

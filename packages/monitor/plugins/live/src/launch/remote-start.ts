@@ -27,10 +27,8 @@ const COMMON_VARIABLES = [
   ...['LANG', 'LANGUAGE', 'LC_*', 'TZ', 'TERM', 'TERMINFO*', 'NO_COLOR', 'DO_NOT_TRACK'],
   // Credentials may be in the desktop's keyring.
   'DBUS_SESSION_BUS_ADDRESS',
-  ...['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY', 'NO_PROXY'].flatMap((name) => [
-    name,
-    name.toLowerCase(),
-  ]),
+  ...['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY', 'NO_PROXY'],
+  ...['http_proxy', 'https_proxy', 'all_proxy', 'no_proxy'],
   ...['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA', 'SSL_CERT_FILE', 'SSL_CERT_DIR'],
   // The agent's hooks have to find this collector.
   ...['AEP_DATA', 'AEP_CONFIG', 'AEP_STATE', 'AEP_SPOOL'],
@@ -54,12 +52,8 @@ export async function prepareStart(
   const local = starts.find(agent.name, checkout, session);
   if (local[0]?.flag) {
     const remedy = `${session === undefined ? 'Start' : 'Resume'} it at your computer.`;
-    refuse(
-      unsafe(
-        agent,
-        `you last ran it with ${local[0].flag}, which can't be repeated from here. ${remedy}`,
-      ),
-    );
+    const reason = `you last ran it with ${local[0].flag}, which can't be repeated from here.`;
+    refuse(unsafe(agent, `${reason} ${remedy}`));
   }
   // Check this second, because its remedy doesn't work while such a flag is in use.
   const change = await checkProjectSettings(starts, target);
@@ -100,9 +94,8 @@ export async function checkProjectSettings(
   if (changed === undefined) return undefined;
   // An agent chose the file name, and must not be able to inject text into the message.
   const { path, latest } = changed;
-  const file = withTilde(
-    /^[\w./-]{0,100}$/.test(latest.path.slice(path.length)) ? latest.path : path,
-  );
+  const isPlain = /^[\w./-]{0,100}$/.test(latest.path.slice(path.length));
+  const file = withTilde(isPlain ? latest.path : path);
   return unsafe(
     agent,
     changed.digest === undefined

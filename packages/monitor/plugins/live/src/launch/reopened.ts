@@ -1,11 +1,11 @@
 // Some agents don't report a resumed session until its next prompt. In a private terminal we can
 // see that it's open again, so it can be listed and replied to like any other.
-import { AGENTS } from '@aepkit/agents';
 import { isConnected } from '@aepkit/agents/hooks';
 import { identifyProcess } from '@aepkit/agents/process';
 import type { Log } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
+import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import {
   findForegroundPid,
@@ -41,7 +41,7 @@ export function watchReopened(deps: ReopenedDeps): () => Promise<void> {
 async function follow(terminal: PrivateTerminal, { reopen, closing }: ReopenedDeps): Promise<void> {
   const { socket, agent, session, isReported } = terminal;
   if (session === undefined || isReported) return;
-  const startup = (await AGENTS.get(agent)?.())?.startup;
+  const startup = (await tryLoadAgent(agent))?.startup;
   // Without hooks, it would seem idle whatever it does.
   if (startup === undefined || !(await isConnected(agent))) return;
   const signal = AbortSignal.any([closing, AbortSignal.timeout(MAX_WAIT_MS)]);

@@ -1,7 +1,8 @@
 import type { Startup } from '@aepkit/adapter-kit';
-import { type Agent, AGENTS, isPlainId } from '@aepkit/agents';
+import { type Agent, isPlainId } from '@aepkit/agents';
 import { findProgram } from '@aepkit/installation/programs';
 
+import { loadAgents } from '../shared/agents.js';
 import { openPrivateTerminal, type TerminalPurpose } from '../terminal/private-terminal.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -22,7 +23,7 @@ export interface StartableAgent extends Agent {
 
 /** Returns the agents that aepkit knows how to start, installed or not. */
 export async function loadStartableAgents(): Promise<StartableAgent[]> {
-  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+  const agents = await loadAgents();
   return agents.flatMap(({ startup, ...agent }) => {
     if (startup === undefined) return [];
     const about = { name: agent.adapter.agent, title: agent.hookSettings.title };

@@ -3,7 +3,7 @@ import { lstat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import type { RemoteStart } from '@aepkit/adapter-kit';
-import { AGENTS, isPlainId } from '@aepkit/agents';
+import { isPlainId } from '@aepkit/agents';
 import { parseProcess, readArguments } from '@aepkit/agents/process';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { Log } from '@aepkit/plugin';
@@ -12,6 +12,7 @@ import { backgroundTimers, BoundedMap, ownString, within } from '@aepkit/utils';
 
 import type { LiveSession, PartDefinition } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
+import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import { findForegroundDevice } from '../terminal/agent-terminal.js';
 import { listPrivateTerminals } from '../terminal/private-terminal.js';
@@ -24,7 +25,7 @@ const MAX_REQUESTS = 20;
 /** An Event older than this has been waiting in a spool. */
 const FRESH_MS = 5000;
 /** A network drive can hang. */
-const NOTE_WITHIN_MS = 20_000;
+const DISK_TIMEOUT_MS = 20_000;
 
 interface WatcherDeps {
   readonly data: string;
@@ -69,26 +70,26 @@ export class StartWatcher implements PartDefinition {
             isKnown: this.#known.has(process),
           };
           this.#known.set(process, true);
-          this.#run(() => this.#noteStart(session.name, event, origin));
+          this.#run(() => this.#recordStart(session.name, event, origin));
         }
         if (type === 'attention.requested' && data?.kind === 'permission') {
           requests.set(cause, { event, before: this.#readRules(session) });
         }
         // A call that has run was allowed.
         const request = ['tool.completed', 'tool.failed'].includes(type) && requests.get(cause);
-        if (request) this.#run(() => this.#noteRules(session, request));
+        if (request) this.#run(() => this.#approveRules(session, request));
       },
     };
   }
 
-  #run(note: () => Promise<void>): void {
+  #run(record: () => Promise<void>): void {
     const { starts, log } = this.#deps;
     starts
-      .inTurn(() => within(backgroundTimers, NOTE_WITHIN_MS, note()))
-      .catch((err: unknown) => log.warn({ err }, "cannot note a project's agent settings"));
+      .enqueue(() => within(backgroundTimers, DISK_TIMEOUT_MS, record()))
+      .catch((err: unknown) => log.warn({ err }, "cannot record a project's agent settings"));
   }
 
-  async #noteStart(
+  async #recordStart(
     name: SessionName,
     event: AepEvent,
     { process, args, isKnown }: { process: string; args: readonly string[]; isKnown: boolean },
@@ -108,13 +109,13 @@ export class StartWatcher implements PartDefinition {
     if (flag !== undefined) {
       // The flag may have bypassed the project's settings, so don't approve them. A script's flags
       // also say nothing about how the user runs the agent.
-      return starts.noteStart({ ...name, flag }, hasTerminal ? worktree : undefined);
+      return starts.recordStart({ ...name, flag }, hasTerminal ? worktree : undefined);
     }
     // `/clear` isn't a real start, but a background service rereads settings for each session.
     if (isUntouched && !(isKnown && hasTerminal)) {
-      await starts.noteSettings(name.agent, folder, settings);
+      await starts.recordSettings(name.agent, folder, settings);
     }
-    await starts.noteStart({ ...name, flag: '' }, worktree);
+    await starts.recordStart({ ...name, flag: '' }, worktree);
   }
 
   async #mayBeRemote({ agent, session }: SessionName, folder: string): Promise<boolean> {
@@ -126,7 +127,7 @@ export class StartWatcher implements PartDefinition {
   }
 
   /** Approves the rules that appeared after a decision, if its dialog could have offered them. */
-  async #noteRules(session: LiveSession, { event, before }: OpenRequest): Promise<void> {
+  async #approveRules(session: LiveSession, { event, before }: OpenRequest): Promise<void> {
     const savedRules = (await loadRemote(session.name))?.savedRules;
     const subject = ownString(event.data, 'prompt')?.replace(/^.*\n?/, '') ?? '';
     const isOffered = (rule: string): boolean =>
@@ -138,7 +139,7 @@ export class StartWatcher implements PartDefinition {
       const added = file.rules?.filter(
         (rule) => earlier?.includes(rule) === false && isOffered(rule),
       );
-      if (added?.length) await this.#deps.starts.noteRules(file, added);
+      if (added?.length) await this.#deps.starts.approveRules(file, added);
     }
   }
 
@@ -153,7 +154,7 @@ export class StartWatcher implements PartDefinition {
 }
 
 async function loadRemote({ agent }: SessionName): Promise<RemoteStart | undefined> {
-  return (await AGENTS.get(agent)?.())?.startup?.remote;
+  return (await tryLoadAgent(agent))?.startup?.remote;
 }
 
 /** A ctime can't be backdated, but a file keeps its ctime when its folder is swapped in. */

@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto';
-import { hostname } from 'node:os';
 
 import { OWNER } from '@aepkit/access';
 import { sourceUri } from '@aepkit/envelope';
@@ -8,6 +7,7 @@ import type { FoundProject } from '@aepkit/installation/repository';
 import { backgroundTimers, coalesced, within } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
+import { localHost } from '../shared/summaries.js';
 import { checkFolder, firstFolder } from './folders.js';
 
 const MAX_SESSIONS = 200_000;
@@ -32,7 +32,7 @@ export interface Worktree extends FoundProject {
  * and imported files have other senders, and a restored history can be from another machine.
  */
 export function isLocal({ sender, source, agent, session }: SessionSummary): boolean {
-  const host = hostname() || 'localhost';
+  const host = localHost();
   return sender === OWNER && source === sourceUri({ host, agent, session });
 }
 

@@ -79,14 +79,10 @@ export class GaugeStore {
     // After a reset, agents omit a limit until they have a new figure. If it disappears before its
     // reset, the plan no longer has that limit.
     const updatedAt = Math.min(time, Date.now());
-    const others = known.filter((limit) => findWindow(limits, limit) === undefined);
-    const all = [
-      ...reported,
-      ...others.filter(
-        ({ resetsAt }) => resetsAt <= updatedAt && Date.now() - resetsAt < MAX_AGE_MS,
-      ),
-    ];
-    all.sort((a, b) => a.windowMs - b.windowMs);
+    const kept = known
+      .filter((limit) => findWindow(limits, limit) === undefined)
+      .filter(({ resetsAt }) => resetsAt <= updatedAt && Date.now() - resetsAt < MAX_AGE_MS);
+    const all = [...reported, ...kept].sort((a, b) => a.windowMs - b.windowMs);
     this.#agents.set(agent, { agent, updatedAt, limits: all });
   }
 

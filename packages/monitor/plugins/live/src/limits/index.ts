@@ -8,10 +8,12 @@ import { HISTORY } from '@aepkit/storage';
 import { HOOK_SOCKET, LIVE_SESSIONS } from '../session/services.js';
 import type { SessionName } from '../shared/session-name.js';
 import { PAUSES } from '../steering/index.js';
-import { type AgentEntry, GaugeStore } from './gauge-store.js';
+import { type AgentEntry, type GaugeState, GaugeStore } from './gauge-store.js';
 import { SAVED_GAUGES } from './saved-gauges.js';
 import { statusLineRoute } from './status-line.js';
 import { createWarning, viewLimits } from './views.js';
+
+const EMPTY: GaugeState = { agents: [], sessions: [] };
 
 /** Returns the latest limits of each agent. */
 export const USAGE_LIMITS = defineService<() => readonly AgentEntry[]>(
@@ -37,7 +39,7 @@ export const limitsPlugin = definePlugin({
   async setup(host, _values, services) {
     const { api, history, live, addToSocket, notify, pauses, prices = createPrices() } = services;
     const saved = await host.state.open(SAVED_GAUGES);
-    const store = new GaugeStore(saved.value ?? { agents: [], sessions: [] }, (agent, limit) => {
+    const store = new GaugeStore(saved.value ?? EMPTY, (agent, limit) => {
       void createWarning(agent, limit).then(notify);
     });
     host.provide(USAGE_LIMITS, () => store.state.agents);
@@ -62,11 +64,7 @@ export const limitsPlugin = definePlugin({
 
     api(
       ROUTES['GET /api/limits'],
-      (_input, caller) =>
-        viewLimits(
-          mayAccessSender(caller, OWNER) ? store.state : { agents: [], sessions: [] },
-          prices,
-        ),
+      (_input, caller) => viewLimits(mayAccessSender(caller, OWNER) ? store.state : EMPTY, prices),
       { obeysSenders: true },
     );
     // The final save drops sessions that have ended since they last reported.

@@ -3,12 +3,12 @@
 import { isTrusted } from '@aepkit/access';
 import { computeStatus } from '@aepkit/activity';
 import { type Gauges, parsePayload } from '@aepkit/adapter-kit';
-import { AGENTS } from '@aepkit/agents';
 import { bodyReader } from '@aepkit/binding-http';
 import type { HistoryReader } from '@aepkit/history';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 
+import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import type { Pauses } from '../steering/index.js';
 
@@ -26,9 +26,9 @@ export function statusLineRoute(
   return async (c, caller) => {
     const agent = c.req.param('agent') ?? '';
     const input = await bodies.take(c, caller, (bytes) => ignoreErrors(() => parsePayload(bytes)));
-    const report = (await AGENTS.get(agent)?.())?.readStatusLine?.(input);
+    const report = (await tryLoadAgent(agent))?.readStatusLine?.(input);
     if (report === undefined) {
-      throw new RouteError(400, 'invalid-payload', 'send the input of a status line, as JSON');
+      throw new RouteError(400, 'invalid-payload', 'send the status line input as JSON');
     }
 
     const name = { agent, session: report.session };
@@ -36,7 +36,11 @@ export function statusLineRoute(
     const pause = pauses?.describe(name);
     if (pause !== undefined) return c.text(pause);
     const count = await countOthersAsking(history, name);
-    return c.text(describeAsking(count, c.req.query('dated') !== undefined));
+    if (count === 0) return c.text('');
+    const text = count === 1 ? '1 other agent needs you' : `${count} other agents need you`;
+    // A line that can go stale on screen asks for a timestamp.
+    const time = new Date().toTimeString().slice(0, 'HH:MM'.length);
+    return c.text(c.req.query('dated') === undefined ? text : `${text} (${time})`);
   };
 }
 
@@ -52,10 +56,4 @@ async function countOthersAsking(history: HistoryReader, own: SessionName): Prom
     return computeStatus(activity, Date.now()).state === 'asks-you';
   });
   return asking.length;
-}
-
-function describeAsking(count: number, isDated: boolean): string {
-  if (count === 0) return '';
-  const text = count === 1 ? '1 other agent needs you' : `${count} other agents need you`;
-  return isDated ? `${text} (${new Date().toTimeString().slice(0, 5)})` : text;
 }

@@ -1,10 +1,10 @@
 // Formats usage limits for the API and for notifications.
 import { formatReset, formatWindow, roundPercent } from '@aepkit/activity';
 import type { PromptCache, UsageLimit } from '@aepkit/adapter-kit';
-import { AGENTS } from '@aepkit/agents';
 import type { AgentLimits, Limits, SessionGauges } from '@aepkit/api';
 import type { Announcement, Prices } from '@aepkit/plugin-core';
 
+import { tryLoadAgent } from '../shared/agents.js';
 import type { AgentEntry, GaugeState, SessionEntry } from './gauge-store.js';
 
 /** Returns the response of `GET /api/limits`. */
@@ -69,5 +69,5 @@ export async function createWarning(agent: string, limit: UsageLimit): Promise<A
 }
 
 async function findTitle(agent: string): Promise<string> {
-  return (await AGENTS.get(agent)?.())?.hookSettings.title ?? agent;
+  return (await tryLoadAgent(agent))?.hookSettings.title ?? agent;
 }

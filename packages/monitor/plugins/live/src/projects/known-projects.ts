@@ -68,10 +68,8 @@ export class KnownProjects {
       // A bare repository has only worktrees.
       if (gitDir === undefined && worktrees.length === 0) continue;
       const remotes = await readRemotes(project);
-      this.#repositories.set(
-        project,
-        remotes.flatMap((url) => toRemoteName(url) ?? []),
-      );
+      const names = remotes.flatMap((url) => toRemoteName(url) ?? []);
+      this.#repositories.set(project, names);
       for (const worktree of worktrees) this.add({ project, worktree });
     }
   }

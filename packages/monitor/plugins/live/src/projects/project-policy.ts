@@ -10,7 +10,7 @@ export const PROJECT_POLICY: Policy = {
     if (principal.needsProof !== true) return;
     const index = events.findIndex(({ event }) => vendorName(event.type) === 'session.project');
     if (index < 0) return;
-    const advice = 'this token cannot state a project. Send cwd in session.started instead';
+    const advice = 'this token cannot set a project. Send cwd in session.started instead';
     throw new HubError('unauthorized', advice, { index });
   },
 };

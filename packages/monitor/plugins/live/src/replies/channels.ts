@@ -103,7 +103,7 @@ async function throughTerminal(
 ): Promise<Channel | ObstacleCode> {
   if (terminal === undefined) return 'no-way';
   const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
-  const obstacle = await deps.typist.findObstacle(terminal, recipient.isWorking);
+  const obstacle = await deps.typist.findObstacle(terminal, recipient);
   return obstacle ?? { kind: 'prompt', commands: terminal.commands, send };
 }
 
@@ -115,7 +115,7 @@ async function runCommand([program, ...args]: readonly [string, ...string[]], lo
     const { code, message } = error as ProgramError;
     // The agent may already have the reply.
     if (code === 'timeout' || code === 'killed') throw error;
-    log.warn({ program, code, reason: message }, 'the command for a reply has failed');
+    log.warn({ program, code, reason: message }, 'the reply command failed');
     return false;
   }
 }

@@ -81,7 +81,7 @@ export const repliesPlugin = definePlugin({
     );
     api(ROUTES['DELETE /api/sessions/{sessionId}/replies/{id}'], async ({ sessionId, id }) => {
       const { queue } = await find(sessionId);
-      return { text: await queue.takeBack(id) };
+      return { text: await queue.withdraw(id) };
     });
 
     return {

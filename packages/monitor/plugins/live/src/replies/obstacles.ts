@@ -27,7 +27,7 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string, replies: Replies) 
     `aepkit couldn't deliver it to ${title}. Check its terminal and aepkit's log.`,
 };
 
-const LASTING: readonly ObstacleCode[] = [
+const PERSISTENT: readonly ObstacleCode[] = [
   'replies-off',
   'unsupported',
   'elsewhere',
@@ -42,5 +42,5 @@ export function describeObstacle(
   code: ObstacleCode,
   { title, replies }: { readonly title: string; readonly replies: Replies },
 ): ReplyObstacle {
-  return { code, message: MESSAGES[code](title, replies), isLasting: LASTING.includes(code) };
+  return { code, message: MESSAGES[code](title, replies), isLasting: PERSISTENT.includes(code) };
 }

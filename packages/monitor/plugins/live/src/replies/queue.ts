@@ -19,7 +19,7 @@ import { checkText, isSamePrompt } from './text.js';
 
 const POLL_INTERVAL_MS = 250;
 /** How long a terminal or plugin gets to become ready after a turn or a restart. */
-const READY_WITHIN_MS = 10_000;
+const READY_TIMEOUT_MS = 10_000;
 
 export interface Entry extends Omit<Reply, 'obstacle'> {
   readonly sessionId: number;
@@ -149,7 +149,7 @@ export class ReplyQueue implements SessionPart {
    * Cancels a reply, and returns its text.
    * @throws {@link RouteError} `changed` if it has been sent or replaced.
    */
-  async takeBack(id: string): Promise<string | null> {
+  async withdraw(id: string): Promise<string | null> {
     const entry = this.#entry;
     if (entry?.id !== id) throw changed('a newer reply has replaced it');
     if (!['queued', 'not-sent', 'taken-back'].includes(entry.state)) {
@@ -177,8 +177,8 @@ export class ReplyQueue implements SessionPart {
   }
 
   #findObstacle({ obstacle }: SessionState): ObstacleCode | undefined {
-    const lasts = obstacle !== undefined && obstacle !== 'asks-you';
-    return lasts || this.#deps.isOn() ? obstacle : 'replies-off';
+    const isPersistent = obstacle !== undefined && obstacle !== 'asks-you';
+    return isPersistent || this.#deps.isOn() ? obstacle : 'replies-off';
   }
 
   #follow(): void {
@@ -186,7 +186,7 @@ export class ReplyQueue implements SessionPart {
     const follow = async (): Promise<void> => {
       do {
         await this.#poll().catch((error: unknown) => {
-          this.#deps.log.debug({ err: error }, 'cannot look at the session of a reply');
+          this.#deps.log.debug({ err: error }, 'cannot poll a session with a pending reply');
         });
       } while ((await delay(backgroundTimers, POLL_INTERVAL_MS, signal)) && this.isBusy);
       this.#follower = undefined;
@@ -220,7 +220,8 @@ export class ReplyQueue implements SessionPart {
     const channel = await this.#deps.findChannel(session, entry.kind);
     if (typeof channel !== 'string') await this.#send(entry, channel);
     else if (entry.blockedAt === undefined) this.#replace(entry, { blockedAt: Date.now() });
-    else if (Date.now() - entry.blockedAt > READY_WITHIN_MS) this.#replace(entry, notSent(channel));
+    else if (Date.now() - entry.blockedAt > READY_TIMEOUT_MS)
+      this.#replace(entry, notSent(channel));
   }
 
   async #send(queued: Entry, channel: Channel): Promise<void> {

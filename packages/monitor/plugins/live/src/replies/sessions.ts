@@ -1,8 +1,8 @@
 import { OWNER } from '@aepkit/access';
 import { computeStatus, type Turn } from '@aepkit/activity';
-import { AGENTS } from '@aepkit/agents';
 import type { HistoryReader } from '@aepkit/history';
 
+import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import type { Recipient } from './channels.js';
 import type { ObstacleCode } from './obstacles.js';
@@ -30,7 +30,7 @@ export async function readSession(
   if (summary?.activity === undefined) return undefined;
   const { activity, sender } = summary;
   const name: SessionName = { agent: summary.agent, session: summary.session };
-  const agent = await AGENTS.get(name.agent)?.();
+  const agent = await tryLoadAgent(name.agent);
   const { state, inferred } = computeStatus(activity, Date.now());
   const { outcome } = activity.recentTurns.at(-1) ?? {};
   // The turn is still open while a long call keeps the session quiet, or a request is pending.

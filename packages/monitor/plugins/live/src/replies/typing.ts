@@ -9,7 +9,7 @@ import { isEndOf } from './text.js';
 const MAX_PIECES = 100;
 const POLL_INTERVAL_MS = 100;
 /** How long an agent gets to react to a paste or a key. */
-const REACT_WITHIN_MS = 10_000;
+const REACTION_TIMEOUT_MS = 10_000;
 /** What an agent shows in place of a long paste, such as `[Pasted text #1 +139 lines]`. */
 const PLACEHOLDER = /^\[past[^\]]+\]$/i;
 
@@ -35,7 +35,7 @@ export class Typist {
    *
    * @param isWorking the reply would wait for the turn, so the input doesn't matter yet
    */
-  async findObstacle(input: TerminalInput, isWorking: boolean) {
+  async findObstacle(input: TerminalInput, { isWorking = false } = {}) {
     const pane = await this.#findPane();
     if (pane === undefined) return 'no-way';
     if (isWorking) return undefined;
@@ -109,7 +109,7 @@ export class Typist {
   }
 
   async *#watch(input: TerminalInput): AsyncGenerator<SeenInput | undefined> {
-    const deadline = Date.now() + REACT_WITHIN_MS;
+    const deadline = Date.now() + REACTION_TIMEOUT_MS;
     while (Date.now() < deadline) {
       await delay(systemTimers, POLL_INTERVAL_MS);
       yield await this.#read(input);

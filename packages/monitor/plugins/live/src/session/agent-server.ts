@@ -65,17 +65,9 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
   };
 
   await once(socket, 'open');
-  return {
-    call,
-    respond: (id, result) => socket.send(JSON.stringify({ id, result })),
-    messages,
-    close,
-  };
-}
-
-async function withServer<T>(path: string, use: (call: CallServer) => Promise<T>): Promise<T> {
-  const { call, close } = await connectToServer(path);
-  return await use(call).finally(close);
+  const respond: OpenConnection['respond'] = (id, result) =>
+    socket.send(JSON.stringify({ id, result }));
+  return { call, respond, messages, close };
 }
 
 /** Connects and runs `use`, or resolves to false if the server no longer runs the session. */
@@ -86,11 +78,16 @@ export async function findServer(agent: Agent, session: string): Promise<UseServ
   const server = agent.steering?.server;
   if (server === undefined) return undefined;
   const path = join(agentFolder(agent.hookSettings), server.socket);
-  const useServer: UseServer = (use) =>
-    withServer(path, async (call) => {
+  const useServer: UseServer = async (use) => {
+    const { call, close } = await connectToServer(path);
+    try {
       const runs = await server.runs(call, session);
       if (runs) await use(call);
       return runs;
-    });
-  return (await useServer(() => Promise.resolve()).catch(() => false)) ? useServer : undefined;
+    } finally {
+      close();
+    }
+  };
+  const runsSession = await useServer(() => Promise.resolve()).catch(() => false);
+  return runsSession ? useServer : undefined;
 }

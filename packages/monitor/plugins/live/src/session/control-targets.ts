@@ -105,7 +105,7 @@ export class ControlTargets {
       await session.store(createEvents);
       verdict?.onStored?.();
     } catch (error) {
-      this.#deps.log.error({ agent, err: error }, 'cannot store the answer to a command');
+      this.#deps.log.error({ agent, err: error }, 'cannot store the ack for a command');
       // No one has seen the ack, so treat a redelivery as a new command.
       if (verdict !== undefined) this.#acks.delete(commandKey);
       verdict?.onFailed?.();

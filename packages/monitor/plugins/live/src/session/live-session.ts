@@ -124,14 +124,14 @@ export class LiveSession {
   /** Resolves when a command can be decided. Never rejects. */
   async prepare(command: AepEvent): Promise<void> {
     await this.#recovery;
-    for (const definition of this.#findTakers(command)) {
+    for (const definition of this.#findHandlers(command)) {
       await definition.commands?.prepare?.(this.part(definition), command);
     }
   }
 
   /** Call this inside {@link store}, so that no hook call comes between the verdict and its ack. */
   decide(received: ReceivedCommand): CommandVerdict | Promise<CommandVerdict> {
-    for (const definition of this.#findTakers(received.command)) {
+    for (const definition of this.#findHandlers(received.command)) {
       const verdict = definition.commands?.decide(this.part(definition), received);
       if (verdict !== undefined) return verdict;
     }
@@ -174,7 +174,7 @@ export class LiveSession {
     }
   }
 
-  #findTakers({ type }: AepEvent): readonly PartDefinition[] {
+  #findHandlers({ type }: AepEvent): readonly PartDefinition[] {
     const { agent } = this.name;
     return this.#context.parts.filter(({ commands }) => commands?.accepts(agent).includes(type));
   }

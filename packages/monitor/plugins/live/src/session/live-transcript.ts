@@ -10,7 +10,7 @@ import { BoundedMap } from '@aepkit/utils';
 import { Cursor } from './cursor.js';
 
 /** Throttles the search for subagents during a turn, which can scan all of an agent's files. */
-const SUBAGENTS_MS = 5000;
+const SEARCH_INTERVAL_MS = 5000;
 const MAX_SUBAGENTS = 200;
 
 export interface NewSteps {
@@ -117,7 +117,7 @@ export class LiveTranscript {
   }
 
   /** Yields the steps from all new lines. Rejects with file system errors. */
-  async *readOn(isWorking: boolean, showsDialog: () => boolean): AsyncGenerator<NewSteps> {
+  async *readNewSteps(isWorking: boolean, showsDialog: () => boolean): AsyncGenerator<NewSteps> {
     const main = this.#main;
     if (main === undefined) return;
     const file = main.findChange();
@@ -142,7 +142,7 @@ export class LiveTranscript {
     for (const cursor of known) yield* this.#readSubagent(cursor);
     const isUnread = (id: string) => known.every(({ reader }) => reader.subagentTurn?.id !== id);
     if (!this.#hasGrown && !(isWorking && working.some(isUnread))) return;
-    if (isWorking && performance.now() - this.#searchedAt < SUBAGENTS_MS) return;
+    if (isWorking && performance.now() - this.#searchedAt < SEARCH_INTERVAL_MS) return;
     this.#hasGrown = false;
     this.#searchedAt = performance.now();
     yield* this.#readSubagents(main);

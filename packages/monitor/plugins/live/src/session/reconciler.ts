@@ -25,6 +25,7 @@ import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/u
 import { FROM_HOOKS } from '../ingest/hook-principal.js';
 import type { ReadCall } from '../ingest/read-payload.js';
 import type { SessionName } from '../shared/session-name.js';
+import { findSummary } from '../shared/summaries.js';
 import type { LiveSession } from './live-session.js';
 import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
 import type { Sessions } from './sessions.js';
@@ -199,7 +200,7 @@ export class Reconciler {
     const wantsCommands = has('run.cancelled') && isFresh(record);
     let observation: Observation | undefined;
     const observe = (): Observation => {
-      observation ??= tracker.observe(wantsCommands);
+      observation ??= tracker.observe({ isAsking: wantsCommands });
       return observation;
     };
     const isNewProcess = record.process !== undefined && record.process !== tracker.process;
@@ -271,15 +272,14 @@ export class Reconciler {
     if (this.#closing.signal.aborted) return;
     // Read the transcript first, since it may show how the turn ended before the agent exited.
     const errors: unknown[] = [];
-    await this.#readTranscript(tracker).catch((error: unknown) => errors.push(error));
+    const onError = (error: unknown): undefined => void errors.push(error);
+    await this.#readTranscript(tracker).catch(onError);
     this.#reportGauges(tracker);
-    await this.#readCheckout(tracker).catch((error: unknown) => errors.push(error));
-    await session
+    await this.#readCheckout(tracker).catch(onError);
+    const stored = await session
       .store((adapter) => this.#reconcile(tracker, adapter), FROM_HOOKS)
-      .then((stored) => {
-        if (stored.some(({ event }) => plainType(event.type) === 'session.ended')) tracker.end();
-      })
-      .catch((error: unknown) => errors.push(error));
+      .catch(onError);
+    if (stored?.some(({ event }) => plainType(event.type) === 'session.ended')) tracker.end();
 
     const [err] = errors;
     if (errors.length > 0 && !tracker.isFailing) {
@@ -299,7 +299,7 @@ export class Reconciler {
     if (isWorking || tracker.expectsLines) await transcript.open(saved.session, saved.transcript);
 
     const showsDialog = (): boolean => tracker.observe().state === 'waiting';
-    for await (const { steps, missedCalls } of transcript.readOn(isWorking, showsDialog)) {
+    for await (const { steps, missedCalls } of transcript.readNewSteps(isWorking, showsDialog)) {
       await storeMissedCalls(this.#deps, saved, missedCalls);
       await storeUnreported(this.#deps, saved, steps);
       if (this.#closing.signal.aborted) return;
@@ -324,7 +324,8 @@ export class Reconciler {
   async #reconcile(tracker: Tracker, adapter: HookAdapter): Promise<readonly WireEvent[]> {
     if (tracker.hasEnded) return [];
     const { session, levels } = tracker.saved;
-    const { name, ...observation } = tracker.observe(adapter.requests(session).length > 0);
+    const isAsking = adapter.requests(session).length > 0;
+    const { name, ...observation } = tracker.observe({ isAsking });
     const newName = name === tracker.name ? undefined : name;
     const isGone = observation.state === 'gone';
 
@@ -340,9 +341,8 @@ export class Reconciler {
     return this.#deps.checkRequests(adapter, { ...observation, session });
   }
 
-  async #isStored({ saved: { agent, session } }: Tracker): Promise<boolean> {
-    const summaries = await this.#deps.history.sessions({ session });
-    return summaries.some((summary) => summary.agent === agent);
+  async #isStored({ saved }: Tracker): Promise<boolean> {
+    return (await findSummary(this.#deps.history, saved)) !== undefined;
   }
 
   /** Saves the sessions when they change, and on close to update `savedAt`. Never rejects. */
@@ -355,11 +355,8 @@ export class Reconciler {
     if (text === this.#savedText && !isLast) return;
     this.#savedText = text;
     const saved = { host: hostname(), savedAt: Date.now(), sessions };
-    await this.#state?.save(saved).catch((error: unknown) => {
-      this.#deps.log.warn(
-        { err: error },
-        'cannot save the live sessions: after a restart, they are followed from their next hook call',
-      );
+    await this.#state?.save(saved).catch((err: unknown) => {
+      this.#deps.log.warn({ err }, 'cannot save the live sessions for the next start');
     });
   }
 }

@@ -164,7 +164,7 @@ export class Sessions implements LiveSessions {
     while (this.#sessions.size >= MAX_SESSIONS) {
       const all = this.all();
       const dormant = all.find(({ isDormant }) => isDormant);
-      const evicted = dormant ?? (isOwn ? findLeastMissed(all) : undefined);
+      const evicted = dormant ?? (isOwn ? pickEvictee(all) : undefined);
       if (evicted === undefined) return;
       this.#sessions.delete(toSessionKey(evicted.name));
       void evicted.close('dropped');
@@ -174,6 +174,6 @@ export class Sessions implements LiveSessions {
   }
 }
 
-function findLeastMissed(oldestFirst: readonly LiveSession[]): LiveSession | undefined {
+function pickEvictee(oldestFirst: readonly LiveSession[]): LiveSession | undefined {
   return oldestFirst.find(({ isBusy }) => !isBusy) ?? oldestFirst[0];
 }

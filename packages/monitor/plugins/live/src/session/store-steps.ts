@@ -15,6 +15,7 @@ import { Slices } from '@aepkit/utils/slices';
 import { FROM_HOOKS } from '../ingest/hook-principal.js';
 import type { HookIngest } from '../ingest/ingest.js';
 import { isImported, toStepIdempotencyKey } from '../ingest/step-ids.js';
+import { findSummary } from '../shared/summaries.js';
 import type { SavedSession } from './saved-sessions.js';
 
 export interface TranscriptDeps {
@@ -63,8 +64,7 @@ export async function storeUnreported(
   if (adapter === undefined) return;
   await learnSecrets(adapter, session, steps);
   if (unreported.length === 0) return;
-  const summaries = await deps.history.sessions({ session });
-  const known = summaries.find((summary) => summary.agent === agent);
+  const known = await findSummary(deps.history, { agent, session });
   if (known === undefined) return;
 
   // A resumed session keeps its name.
@@ -159,7 +159,7 @@ export async function storeMissedCalls(
     const events: WireEvent[] = [];
     for (const step of steps) {
       if (isOutdated(step, live.run, adapter.runStartedAt(session))) continue;
-      if (await isOfOtherSession(deps.history, step, session)) continue;
+      if (await isFromOtherSession(deps.history, step, session)) continue;
       const payload = { ...step.payload, session_id: session };
       const made = adapter.place(await deps.readStep({ ...step, payload }, adapter, levels));
       live.run = made.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
@@ -173,7 +173,7 @@ export async function storeMissedCalls(
 }
 
 /** An agent that poses as its hook can name the transcript of a session in another project. */
-async function isOfOtherSession(
+async function isFromOtherSession(
   history: TranscriptDeps['history'],
   { payload: { session_id: session } }: TranscriptStep,
   own: string,
@@ -213,8 +213,7 @@ export async function storeBranch(
   { agent, session, levels }: SavedSession,
   branch: string,
 ): Promise<void> {
-  const summaries = await deps.history.sessions({ session });
-  const activity = summaries.find((summary) => summary.agent === agent)?.activity;
+  const activity = (await findSummary(deps.history, { agent, session }))?.activity;
   // A capture level that leaves out the project would leave out the branch, too.
   if (typeof activity?.project !== 'string' || activity.branch === branch) return;
 
@@ -233,11 +232,8 @@ async function assignRunByTime(
   history: TranscriptDeps['history'],
   event: AepEvent,
 ): Promise<AepEvent> {
-  const starts = history.events({
-    session: event.session,
-    types: ['run.started'],
-    order: 'descending',
-  });
+  const { session } = event;
+  const starts = history.events({ session, types: ['run.started'], order: 'descending' });
   for await (const { event: start } of starts) {
     if (start.run !== undefined && timeMs(start.time) <= timeMs(event.time)) {
       return { ...event, run: start.run };

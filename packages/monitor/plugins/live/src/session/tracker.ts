@@ -193,23 +193,24 @@ export class Tracker implements LiveSessionInfo {
   }
 
   /** Reads the agent's current state. Never throws. */
-  observe(isAsking = false): Observation {
+  observe({ isAsking = false } = {}): Observation {
     const { process, isAgentProcess } = this.saved;
     const isAlive = process === undefined ? undefined : isRunning(process);
     const isRebooted = process !== undefined && isFromEarlierBoot(process);
     if (this.#isReplaced || (isAgentProcess && (isAlive === false || isRebooted))) {
       return { state: 'gone', since: this.#seenAliveAt };
     }
-    if (isAlive === true) this.#noteAlive();
+    if (isAlive === true) this.#markAlive();
     // Its transcript may still end in the middle of the turn in which it crashed.
     if (this.isReopened) return { state: 'idle', since: this.#calledAt };
-    return this.#askAgent(isAlive === true ? parseProcess(process ?? '').pid : undefined, isAsking);
+    const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
+    return this.#readStatus({ pid, isAsking });
   }
 
-  #askAgent(pid: number | undefined, isAsking: boolean): Observation {
+  #readStatus(query: { pid: number | undefined; isAsking: boolean }): Observation {
     const { session } = this.saved;
     const { turn, account } = this.transcript ?? {};
-    const observation = this.#sources.observer({ session, pid, turn, isAsking, account });
+    const observation = this.#sources.observer({ ...query, session, turn, account });
     if (observation.state === 'busy') this.#seenBusyAt = Date.now();
     if (observation.state !== 'unknown') {
       this.#unknownSince = undefined;
@@ -221,7 +222,7 @@ export class Tracker implements LiveSessionInfo {
     return { ...observation, since: this.#unknownSince };
   }
 
-  #noteAlive(): void {
+  #markAlive(): void {
     this.#seenAliveAt = Date.now();
     this.signals.add('process');
     if (this.#seenAliveAt > this.#trustedAt) this.saved.isAgentProcess = true;

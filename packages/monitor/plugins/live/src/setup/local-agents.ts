@@ -45,7 +45,7 @@ export const localAgentsPlugin = definePlugin({
             await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`);
             files.push(agentKeyFile(folder));
           } catch (error) {
-            host.log.warn({ err: error }, 'cannot write the agent key: own agents need a token');
+            host.log.warn({ err: error }, 'cannot write the agent key; programs will need a token');
           }
         }
       },

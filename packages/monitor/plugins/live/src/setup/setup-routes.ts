@@ -88,19 +88,19 @@ function agentRoutes(deps: SetupDeps): void {
 
 function addOnRoutes(deps: SetupDeps): void {
   const { api, data } = deps;
-  const install = (agent: string, addOn: AddOnName, dryRun: boolean): Promise<HookChange> => {
+  const install = (agent: string, addOn: AddOnName, { dryRun = false } = {}) => {
     checkAgent(agent);
     const { hookCommand, installation } = requireProgram(deps);
     return installAddOn(agent, addOn, { data, program: hookCommand, installation, dryRun });
   };
 
   api(ROUTES['GET /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
-    const preview = await install(agent, addOn, true);
+    const preview = await install(agent, addOn, { dryRun: true });
     return { file: preview.file, diff: textDiff(preview) };
   });
 
   api(ROUTES['PUT /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
-    const { backup } = await install(agent, addOn, false);
+    const { backup } = await install(agent, addOn);
     return { agent: await readAgentSetup(agent, data), backup };
   });
 

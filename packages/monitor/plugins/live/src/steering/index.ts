@@ -1,10 +1,10 @@
 // To follow a stop through the code, start in `commands.ts`.
-import { AGENTS } from '@aepkit/agents';
 import { definePlugin, defineService } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { HISTORY } from '@aepkit/storage';
 
 import { SESSIONS } from '../session/sessions.js';
+import { loadAgents } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { Channels } from './channels.js';
@@ -42,7 +42,7 @@ export const steeringPlugin = definePlugin({
   provides: [PAUSES],
   async setup(host, _values, { api, history, sessions, findTerminal }) {
     const { id: instance, hub, log } = host;
-    const loaded = await Promise.all([...AGENTS.values()].map((load) => load()));
+    const loaded = await loadAgents();
     const agents = new Map(loaded.map((agent) => [agent.adapter.agent, agent]));
     const steering = sessions.addPart({
       create(session) {

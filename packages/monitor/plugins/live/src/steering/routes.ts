@@ -1,5 +1,5 @@
 // Commands over HTTP, since the page has no WebSocket. They go through the hub like any other.
-import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
+import { OWNER, type Principal } from '@aepkit/access';
 import { type Abilities, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/client/control';
@@ -10,6 +10,7 @@ import { RouteError } from '@aepkit/plugin';
 import { sendCommand } from '@aepkit/plugin-core';
 
 import type { SessionName } from '../shared/session-name.js';
+import { requireSummary } from '../shared/summaries.js';
 import type { Channels } from './channels.js';
 import { COMMAND_TYPES } from './commands.js';
 
@@ -27,14 +28,14 @@ export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
   api(
     ROUTES['GET /api/sessions/{sessionId}/commands'],
     async ({ sessionId }, caller) =>
-      findAbilities(await findSession(history, sessionId, caller), caller, deps),
+      findAbilities(await requireSummary(history, sessionId, caller), caller, deps),
     { obeysSenders: true },
   );
 
   api(
     ROUTES['POST /api/sessions/{sessionId}/commands'],
     async ({ sessionId, body: { command, turn } }, principal) => {
-      const { session, activity } = await findSession(history, sessionId, principal);
+      const { session, activity } = await requireSummary(history, sessionId, principal);
       const found = activity?.recentTurns.find(({ number }) => number === turn);
       if (found?.outcome !== 'working' || found.run === null) {
         throw new RouteError(409, 'settled', 'this turn has ended');
@@ -49,14 +50,6 @@ export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
     },
     { obeysSenders: true },
   );
-}
-
-async function findSession(history: HistoryReader, sessionId: number, caller: Principal) {
-  const [summary] = await history.sessions({ sessionId });
-  if (summary === undefined || !mayAccessSender(caller, summary.sender)) {
-    throw new RouteError(404, 'unknown-session', 'there is no such session');
-  }
-  return summary;
 }
 
 async function findAbilities(

@@ -59,7 +59,7 @@ export interface SteeredTurn {
   interruptedAt: number;
   readonly request: PauseRequest | undefined;
   /** Requests that arrived during this pause, and are asked next. */
-  readonly later: PauseRequest[];
+  readonly queued: PauseRequest[];
   /** Event id of `request`, once it has been emitted. */
   requestId: string | undefined;
   /** The chosen option or `timeout`. Undefined if the request simply went away. */
@@ -80,7 +80,7 @@ export function createTurn(name: SessionName, run: string, request?: PauseReques
     cancelTimer: () => undefined,
     interruptedAt: 0,
     request,
-    later: [],
+    queued: [],
     requestId: undefined,
     answer: undefined,
   };
@@ -141,8 +141,9 @@ export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent
   const create = (type: string, link: string | undefined, data?: JsonObject): WireEvent =>
     adapter.createEvent(name.session, { type, subject: requestId, run, cause: link, data });
   if (answer === 'timeout') return [create('attention.timeout', requestId)];
-  if (answer === undefined)
+  if (answer === undefined) {
     return [create('attention.resolved', requestId, { resolution: 'auto' })];
+  }
   const given = defined({ option: answer, text: note });
   const data = defined({ answer: given, by: cause?.by, via: 'control' });
   const answered = create('attention.answered', cause?.id, data);

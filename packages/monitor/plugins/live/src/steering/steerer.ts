@@ -6,7 +6,6 @@
 // Phases are only kept in memory, so every agent continues if the collector exits.
 import { addAbortListener } from 'node:events';
 
-import { OWNER } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS, GUARDRAIL_SUBJECT, toOverview } from '@aepkit/activity';
 import { type HookAdapter, type PausePoint, STOP_REASON } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
@@ -20,6 +19,7 @@ import type { CreateEvents } from '../ingest/ingest.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
 import type { PausePointArrival, PausePoints } from '../session/pause-points.js';
+import { findOwnSummary } from '../shared/summaries.js';
 import type { Channels } from './channels.js';
 import {
   type Cause,
@@ -41,11 +41,11 @@ const MAX_WAITERS = 64;
 /** A pause expires this long before its hook times out, which leaves time to stop the turn. */
 const STOP_MARGIN_MS = 15_000;
 /** How long a stopped agent gets to report the end of its turn itself. */
-const OWN_END_MS = 1500;
+const END_GRACE_MS = 1500;
 /** Sending Esc again any sooner would count as a double press. */
 const RETRY_STOP_MS = 2000;
 /** How long a stop can stay in effect after its turn has ended. */
-const MAX_OUTLAST_MS = 600_000;
+const MAX_LINGER_MS = 600_000;
 const BUSY_POLL_MS = 250;
 
 const TURN_ENDS = new Set(['run.finished', 'run.failed', 'run.cancelled']);
@@ -91,7 +91,7 @@ export class Steerer implements SessionPart, PausePoints {
   /** Pauses with a request, or queues the request if the turn is already being steered. */
   ask(run: string, request: PauseRequest): void {
     if (this.#turn?.run !== run) this.pause(run, undefined, request);
-    else if (this.#turn.later.length < MAX_WAITERS) this.#turn.later.push(request);
+    else if (this.#turn.queued.length < MAX_WAITERS) this.#turn.queued.push(request);
   }
 
   /** Ends a pause. This can't override a stop. */
@@ -102,7 +102,7 @@ export class Steerer implements SessionPart, PausePoints {
     turn.answer = 'go-on';
     turn.request?.onContinue();
     void this.#finish(turn, 'go');
-    for (const request of turn.later) this.ask(run, request);
+    for (const request of turn.queued) this.ask(run, request);
   }
 
   /** Ends a pause by denying the held calls. The agent reads the note and continues. */
@@ -138,7 +138,7 @@ export class Steerer implements SessionPart, PausePoints {
     if (type === 'run.started' && turn.isOver) this.#followStop(turn, run, data?.trigger);
     if (turn.run !== run || !TURN_ENDS.has(type)) return;
     if (turn.phase === 'cancelling' && this.#isAgentBusy()) {
-      void this.#outlast(turn);
+      void this.#linger(turn);
       return;
     }
     // A subagent can outlive a turn that has finished. After Esc, the call must not start.
@@ -165,7 +165,7 @@ export class Steerer implements SessionPart, PausePoints {
     const endsAt = Date.now() + arrival.waitMs;
     const verdict =
       turn.phase === 'cancelling' ? 'stop' : await this.#hold(turn, pausePoint, arrival);
-    if (verdict === 'go' && turn.later.length > 0 && !arrival.signal.aborted) {
+    if (verdict === 'go' && turn.queued.length > 0 && !arrival.signal.aborted) {
       return this.arrive({ ...arrival, waitMs: endsAt - Date.now() });
     }
     return verdict === 'go' ? { verdict } : this.#refuse(turn, pausePoint, verdict);
@@ -184,9 +184,7 @@ export class Steerer implements SessionPart, PausePoints {
    */
   async recover(): Promise<void> {
     const { name } = this.#session;
-    const query = { session: name.session, senders: [OWNER] };
-    const summaries = await this.#deps.history.sessions(query);
-    const activity = summaries.find(({ agent }) => agent === name.agent)?.activity;
+    const activity = (await findOwnSummary(this.#deps.history, name))?.activity;
     if (activity === undefined || toOverview(activity, Date.now()).phase === undefined) return;
 
     await this.#session.store((adapter) => {
@@ -261,15 +259,15 @@ export class Steerer implements SessionPart, PausePoints {
     const isOpen = (): boolean => turn.phase === 'cancelling';
     const warn = (error: unknown): void =>
       log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
-    const left = [...attempts];
+    const remaining = [...attempts];
     turn.interruptedAt = Date.now();
     // If a hook's output is about to end the turn, a keystroke would arrive too late.
     if (![...turn.waiters].some(({ canEndTurn }) => canEndTurn)) {
       await channels.armPausePoint();
-      await left.shift()?.(turn.run, isOpen).catch(warn);
+      await remaining.shift()?.(turn.run, isOpen).catch(warn);
     }
     release(turn, 'stop');
-    for (const attempt of left) {
+    for (const attempt of remaining) {
       await delay(backgroundTimers, RETRY_STOP_MS);
       if (!isOpen()) return;
       turn.interruptedAt = Date.now();
@@ -278,9 +276,9 @@ export class Steerer implements SessionPart, PausePoints {
   }
 
   /** Keeps a stop in effect after its turn, while a subagent is still working in the background. */
-  async #outlast(turn: SteeredTurn): Promise<void> {
+  async #linger(turn: SteeredTurn): Promise<void> {
     const { run } = turn;
-    const deadline = Date.now() + MAX_OUTLAST_MS;
+    const deadline = Date.now() + MAX_LINGER_MS;
     turn.isOver = true;
     release(turn, 'stop');
     await this.#report(turn);
@@ -312,7 +310,7 @@ export class Steerer implements SessionPart, PausePoints {
    */
   #assumeEnd({ name, run }: SteeredTurn): void {
     const observation = { state: 'idle', since: Date.now() } as const;
-    after(backgroundTimers, OWN_END_MS, () => {
+    after(backgroundTimers, END_GRACE_MS, () => {
       const { isClosed, running } = this.#session;
       if (isClosed || running?.observe().state !== 'unknown') return;
       void this.#store((adapter) =>

@@ -61,7 +61,7 @@ export async function findForegroundDevice(pid: number): Promise<string | undefi
 }
 
 /** Runs `ps`, and returns each number that it prints. Rejects if no process matches. */
-export async function askPs(...args: string[]): Promise<number[]> {
+export async function queryPs(...args: string[]): Promise<number[]> {
   return Array.from((await run('ps', args)).matchAll(/\d+/g), Number);
 }
 

@@ -1,13 +1,14 @@
-import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
+import { OWNER } from '@aepkit/access';
 import { resumeCommand } from '@aepkit/agents';
 import { ROUTES } from '@aepkit/api';
-import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import type { SessionSummary } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
 import type { SessionName } from '../shared/session-name.js';
+import { requireSummary } from '../shared/summaries.js';
 import { findPane } from './find-pane.js';
 import type { Pane, SessionPane } from './pane.js';
 import { findPrivateTerminal } from './private-terminal.js';
@@ -51,7 +52,7 @@ export const terminalPlugin = definePlugin({
     api(
       ROUTES['GET /api/sessions/{sessionId}/terminal'],
       async ({ sessionId }, caller) => {
-        const summary = await findSession(history, sessionId, caller);
+        const summary = await requireSummary(history, sessionId, caller);
         // Only reveal the terminal, and spawn processes to find it, for callers who can use it.
         const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
         const terminal = pane?.terminal ?? null;
@@ -63,7 +64,7 @@ export const terminalPlugin = definePlugin({
     api(
       ROUTES['POST /api/sessions/{sessionId}/terminal/focus'],
       async ({ sessionId }, caller) => {
-        const pane = await findOwnTerminal(await findSession(history, sessionId, caller));
+        const pane = await findOwnTerminal(await requireSummary(history, sessionId, caller));
         const shown = pane && (await pane.focus().catch(() => undefined));
         if (pane === undefined || shown === undefined) {
           const advice = "the agent isn't in tmux, Zellij or kitty now. Use the resume command";
@@ -80,14 +81,6 @@ function readState(live: LiveSessions, name: SessionName): ReturnType<SessionPan
   const state = live.find(name)?.observe().state ?? 'gone';
   if (state === 'unknown' || state === 'gone') return undefined;
   return state === 'idle' ? state : 'active';
-}
-
-async function findSession(history: HistoryReader, sessionId: number, caller: Principal) {
-  const [summary] = await history.sessions({ sessionId });
-  if (summary === undefined || !mayAccessSender(caller, summary.sender)) {
-    throw new RouteError(404, 'unknown-session', 'there is no such session');
-  }
-  return summary;
 }
 
 function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {

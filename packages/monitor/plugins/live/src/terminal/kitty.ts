@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 
 import { elementsOf, own, ownString, tryParseJson } from '@aepkit/utils';
 
-import { askPs, readsKeys, TIMEOUT_MS } from './agent-terminal.js';
+import { queryPs, readsKeys, TIMEOUT_MS } from './agent-terminal.js';
 import { type ForegroundAgent, type Pane, type Snapshot, typeAsBytes } from './pane.js';
 import { parseLines } from './screen.js';
 
@@ -22,7 +22,7 @@ const CURSOR = /\x1b\[\?25[hl]\x1b\[(\d+);(\d+)H[^\r\n]*$/;
 export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | undefined> {
   const socket = SOCKET.exec(agent.variable('KITTY_LISTEN_ON') ?? '')?.[1];
   if (socket === undefined) return undefined;
-  const onDevice = await askPs('-o', 'pid=', '-t', agent.device.slice('/dev/'.length));
+  const onDevice = await queryPs('-o', 'pid=', '-t', agent.device.slice('/dev/'.length));
   const window = elementsOf(tryParseJson(await request(socket, 'ls', {})))
     .flatMap((each) => elementsOf(own(each, 'tabs')))
     .flatMap((each) => elementsOf(own(each, 'windows')))

@@ -13,7 +13,7 @@ import { own, ownString, tryParseJson } from '@aepkit/utils';
 import { errorCode, makeFolder } from '@aepkit/utils/files';
 
 import type { SessionName } from '../shared/session-name.js';
-import { askPs, run, TIMEOUT_MS } from './agent-terminal.js';
+import { queryPs, run } from './agent-terminal.js';
 import type { Pane } from './pane.js';
 import { createLink, isStaleLink, removeSocket } from './socket-link.js';
 import { createPane, tmux } from './tmux.js';
@@ -24,6 +24,7 @@ const NAME = /^[\da-f]{8}$/;
 /** The first version with extended keys. */
 const OLDEST_TMUX = '3.2';
 const MAX_TERMINALS = 200;
+const START_TIMEOUT_MS = 20_000;
 /** Until it's this old, an unresponsive socket may belong to a server that's still starting. */
 const STARTING_MS = 60_000;
 /** Node has no constant for it. Linux only. */
@@ -141,7 +142,7 @@ export async function openPrivateTerminal(
     runProgram('tmux', ['-u', '-f', '/dev/null', '-S', path, ...commands.flatMap(endCommand)], {
       env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', ...place },
       keepsEnv: !purpose.isRemote,
-      timeoutMs: 4 * TIMEOUT_MS,
+      timeoutMs: START_TIMEOUT_MS,
     });
 
   const about = Buffer.from(JSON.stringify(purpose)).toString('base64url');
@@ -308,16 +309,16 @@ export async function findPrivateTerminal(
 export async function findForegroundPid(socket: string): Promise<number | undefined> {
   const shell = await tmux(socket, 'display-message', '-p', '-t', '%0', '#{pane_pid}');
   // Without a terminal, `ps` prints -1 or 0.
-  return (await askPs('-o', 'tpgid=', '-p', shell.trim())).find((pid) => pid > 1);
+  return (await queryPs('-o', 'tpgid=', '-p', shell.trim())).find((pid) => pid > 1);
 }
 
 /** Records that aepkit is typing a prompt, so the next new session is matched to this terminal. */
-export async function noteTyping(socket: string): Promise<void> {
+export async function recordTyping(socket: string): Promise<void> {
   await tmux(socket, 'set-option', '-g', '@typed', String(Date.now()));
 }
 
 /** Records which session a terminal shows. The id must pass `isPlainId`. */
-export async function noteSession(socket: string, session: string): Promise<void> {
+export async function recordSession(socket: string, session: string): Promise<void> {
   const changes = [
     ['-g', '@session', session],
     ['-g', '@reported', '1'],

@@ -9,7 +9,7 @@ import { runProgram } from '@aepkit/installation/programs';
 import { quoteWord } from '@aepkit/utils';
 import { readProcessCommand } from '@aepkit/utils/proc';
 
-import { askPs, readsKeys, readVariables, TIMEOUT_MS } from './agent-terminal.js';
+import { queryPs, readsKeys, readVariables, TIMEOUT_MS } from './agent-terminal.js';
 import { type ForegroundAgent, type Pane, type Snapshot, typeAsBytes } from './pane.js';
 import { parseLines } from './screen.js';
 
@@ -63,8 +63,8 @@ export async function findZellijPane(agent: ForegroundAgent): Promise<Pane | und
 }
 
 async function findAddress(pid: number): Promise<Address | undefined> {
-  const [leader = 0] = await askPs('-o', 'sid=', '-p', String(pid));
-  const [serverPid = 0] = await askPs('-o', 'ppid=', '-p', String(leader));
+  const [leader = 0] = await queryPs('-o', 'sid=', '-p', String(pid));
+  const [serverPid = 0] = await queryPs('-o', 'ppid=', '-p', String(leader));
   const [, flag, socket = ''] = readProcessCommand(serverPid);
   if (flag !== '--server' || !(await ownsSocket(serverPid, socket))) return undefined;
 
@@ -73,7 +73,7 @@ async function findAddress(pid: number): Promise<Address | undefined> {
   const id = await readId(leader);
   // With `exec`, even the first process can claim another pane. That pane then has two claims.
   const claims = await Promise.all(
-    (await askPs('-o', 'pid=', '--ppid', `${serverPid}`)).map(readId),
+    (await queryPs('-o', 'pid=', '--ppid', `${serverPid}`)).map(readId),
   );
   const isUnique = claims.filter((claim) => claim === id).length === 1;
   return isUnique && /^\d+$/.test(id ?? '')

@@ -70,11 +70,8 @@ function importRoutes(api: AddRoute, imports: Imports): void {
   api(ROUTES['POST /api/import'], ({ body }) => {
     const progress = imports.start(toImportQuery(body));
     if (progress !== undefined) return { import: progress };
-    throw new RouteError(
-      409,
-      'import-running',
-      'an import is running. Wait for its end, or stop it with DELETE',
-    );
+    const advice = 'an import is already running. Wait for it, or cancel it with DELETE';
+    throw new RouteError(409, 'import-running', advice);
   });
 
   api(ROUTES['DELETE /api/import'], async () => {

@@ -3,10 +3,10 @@ import { hasLines, openSpool } from '@aepkit/spool';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { RecordsTaken } from '../../src/ingest/ingest.js';
+import type { BatchResult } from '../../src/ingest/ingest.js';
 import { HookSpools, spoolFolders } from '../../src/ingest/spools.js';
 
-const TAKEN: RecordsTaken = { events: [], known: 0, rejected: [] };
+const TAKEN: BatchResult = { events: [], known: 0, rejected: [] };
 
 function createLog(): { log: Log; logged: [string, object][] } {
   const logged: [string, object][] = [];
@@ -20,7 +20,7 @@ describe('hook calls that wait', () => {
     const path = dir.file('s');
     const got: unknown[] = [];
     const { log } = createLog();
-    const takeAll = (records: readonly unknown[]): Promise<RecordsTaken> => {
+    const takeAll = (records: readonly unknown[]): Promise<BatchResult> => {
       got.push(...records);
       return Promise.resolve(TAKEN);
     };
@@ -47,7 +47,7 @@ describe('hook calls that wait', () => {
     await spool.append([{ text: '1' }]);
     const { log, logged } = createLog();
     let tries = 0;
-    const takeAll = (): Promise<RecordsTaken> =>
+    const takeAll = (): Promise<BatchResult> =>
       (tries += 1) < 4 ? Promise.reject(new Error('the disk is full')) : Promise.resolve(TAKEN);
     const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
     void spools.watch([path]);
@@ -55,7 +55,7 @@ describe('hook calls that wait', () => {
     await spools.close();
     expect([(await spool.stats()).lines, logged.map(([message]) => message)]).toEqual([
       0,
-      ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited'],
+      ['cannot drain the spool; retrying', 'stored spooled hook calls'],
     ]);
   });
 
@@ -97,9 +97,9 @@ describe('hook calls that wait', () => {
       { lines: 0, bytes: 0, dropped: 0 },
     ]);
     expect(logged.map(([message]) => message)).toEqual([
-      'hook calls are lost: the spool or its disk was full',
-      'a hook call is lost: it cannot be read',
-      'stored hook calls that had waited',
+      'dropped hook calls because the spool or its disk was full',
+      'dropped an unreadable hook call',
+      'stored spooled hook calls',
     ]);
     expect(logged[0]?.[1]).toMatchObject({ dropped: 1 });
     expect(JSON.stringify(logged)).not.toContain('secret');

@@ -151,9 +151,9 @@ it.for([
 it('a reply that is taken back returns its text, and is not sent after a restart', async () => {
   const stage = await start();
   await stage.send();
-  const takeBack = (id: string) => stage.endpoint.call(`DELETE ${PATH}/${id}`);
-  expect((await takeBack('reply-two')).body).toMatchObject({ error: 'changed' });
-  expect((await takeBack(REPLY.id)).body).toEqual({ text: 'Ship it' });
+  const withdraw = (id: string) => stage.endpoint.call(`DELETE ${PATH}/${id}`);
+  expect((await withdraw('reply-two')).body).toMatchObject({ error: 'changed' });
+  expect((await withdraw(REPLY.id)).body).toEqual({ text: 'Ship it' });
   expect(await readFile(stage.dir.file('plugin-state/replies.json'), 'utf8')).not.toContain(
     'Ship it',
   );

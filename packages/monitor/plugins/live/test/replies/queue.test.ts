@@ -144,7 +144,7 @@ it('a reply has arrived only when a turn starts with it, and is never sent again
 it('a repeated request acts once, also after its reply was taken back', async () => {
   const { world, queue, add, pass, endTurn } = createStage();
   await Promise.all([add('Go on'), add('Go on')]);
-  expect(await queue.takeBack('Go on')).toBe('Go on');
+  expect(await queue.withdraw('Go on')).toBe('Go on');
   expect(await add('Go on')).toMatchObject({ state: 'taken-back' });
   endTurn();
   await pass();
@@ -157,7 +157,7 @@ it('the queue rejects the second of two people, and does not give a sent reply b
   const results = await Promise.allSettled([add('Yes'), add('No')]);
   expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'changed' } }]);
   await pass();
-  await expect(queue.takeBack('Yes')).rejects.toMatchObject({ code: 'changed' });
+  await expect(queue.withdraw('Yes')).rejects.toMatchObject({ code: 'changed' });
   await expect(add('No', { after: 'Yes' })).rejects.toMatchObject({ code: 'sending' });
   expect(world.sent).toEqual(['Yes']);
 });
@@ -258,7 +258,7 @@ it('a reply that is taken back while its channel is being found is not sent', as
   const release = delay('findChannel');
   endTurn();
   await pass();
-  expect(await queue.takeBack('Go on')).toBe('Go on');
+  expect(await queue.withdraw('Go on')).toBe('Go on');
   release();
   await pass();
   expect(world.sent).toEqual([]);
@@ -269,7 +269,7 @@ it('a reply for the next turn is not judged by an older state of the session', a
   await add('Old');
   const release = delay('readSession');
   await pass();
-  await queue.takeBack('Old');
+  await queue.withdraw('Old');
   endTurn();
   startTurn('Typed in the terminal');
   await add('New', { after: 'Old', turn: 2 });
@@ -333,8 +333,8 @@ it('a queued reply keeps its kind, and returns to its author when it was not sen
   await pass(11_000);
   expect(world.file).toMatchObject([{ state: 'not-sent', text: null }]);
   expect(await read()).toMatchObject({ channel: { kind: 'note' } });
-  expect(await queue.takeBack('Go on')).toBe('Go on');
-  expect(await queue.takeBack('Go on')).toBeNull();
+  expect(await queue.withdraw('Go on')).toBe('Go on');
+  expect(await queue.withdraw('Go on')).toBeNull();
   expect((await read()).latest).toMatchObject({ state: 'taken-back', obstacle: null });
 });
 

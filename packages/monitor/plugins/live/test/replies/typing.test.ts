@@ -60,7 +60,7 @@ function createAgent() {
   const typist = new Typist(() => Promise.resolve(agent.isGone ? undefined : pane));
   return {
     agent,
-    findObstacle: (isWorking = false) => typist.findObstacle(INPUT, isWorking),
+    findObstacle: (isWorking = false) => typist.findObstacle(INPUT, { isWorking }),
     async type(text: string) {
       const result = typist.type(text, INPUT).catch(() => 'unknown');
       await clock.advance(60_000);

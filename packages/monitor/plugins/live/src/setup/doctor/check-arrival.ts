@@ -65,15 +65,15 @@ function* checkSignals(title: string, { signals }: HookState): Generator<Finding
   const working = listSignals(true);
   const broken = listSignals(false);
 
-  if (working !== '') yield ok(`these signals of ${title} work besides its hooks: ${working}`);
+  if (working !== '') yield ok(`these ${title} signals work besides its hooks: ${working}`);
   if (broken !== '') {
     yield warning(
-      `these signals of ${title} did not work in its latest session: ${broken}. Its state can be wrong after Esc or a crash`,
+      `these ${title} signals did not work in its latest session: ${broken}. Its state can be wrong after Esc or a crash`,
       "That's normal for a script or a container. Otherwise, update aepkit.",
     );
   }
   if (working + broken === '') {
-    yield ok(`the other signals of ${title} are checked in its next turn`);
+    yield ok(`${title}'s other signals will be checked during its next turn`);
   }
 }
 

@@ -22,7 +22,7 @@ export async function* checkCalls(data = dataFolder()): AsyncGenerator<Finding> 
     const remedy =
       target === 'collector'
         ? "They'll be delivered once the collector is running."
-        : `Start the collector of ${target}, and run: aep collector flush --url URL. If it is gone, delete that folder.`;
+        : `Start the collector for ${target}, and run: aep collector flush --url URL. If it is gone, delete that folder.`;
     if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}`, remedy);
     if (dropped > 0) {
       yield warning(

@@ -6,7 +6,7 @@ import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { HookIngest, type RecordsTaken } from '../../../src/ingest/ingest.js';
+import { HookIngest, type BatchResult } from '../../../src/ingest/ingest.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
@@ -213,7 +213,7 @@ const TURN_TYPES = [
 ];
 
 /** Events that were stored, records known before, records that were rejected. */
-const toCounts = ({ events, known, rejected }: RecordsTaken): number[] => [
+const toCounts = ({ events, known, rejected }: BatchResult): number[] => [
   events.length,
   known,
   rejected.length,

@@ -25,7 +25,7 @@ import { Thread } from '@aepkit/utils/threads';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { Imports } from '../../../src/transcripts/import-job.js';
-import { isKeptUp } from '../../../src/transcripts/new-files.js';
+import { isSynced } from '../../../src/transcripts/new-files.js';
 import type { ReadThread } from '../../../src/transcripts/open-file.js';
 import { readBatches } from '../../../src/transcripts/read-file.js';
 import type { ReadTasks } from '../../../src/transcripts/read-tasks.js';
@@ -381,9 +381,9 @@ it('an import of a file that has grown adds its earlier messages if the capture 
 it('keeping up reads a large file again only after a multiple of the time that its reading took', () => {
   const file = { agent: 'claude-code', path: '/s.jsonl', bytes: 50e6, modifiedAt: 1 };
   const reading = { state: 'recent', isOutdated: true, capture: undefined, endedAt: 0 } as const;
-  expect(isKeptUp([{ ...reading, ms: 10_000 }], file, 60_000)).toBe(true);
-  expect(isKeptUp([{ ...reading, ms: 1000 }], file, 60_000)).toBe(false);
-  expect(isKeptUp([{ ...reading, ms: 10_000 }], { ...file, bytes: 1000 }, 60_000)).toBe(false);
+  expect(isSynced([{ ...reading, ms: 10_000 }], file, 60_000)).toBe(true);
+  expect(isSynced([{ ...reading, ms: 1000 }], file, 60_000)).toBe(false);
+  expect(isSynced([{ ...reading, ms: 10_000 }], { ...file, bytes: 1000 }, 60_000)).toBe(false);
 });
 
 it('an import counts a line that the adapter rejects with its own version, and stores the rest of the batch', async () => {
@@ -465,7 +465,7 @@ it('after an import, the collector adds sessions without hooks, and reads no fil
   await withMachine(async ({ imports, deps, history, hook, past }) => {
     writeOnly(past, {});
     writeSession(past, 'first', 3);
-    await imports.keepUp();
+    await imports.sync();
     expect(await history.sessions()).toEqual([]);
 
     imports.start({ ...ALL, project: '/code/blog' });
@@ -475,14 +475,14 @@ it('after an import, the collector adds sessions without hooks, and reads no fil
     // Its hooks store no text, and keeping up must not add any.
     const hooked = writeSession(past, 'hooked', 0);
     await hook({ session_id: 'hooked', hook_event_name: 'SessionStart' }, Date.now(), 'none');
-    await imports.keepUp();
+    await imports.sync();
     expect(await listArrivals(history)).toEqual(['first', 'hooked', 'second']);
 
     const calls = vi.spyOn(deps.thread, 'call');
     appendFileSync(growing, claudeTurn('more', 'Again', { sessionId: 'second' }));
     appendFileSync(hooked, claudeTurn('more2', 'Again', { sessionId: 'hooked' }));
-    await imports.keepUp();
-    await imports.keepUp();
+    await imports.sync();
+    await imports.sync();
     expect(calls.mock.calls.filter(([task]) => task === 'open')).toHaveLength(1);
     expect(await history.sessions({ session: 'second' })).toMatchObject([
       { activity: { turns: 2 } },
