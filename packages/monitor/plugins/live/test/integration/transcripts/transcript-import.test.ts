@@ -276,7 +276,7 @@ it('warm-up subagents of Claude Code 2.0.65 add tokens to their session even if 
 it('an import that was stopped in the middle of a file continues with the rest', async () => {
   await withMachine(async ({ runImport, imports, deps, history, past }) => {
     writeOnly(past, { 'blog/s.jsonl': claudeTurns(100) });
-    const { add } = deps.hookIngest;
+    const add = deps.hookIngest.add.bind(deps.hookIngest);
     vi.spyOn(deps.hookIngest, 'add').mockImplementationOnce((...batch) => {
       void imports.stop();
       return add(...batch);
@@ -494,7 +494,7 @@ it('an import that a full disk has ended continues by itself, unless a person st
   await withMachine(async ({ imports, deps, history, past, data }) => {
     writeOnly(past, {});
     for (const [index, id] of ['a', 'b', 'c'].entries()) writeSession(past, id, 1 + index / 10);
-    const { add } = deps.hookIngest;
+    const add = deps.hookIngest.add.bind(deps.hookIngest);
     const storeOneBatch = () =>
       vi
         .spyOn(deps.hookIngest, 'add')
