@@ -1,9 +1,14 @@
+import { mkdir, symlink } from 'node:fs/promises';
+
 import type { Request as AgentRequest } from '@aepkit/api';
 import type { CallOptions } from '@aepkit/endpoint/testing';
-import { buildWire } from '@aepkit/testkit';
+import { HAS_DETOURS } from '@aepkit/preview';
+import { buildEvent, buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { type Live, startLive } from '../support.js';
+import { checkDecision } from '../../src/approvals/decisions.js';
+import { HOOKS } from '../../src/ingest/hook-principal.js';
+import { type Live, type Poster, startLive } from '../support.js';
 
 async function listRequests(live: Live, query = ''): Promise<AgentRequest[]> {
   return (await live.call<{ requests: AgentRequest[] }>(`GET /api/requests${query}`)).body.requests;
@@ -77,3 +82,36 @@ it("allowing a harmless copy of a permission prompt doesn't allow the real one",
   const copy = await vi.waitUntil(async () => (await listRequests(live)).find(isCopy), 30_000);
   expect((await decide(live, copy, 'allow')).body).toMatchObject({ error: 'ambiguous' });
 });
+
+it.for([
+  [{ option: 'deny', text: 'No' }, { decision: { behavior: 'deny', message: 'No' } }],
+  [{ option: 'allow-all' }, expect.stringContaining('option is only available')],
+  [{ option: 'maybe' }, expect.stringContaining('answer.option')],
+])('the answer %j allows nothing', ([answer, result]) => {
+  const options = ['allow', 'allow-all', 'deny'].map((id) => ({ id, label: id }));
+  const request = buildEvent({ data: { kind: 'permission', options } });
+  expect([checkDecision(request, answer, HOOKS)]).toMatchObject([result]);
+});
+
+it.for([
+  ['hook', true],
+  [{ scopes: ['emit'] }, false],
+] satisfies [Poster, boolean][])(
+  'the paths in a request from %j are looked up on this disk: %s',
+  async ([as, isLookedUp]) => {
+    await using dir = await tempDir();
+    await using live = await startLive();
+    await mkdir(dir.file('shop'));
+    await symlink(dir.path, dir.file('shop/up'), 'junction');
+    const { hook, waitFor, name } = await live.open('claude-code', as);
+    const input = { file_path: dir.file('shop/up/key'), content: '' };
+    const call = { cwd: dir.file('shop'), tool_name: 'Write', tool_input: input };
+    hook('PermissionRequest', call, { headers: { 'aep-hold': '20000' } }).catch(() => undefined);
+
+    const { id, data } = await waitFor('attention.requested');
+    expect(data?.[HAS_DETOURS] === true).toBe(isLookedUp);
+    await expect
+      .poll(() => live.call(`GET /api/preview?session=${name.session}&event=${id}`))
+      .toHaveProperty('body.preview.blocks');
+  },
+);

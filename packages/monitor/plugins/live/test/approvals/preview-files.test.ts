@@ -45,3 +45,16 @@ it('shows the lines that a write removes, but reveals no file outside the projec
   expect(await show('shop/a')).toEqual(['same kept', 'removed lost']);
   expect(await show('shop/up/key')).toEqual(['added kept']);
 });
+
+it.for([
+  ['an edit of unique text has a line number', 'edit', 'a\nb\n', 2],
+  ['an edit of repeated text has none', 'edit', 'b\nb\n', undefined],
+  ['an edit of missing text has none', 'edit', 'a\n', undefined],
+  ['a huge file is not read', 'edit', 'b'.padEnd(3_000_000), undefined],
+  ['other blocks are left alone', 'command', 'b\n', undefined],
+] as const)('%s', async ([, type, content, line]) => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('a'), content);
+  const block = { type, name: dir.file('a'), before: 'b', text: 'c' };
+  expect((await withFileInfo({ blocks: [block] })).blocks).toEqual([{ ...block, line }]);
+});

@@ -1,11 +1,16 @@
 // The real text of a local program's question: who can supply it, and who gets it.
+import { RESPOND } from '@aepkit/client/control';
 import { digestPreview, PREVIEW_DIGEST, PREVIEW_PATH } from '@aepkit/emitter/agent-key';
-import type { Caller } from '@aepkit/endpoint/testing';
-import { createId } from '@aepkit/envelope';
+import { type Caller, startPlugins } from '@aepkit/endpoint/testing';
+import { createId, type WireEvent } from '@aepkit/envelope';
+import { type Hub, HubError } from '@aepkit/hub';
+import { definePlugin } from '@aepkit/plugin';
 import { SHOWN_IN } from '@aepkit/taxonomy';
 import { buildEvent } from '@aepkit/testkit';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
+import { serveProgramPreviews } from '../../src/approvals/program-previews.js';
+import { HOOKS } from '../../src/ingest/hook-principal.js';
 import { startLive } from '../support.js';
 
 const REAL = { prompt: 'Refund kim@example.com?' };
@@ -61,3 +66,47 @@ it('real text is taken only from local programs, and only for their own sessions
   expect(await (await ask('owner')).offer(BODY)).toBe(404);
   expect(await (await ask()).offer(BODY, { scopes: ['emit'] })).toBe(404);
 });
+
+it.for([
+  ['allow', 'connection', true],
+  ['deny', 'connection', false],
+  ['maybe', 'connection', false],
+  ['allow', 'adapter', false],
+] as const)(
+  "%s by %s from someone who can't see the preview is refused: %s",
+  async ([option, via, isRefused]) => {
+    const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
+    const members = { [SHOWN_IN]: 'preview', [PREVIEW_DIGEST]: digestPreview(BODY) };
+    const event = buildEvent({
+      type: 'attention.requested',
+      data: { kind: 'permission', options, ...members },
+    });
+    const history = { event: () => ({ event }), findSender: () => 'local:agents' };
+    const addPolicy = vi.fn<Hub['addPolicy']>();
+    const plugin = definePlugin({
+      name: 'previews',
+      setup(host) {
+        const previews = serveProgramPreviews(
+          { ...host, hub: { addPolicy } as never },
+          history as never,
+        );
+        return { stop: () => previews.close() };
+      },
+    });
+    await using endpoint = await startPlugins([plugin]);
+    const headers = await endpoint.authorize('owner-file');
+    const response = await fetch(endpoint.url + PREVIEW_PATH, {
+      method: 'POST',
+      body: BODY,
+      headers,
+    });
+
+    const data = { answer: { option } };
+    const command = { event: buildEvent({ type: RESPOND, subject: event.id, data }) } as WireEvent;
+    const principal = { ...HOOKS, ceiling: 'metadata' } as const;
+    const check = () => addPolicy.mock.lastCall?.[0].check?.([command], { principal, via });
+    if (isRefused) expect(check).toThrow(HubError);
+    else expect(check).not.toThrow();
+    await response.body?.cancel();
+  },
+);

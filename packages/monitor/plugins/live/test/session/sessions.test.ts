@@ -1,6 +1,8 @@
 import { buildEvent, tick, watchLog } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
+import type { HookIngest } from '../../src/ingest/ingest.js';
+import { claimOpenTurn } from '../../src/session/claim.js';
 import type { SessionPart } from '../../src/session/part.js';
 import { fakeLiveSessions } from '../fakes.js';
 
@@ -78,6 +80,12 @@ describe('recovery', () => {
     expect(steps).toEqual(['saved', 'claim', 'command']);
   });
 
+  it('a session that closes during its recovery is not claimed', async () => {
+    const { steps, session } = createRecovering(() => tick());
+    await Promise.all([session.recover(), session.close('stopping')]);
+    expect(steps).toEqual([]);
+  });
+
   it('each session recovers once, including one that only a part knows of', async () => {
     const { live, steps } = createRecovering();
     await live.recover();
@@ -96,4 +104,22 @@ it('a session that opens after the collector has stopped is already closed', asy
   const live = fakeLiveSessions();
   await live.close();
   expect(live.open(named('late')).isClosed).toBe(true);
+});
+
+it('an agent that accepts no commands has no control target', () => {
+  expect(fakeLiveSessions().targets.find('claude-code')).toBeUndefined();
+});
+
+it("a session is claimed by resending the start of its agent's open turn", async () => {
+  const starts = [
+    { agent: 'codex', run: 'open' },
+    { agent: 'claude-code', run: 'other' },
+    { agent: 'claude-code', run: 'open' },
+  ].map((event) => ({ event }));
+  const add = vi.fn<HookIngest['add']>(async (_, create) =>
+    create({ openRun: () => 'open' } as never),
+  );
+  const session = fakeLiveSessions({ hookIngest: { add } }).set(named('s'));
+  await claimOpenTurn(session, { events: () => starts as never }, { find: () => ({}) as never });
+  expect(add).toHaveResolvedWith([starts[2]]);
 });

@@ -4,7 +4,7 @@ import type { Caller } from '@aepkit/endpoint/testing';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { callbackSink, type PeerConnection } from '@aepkit/hub';
 import { buildEvent, buildWire } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import { HOOKS } from '../../src/ingest/hook-principal.js';
 import { startStage } from './stage.js';
@@ -36,6 +36,7 @@ async function start({ accepts = ALL, isLocal = false, sender = OWNER, ack = 'ac
       capabilities: { control: { accepts: types } },
       send({ event }) {
         commands.push(event);
+        if (ack === 'none') return true;
         const data = ack === 'accepted' ? {} : { reason: 'refused' };
         const reply = buildEvent({ ...name, type: `control.${ack}`, cause: event.id, data });
         setImmediate(() => void hub.ingest([wireEvent(reply)], from));
@@ -116,4 +117,15 @@ it("another sender's session is as unknown as one that does not exist", async ()
   expect([await read(as), (await send('stop', 3, as)).body]).toMatchObject([unknown, unknown]);
   world.summaries = [];
   expect([await read(), commands]).toMatchObject([unknown, []]);
+});
+
+it('a command without an ack is reported as unanswered, not as rejected', async () => {
+  const { send, commands, clock } = await start({ ack: 'none' });
+  const response = send('stop');
+  await vi.waitUntil(() => commands.length > 0, 30_000);
+  await clock.advance(120_000);
+  expect((await response).body).toHaveProperty(
+    'detail',
+    expect.stringContaining("hasn't responded"),
+  );
 });

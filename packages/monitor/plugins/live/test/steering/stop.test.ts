@@ -271,3 +271,14 @@ it('a stop works even if its phase cannot be stored', async () => {
   expect((await session.arrive()).response).toMatchObject(END_TURN);
   expect(messages).toMatchObject([['cannot store the phase of a turn', {}]]);
 });
+
+it('a denial that is stored after a stop does not lift the stop', async () => {
+  const { session } = await startStage();
+  await session.ask();
+  await session.arrive();
+  const members = { subject: session.request()?.id, data: { answer: { option: 'deny' } } };
+  const denial = await session.decide('control.attention.respond', members).verdict;
+  await session.stop();
+  denial.onStored?.();
+  expect(session.isArmed()).toBe(true);
+});

@@ -125,7 +125,7 @@ it('a crash before any write loses nothing and doubles nothing', async () => {
     withMachine(async ({ imports, deps, history, events, past, data }) => {
       writeDays(past, files);
       let writes = 0;
-      const { add } = deps.hookIngest;
+      const add = deps.hookIngest.add.bind(deps.hookIngest);
       const spy = vi.spyOn(deps.hookIngest, 'add').mockImplementation((...batch) => {
         writes += 1;
         return writes > crashAt ? Promise.reject(new Error('killed')) : add(...batch);

@@ -3,7 +3,7 @@ import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it } from 'vitest';
 
-import { createSessions } from '../../fakes.js';
+import { createSessions } from '../fakes.js';
 
 const NAME = { agent: 'opencode', session: 's' };
 const NEXT_POLL_MS = 3000;

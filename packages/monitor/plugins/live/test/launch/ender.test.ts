@@ -1,0 +1,43 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
+import { OWNER } from '@aepkit/access';
+import { identifyProcess } from '@aepkit/agents/process';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { endPredecessor } from '../../src/launch/cleanup.js';
+import { Ender } from '../../src/launch/ender.js';
+import { fakeLiveSessions } from '../fakes.js';
+
+const NAME = { agent: 'claude-code', session: 's' };
+
+it("ends the owner's process, but not for another sender's session with the same id", async () => {
+  needs('sh');
+  const child = spawn('cat');
+  onTestFinished(() => void child.kill());
+  const exited = once(child, 'exit');
+  const sessions = fakeLiveSessions();
+  const { tracker } = sessions.set(NAME, {
+    process: identifyProcess(child.pid!),
+    observe: () => ({ state: 'idle', since: 0 }),
+  });
+  Object.assign(tracker!, { saved: {} });
+  const ender = new Ender({ data: '/nowhere', sessions } as never);
+
+  await expect(ender.end({ ...NAME, sender: 'laptop' } as never)).rejects.toMatchObject({
+    code: 'cannot-end',
+  });
+  await ender.end({ ...NAME, sender: OWNER } as never);
+  expect(await exited).toEqual([null, 'SIGTERM']);
+});
+
+it('a predecessor is left running if the collector stops before its successor works', async () => {
+  const ender = { end: vi.fn().mockResolvedValue(undefined) };
+  const findSummary = vi
+    .fn()
+    .mockResolvedValueOnce(undefined)
+    .mockResolvedValue({ activity: { turns: 1 } });
+  await endPredecessor({ ender, findSummary, closing: AbortSignal.abort() } as never, NAME, NAME);
+  expect(ender.end).not.toHaveBeenCalled();
+});
