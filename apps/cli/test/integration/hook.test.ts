@@ -258,7 +258,7 @@ describe('a hook command and a real collector', () => {
     expect(collector.stderr()).not.toContain('secret');
     expect(
       lines(collector.stderr())
-        .filter((line) => line.includes('is lost'))
+        .filter((line) => line.includes('unreadable hook call'))
         .map((line) => JSON.parse(line) as unknown),
     ).toMatchObject([
       { agent: 'claude-code', reason: '$: must be JSON' },

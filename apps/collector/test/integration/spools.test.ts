@@ -27,7 +27,7 @@ it('a collector that is killed while it reads a spool loses and repeats no call'
     const collector = await launchCollector(flags);
     await until(
       () =>
-        (collector.process.stderr().match(/had waited/g) ?? []).length >= lines ||
+        (collector.process.stderr().match(/stored spooled/g) ?? []).length >= lines ||
         !hasLines(`${dir.file('spool')}/hooks/local-${port}`),
     );
     for (let turn = 0; turn < lines * 10; turn += 1) await setImmediate();

@@ -111,7 +111,7 @@ it('a collector runs although its spool is unusable, and leaves other spools alo
 
   const { log, until } = watchLog();
   await using live = await startLive(settings, { log });
-  await until(/cannot take hook calls/);
+  await until(/cannot drain the spool/);
   expect((await live.call('GET /healthz')).status).toBe(200);
   expect((await other.stats()).lines).toBe(1);
 });
