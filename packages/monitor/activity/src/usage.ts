@@ -15,10 +15,7 @@ export function addUsage(step: Step): void {
   // `@aepkit/emitter` reports each response, and repeats the totals for other consumers.
   if (memberAt(data, 'aepkit.itemized') === true) return;
   const turn = findTurn(step);
-  const models = memberAt(data, 'models');
-  const parts = Array.isArray(models)
-    ? models.slice(0, MAX_MODELS).map(modelTokens)
-    : [modelTokens(turnTokens(data))];
+  const parts = readParts(data);
   const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
     // The first row carries the whole cost. The others get 0, so that nobody estimates theirs.
@@ -65,6 +62,13 @@ function addTokens(total: Tokens, part: Tokens): void {
 }
 
 type Part = Pick<Usage, keyof Tokens | 'model' | 'tier' | 'requests' | 'cacheWrite1hTokens'>;
+
+function readParts(data: JsonValue): Part[] {
+  const models = memberAt(data, 'models');
+  return Array.isArray(models)
+    ? models.slice(0, MAX_MODELS).map(modelTokens)
+    : [modelTokens(turnTokens(data))];
+}
 
 /** Converts the model-less totals of `run.finished` to an item of `models`. */
 function turnTokens(data: JsonValue): JsonValue {

@@ -1,8 +1,7 @@
 import { formatTime } from '@aepkit/activity';
 import type { SenderInfo } from '@aepkit/api';
 import { clientCommand, column, escapeText, findEndpoint } from '@aepkit/commands';
-import { formatCount } from '@aepkit/utils';
-import { defined } from '@aepkit/utils';
+import { defined, formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';

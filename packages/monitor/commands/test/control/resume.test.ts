@@ -53,7 +53,7 @@ async function setUp({ shown = 'other', session = {}, program = 'kitty' }) {
 }
 
 it.each([
-  ['attaches to its private terminal', { shown: '3f2a' }, { code: ATTACHED }],
+  ['attaches to its private terminal', { shown: '3f2a' }, { code: ATTACHED, stderr: '' }],
   ["focuses the user's own terminal", {}, { stderr: 'kitty shows tab 2.\n' }],
   [
     "doesn't attach to a socket whose holder has exited",

@@ -9,8 +9,9 @@ export class Cursor {
   }
 
   readBytes(count: number): Buffer {
-    if (count < 0 || this.offset + count > this.#bytes.length)
+    if (count < 0 || this.offset + count > this.#bytes.length) {
       throw new RangeError('the reftable is truncated');
+    }
     this.offset += count;
     return this.#bytes.subarray(this.offset - count, this.offset);
   }
