@@ -18,11 +18,8 @@ export const NO_TOKENS: Readonly<Tokens> = {
   cacheWriteTokens: 0,
 };
 
-/** The ways that a turn, and with it a session, can end. */
-export const OUTCOMES = ['done', 'stopped', 'failed', 'crashed', 'limited', 'interrupted'] as const;
-
 /** How a turn ended, as shown to users. {@link Turn} explains each value. */
-export type Outcome = (typeof OUTCOMES)[number];
+export type Outcome = 'done' | 'stopped' | 'failed' | 'crashed' | 'limited' | 'interrupted';
 
 /** The result of a test run. Counts are null unless the runner has printed them. */
 export interface TestResult {

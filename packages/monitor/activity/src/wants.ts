@@ -33,14 +33,11 @@ export function describeWant({ kind, tool }: Pick<Request, 'kind' | 'tool'>): Wa
   return WANTS[findToolAction(tool)] ?? { verb: `Wants to use ${nameTool(tool)}`, object: '' };
 }
 
-/**
- * Returns what a request is for, to follow the agent's name: `wants to edit src/cart.ts`, or
- * `wants to edit a file` without an `input`.
- */
-export function phraseWant(request: Pick<Request, 'kind' | 'tool'>, input?: string): string {
+/** Returns what a request is for, to follow the agent's name: `wants to edit a file`. */
+export function phraseWant(request: Pick<Request, 'kind' | 'tool'>): string {
   const { verb, object } = describeWant(request);
   const words = verb.replace(/^Paused/, 'was paused').replace(/^./, (first) => first.toLowerCase());
-  return object === '' ? words : `${words} ${input ?? object}`;
+  return object === '' ? words : `${words} ${object}`;
 }
 
 const DECISIONS = new Map<string | null | undefined, string>([

@@ -66,14 +66,14 @@ it('formatCost shows neither a tiny nor an unknown cost as zero', () => {
 });
 
 it.for([
-  ['permission', 'Bash', undefined, 'wants to run a command'],
-  ['permission', 'Edit', 'src/cart.ts', 'wants to edit src/cart.ts'],
-  ['permission', 'mcp__db__run_query', 'x', 'wants to use db: run query'],
-  ['permission', 'ExitPlanMode', '# Plan', 'has a plan'],
-  ['form', 'AskUserQuestion', undefined, 'has a question'],
-  ['other', 'brake', undefined, 'was paused by a guardrail'],
-] as const)('phraseWant describes a %s request of %s', ([kind, tool, input, text]) => {
-  expect(phraseWant({ kind, tool }, input)).toBe(text);
+  ['permission', 'Bash', 'wants to run a command'],
+  ['permission', 'Edit', 'wants to edit a file'],
+  ['permission', 'mcp__db__run_query', 'wants to use db: run query'],
+  ['permission', 'ExitPlanMode', 'has a plan'],
+  ['form', 'AskUserQuestion', 'has a question'],
+  ['other', 'brake', 'was paused by a guardrail'],
+] as const)('phraseWant describes a %s request of %s', ([kind, tool, text]) => {
+  expect(phraseWant({ kind, tool })).toBe(text);
 });
 
 it('a time that is close to now gets a shorter form', () => {

@@ -56,8 +56,6 @@ export interface Contract<
   readonly contentType: ContentType;
 }
 
-export type RouteTable = Readonly<Record<string, Contract>>;
-
 /**
  * Creates the contract of a route.
  *

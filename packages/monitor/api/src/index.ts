@@ -2,12 +2,7 @@
 export type { SessionSort } from './choices.js';
 export { type AuditEntry } from './routes/audit.js';
 export { type BrowserKeyInfo } from './routes/browser-keys.js';
-export {
-  type Conversation,
-  type ConversationItem,
-  TODO,
-  type Todo,
-} from './routes/conversation.js';
+export { type Conversation, type ConversationItem, type Todo } from './routes/conversation.js';
 export {
   type ChangedFile,
   type ChangedFiles,
@@ -16,26 +11,16 @@ export {
   type EditedFile,
 } from './routes/edits.js';
 export type { Launch, LaunchObstacle, LaunchOptions, SessionLaunch } from './routes/launches.js';
-export { type AgentLimits, LIMITS, type Limits, type SessionGauges } from './routes/limits.js';
+export { type AgentLimits, type Limits, type SessionGauges } from './routes/limits.js';
 export { type Seen } from './routes/marks.js';
 export { type SessionFilter } from './routes/parameters.js';
 export type { Reply, ReplyObstacle, ReplyState } from './routes/replies.js';
 export { FIRST_DECISION, type FirstDecision, type SessionRequest } from './routes/requests.js';
-export {
-  CALL,
-  type Call,
-  type CallDetails,
-  COST,
-  type Cost,
-  type Request,
-  TURN,
-  type Turn,
-} from './routes/rows.js';
+export { type Call, type CallDetails, type Cost, type Request, type Turn } from './routes/rows.js';
 export type { OftenAllowed } from './routes/rules.js';
 export { type SearchResult, type SessionSearch } from './routes/search.js';
 export { type SenderInfo } from './routes/senders.js';
 export {
-  CHANGES,
   type Changes,
   type Facets,
   SESSION,
@@ -51,18 +36,16 @@ export {
   type CommandSetup,
   type HookState,
   type KnownAgent,
-  type SetupState,
 } from './routes/setup.js';
 export { type Deleted } from './routes/storage.js';
 export { ROUTES, type Routes } from './routes/table.js';
-export { type Abilities, ABILITIES } from './routes/commands.js';
+export { type Abilities } from './routes/commands.js';
 export { type Terminal } from './routes/terminal.js';
 export { type RowFilter, type Timeline, type TurnRow, type TurnRows } from './routes/timeline.js';
 export {
   type FoundTranscripts,
   type ImportProgress,
   type LeftOutReason,
-  TRANSCRIPTS,
   type Transcripts,
   type TranscriptSelection,
 } from './routes/transcripts.js';

@@ -6,7 +6,6 @@ export {
   type ResponseData,
   type RouteName,
   type RouteSpec,
-  type RouteTable,
 } from './contract.js';
 export {
   type Data,

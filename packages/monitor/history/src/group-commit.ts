@@ -30,7 +30,6 @@ export class GroupCommit {
   damage: HistoryError | undefined;
   /** Offset of the latest commit. */
   offset: LogOffset;
-  readonly counts = { commits: 0, appended: 0 };
   readonly listeners: Set<(batch: CommittedBatch) => void> = new Set<
     (batch: CommittedBatch) => void
   >();
@@ -113,8 +112,6 @@ export class GroupCommit {
 
   /** A listener's error is rethrown as uncaught, so it can't affect other listeners or appends. */
   #announce(batch: CommittedBatch): void {
-    this.counts.commits += 1;
-    this.counts.appended += batch.events.length;
     for (const listener of [...this.listeners]) {
       try {
         listener(batch);

@@ -5,7 +5,7 @@ import { defineRoute, routeTable } from '../contract.js';
 import { type Data, METADATA, nullable } from '../schema.js';
 import { SESSION_ID } from './parameters.js';
 
-export const ABILITIES = Type.Object({
+const ABILITIES = Type.Object({
   stop: nullable(Type.Enum(['now', 'after-call'])),
   pause: Type.Boolean(),
 });

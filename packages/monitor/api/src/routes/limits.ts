@@ -30,7 +30,7 @@ const SESSION_GAUGES = Type.Object({
  */
 export type SessionGauges = Data<typeof SESSION_GAUGES>;
 
-export const LIMITS = Type.Object({
+const LIMITS = Type.Object({
   now: NUMBER,
   agents: Type.Array(AGENT_LIMITS),
   sessions: Type.Array(SESSION_GAUGES),

@@ -84,7 +84,6 @@ const AGENT_SETUP = Type.Object({
 export type AgentSetup = Data<typeof AGENT_SETUP>;
 
 const SETUP_STATE = Type.Object({ agents: Type.Array(AGENT_SETUP) });
-export type SetupState = Data<typeof SETUP_STATE>;
 
 const COMMAND_SETUP = Type.Object({
   state: Type.Enum(['ready', 'added', 'missing', 'taken']),
