@@ -75,7 +75,7 @@ export function setLabel({ activity }: Step, name: string | null): void {
 export function notePrompt(
   { activity, time }: Pick<Step, 'activity' | 'time'>,
   prompt: string | undefined,
-  { hasWorked = false } = {},
+  { hasWorked = false }: { readonly hasWorked?: boolean } = {},
 ): void {
   if (prompt === undefined || time >= (activity.firstPrompt?.time ?? Infinity)) return;
   const text = isRewound(activity, time) ? undefined : toTitle(prompt, hasWorked);
