@@ -299,6 +299,12 @@ export class HookIngest {
     return [...fresh.values()].reverse();
   }
 
+  #markStored(record: HookRecord, from: Ingress): void {
+    this.#markKnown(record);
+    this.#deps.stats?.onStored(record);
+    this.#observerFor(from)?.onStored?.(record);
+  }
+
   #markKnown({ key, session }: HookRecord): void {
     if (key !== undefined) this.#knownCalls.set(withSession(key, session), true);
   }
@@ -331,11 +337,7 @@ export class HookIngest {
       const connection = from.connection ?? this.#observerFor(from)?.findClaimant?.(adapter.agent);
       const sender = connection === undefined ? from : { ...from, connection };
       const events = await this.#store(adapter, create, { session, from: sender });
-      for (const { record } of calls) {
-        this.#markKnown(record);
-        this.#deps.stats?.onStored(record);
-        this.#observerFor(from)?.onStored?.(record);
-      }
+      for (const { record } of calls) this.#markStored(record, from);
       this.#observer.onEvents?.(first.record, events);
       for (const event of events) taken.events.push(event);
     } catch (error) {

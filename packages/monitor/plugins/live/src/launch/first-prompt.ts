@@ -7,7 +7,7 @@ import { delay, systemTimers } from '@aepkit/utils';
 import { checkText } from '../replies/text.js';
 import { Typist } from '../replies/typing.js';
 import type { Snapshot } from '../terminal/pane.js';
-import { recordTyping, readPrivateTerminal } from '../terminal/private-terminal.js';
+import { readPrivateTerminal, recordTyping } from '../terminal/private-terminal.js';
 
 const POLL_INTERVAL_MS = 500;
 const STALLED_INTERVAL_MS = 2000;

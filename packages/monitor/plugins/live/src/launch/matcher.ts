@@ -10,8 +10,8 @@ import { findForegroundDevice } from '../terminal/agent-terminal.js';
 import { findPane } from '../terminal/find-pane.js';
 import {
   listPrivateTerminals,
-  recordSession,
   type PrivateTerminal,
+  recordSession,
 } from '../terminal/private-terminal.js';
 
 /** How long after its first prompt a terminal's session can appear. */

@@ -220,8 +220,9 @@ export class ReplyQueue implements SessionPart {
     const channel = await this.#deps.findChannel(session, entry.kind);
     if (typeof channel !== 'string') await this.#send(entry, channel);
     else if (entry.blockedAt === undefined) this.#replace(entry, { blockedAt: Date.now() });
-    else if (Date.now() - entry.blockedAt > READY_TIMEOUT_MS)
+    else if (Date.now() - entry.blockedAt > READY_TIMEOUT_MS) {
       this.#replace(entry, notSent(channel));
+    }
   }
 
   async #send(queued: Entry, channel: Channel): Promise<void> {

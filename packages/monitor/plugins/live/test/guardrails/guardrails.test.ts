@@ -8,6 +8,7 @@ import { buildWire, tick, watchLog } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { BlindSpots } from '../../src/guardrails/blind-spots.js';
 import { guardrailsPlugin } from '../../src/guardrails/index.js';
 import { SESSIONS } from '../../src/session/sessions.js';
 import { PAUSES, type Pauses } from '../../src/steering/index.js';
@@ -423,4 +424,14 @@ describe('when a session is checked', () => {
     expect(messages).toMatchObject([['cannot check the guardrails', {}]]);
     expect(await session.check()).toBeDefined();
   });
+});
+
+it.for([
+  ['the same model', 'aaaaaaa', 1],
+  ['many models', 'abcdefg', 5],
+] as const)("missing prices for %s don't keep bringing the notice back", ([, models, count]) => {
+  const add = vi.fn();
+  const blindSpots = new BlindSpots({ add } as never);
+  for (const model of models) blindSpots.addModel(model);
+  expect(add).toHaveBeenCalledTimes(count);
 });

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 import { OWNER } from '@aepkit/access';
-import { identifyProcess } from '@aepkit/agents/process';
+import * as processes from '@aepkit/agents/process';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -19,7 +19,7 @@ it("ends the owner's process, but not for another sender's session with the same
   const exited = once(child, 'exit');
   const sessions = fakeLiveSessions();
   const { tracker } = sessions.set(NAME, {
-    process: identifyProcess(child.pid!),
+    process: processes.identifyProcess(child.pid!),
     observe: () => ({ state: 'idle', since: 0 }),
   });
   Object.assign(tracker!, { saved: {} });
@@ -40,4 +40,22 @@ it('a predecessor is left running if the collector stops before its successor wo
     .mockResolvedValue({ activity: { turns: 1 } });
   await endPredecessor({ ender, findSummary, closing: AbortSignal.abort() } as never, NAME, NAME);
   expect(ender.end).not.toHaveBeenCalled();
+});
+
+it('gives up on a process that outlasts both signals', async () => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  const sessions = fakeLiveSessions();
+  sessions.set(NAME, {
+    process: processes.identifyProcess(process.pid),
+    observe: () => ({ state: 'idle', since: 0 }),
+  });
+  const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  vi.spyOn(AbortSignal, 'timeout').mockReturnValue(AbortSignal.abort());
+  // It exits eventually, so that a missing timeout fails this test instead of hanging it.
+  const isRunning = vi.spyOn(processes, 'isRunning');
+  isRunning.mockImplementation(() => isRunning.mock.calls.length < 100);
+
+  const ender = new Ender({ data: '/nowhere', sessions } as never);
+  await expect(ender.end({ ...NAME, sender: OWNER } as never)).rejects.toThrow('may still be');
+  expect(kill.mock.calls.map(([, signal]) => signal)).toEqual(['SIGTERM', 'SIGKILL']);
 });

@@ -25,7 +25,8 @@ it.for([
 it('the home folder is off limits even if aepkit keeps nothing in it', async () => {
   await using other = await tempDir();
   const home = realpathSync.native((await freshHome()).path);
-  for (const kind of ['CONFIG', 'STATE', 'DATA', 'CACHE'])
+  for (const kind of ['CONFIG', 'STATE', 'DATA', 'CACHE']) {
     vi.stubEnv(`XDG_${kind}_HOME`, other.path);
+  }
   expect(await checkFolder(other.path, home)).toBeUndefined();
 });

@@ -1,8 +1,9 @@
 import { LISTEN_MS, RELEASED } from '@aepkit/hook-client/protocol';
 import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
+import { AgentPlugin } from '../../src/session/agent-plugin.js';
 import { createSessions } from '../fakes.js';
 
 const NAME = { agent: 'opencode', session: 's' };
@@ -78,4 +79,15 @@ it('at most 256 sessions listen, and the oldest poll ends', async () => {
   expect(plugin.isListening()).toBe(true);
   void poll({ ...NAME, session: 'last' });
   expect(await oldest).toBeUndefined();
+});
+
+it('a message gives up on the next poll even if the clock is set back', async () => {
+  const clock = fakeClock();
+  const plugin = new AgentPlugin('s');
+  void plugin.poll(new AbortController().signal);
+  await plugin.send({ type: 'stop' });
+  vi.setSystemTime(Date.now() - 3_600_000);
+  const sent = plugin.send({ type: 'stop' });
+  await clock.advance(3000);
+  expect(await Promise.race([sent, tick()])).toBe(false);
 });

@@ -6,7 +6,7 @@ import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { HookIngest, type BatchResult } from '../../../src/ingest/ingest.js';
+import { type BatchResult, HookIngest } from '../../../src/ingest/ingest.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
