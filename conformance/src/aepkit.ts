@@ -51,9 +51,9 @@ export const aepkit: Implementation = {
     return issue === undefined ? 'accept' : 'reject';
   },
   attrMatch: (text, event) => {
-    const given = parseEvent(event).event;
+    const parsedEvent = parseEvent(event).event;
     if (verdictFromError(() => parseFilter(text), FilterError) === 'reject') return 'reject';
-    return parseFilter(text).matches(given) ? 'match' : 'no-match';
+    return parseFilter(text).matches(parsedEvent) ? 'match' : 'no-match';
   },
   capture: (event, ceiling) => gate(parseEvent(event), ceiling).json,
   redaction: (text, { home, ...settings }) =>
@@ -83,12 +83,15 @@ function verdictFromIssues(issues: readonly Issue[]): Verdict {
   return issues.some(isError) ? 'reject' : 'accept';
 }
 
-function verdictFromError(run: () => unknown, rejection: new (...args: never[]) => Error): Verdict {
+function verdictFromError(
+  run: () => unknown,
+  errorClass: new (...args: never[]) => Error,
+): Verdict {
   try {
     run();
     return 'accept';
   } catch (error) {
-    if (error instanceof rejection) return 'reject';
+    if (error instanceof errorClass) return 'reject';
     throw error;
   }
 }

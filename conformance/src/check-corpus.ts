@@ -4,70 +4,75 @@ import { type Area, AREAS, STREAM_FINDINGS } from './case.js';
 import type { CorpusFile } from './load-corpus.js';
 
 type Item = Readonly<Record<string, unknown>>;
-type Check = (value: unknown) => boolean;
+type Validator = (value: unknown) => boolean;
 
-const text: Check = (value) => typeof value === 'string';
-const texts: Check = (value) => Array.isArray(value) && value.every(text);
-const anything: Check = (value) => value !== undefined;
+const isString: Validator = (value) => typeof value === 'string';
+const isStringArray: Validator = (value) => Array.isArray(value) && value.every(isString);
+const isDefined: Validator = (value) => value !== undefined;
 const oneOf =
-  (...words: readonly unknown[]): Check =>
+  (...words: readonly unknown[]): Validator =>
   (value) =>
     words.includes(value);
-const position: Check = (value) =>
+const isPosition: Validator = (value) =>
   isObject(value) && Number.isSafeInteger(value.epoch) && Number.isSafeInteger(value.seq);
-const levels = oneOf('none', 'metadata', 'redacted', 'full');
-const verdict = oneOf('accept', 'reject');
-const findings: Check = (value) => Array.isArray(value) && value.every(oneOf(...STREAM_FINDINGS));
+const isCaptureLevel = oneOf('none', 'metadata', 'redacted', 'full');
+const isVerdict = oneOf('accept', 'reject');
+const isFindingList: Validator = (value) =>
+  Array.isArray(value) && value.every(oneOf(...STREAM_FINDINGS));
 
 interface Shape {
   /** Exactly one of these fields must be present. */
-  readonly input?: Readonly<Record<string, Check>>;
-  readonly required: Readonly<Record<string, Check>>;
-  readonly optional?: Readonly<Record<string, Check>>;
+  readonly input?: Readonly<Record<string, Validator>>;
+  readonly required: Readonly<Record<string, Validator>>;
+  readonly optional?: Readonly<Record<string, Validator>>;
 }
 
-const event = { event: anything, text };
+const EVENT_INPUT = { event: isDefined, text: isString };
 
 const SHAPES: Readonly<Record<Area, Shape>> = {
-  envelope: { input: { ...event, base64: text }, required: { verdict } },
-  payload: { input: event, required: { verdict } },
-  emission: { input: event, required: { verdict } },
-  extensions: { required: { text, verdict } },
+  envelope: { input: { ...EVENT_INPUT, base64: isString }, required: { verdict: isVerdict } },
+  payload: { input: EVENT_INPUT, required: { verdict: isVerdict } },
+  emission: { input: EVENT_INPUT, required: { verdict: isVerdict } },
+  extensions: { required: { text: isString, verdict: isVerdict } },
   'attr-match': {
-    input: event,
-    required: { filter: text, verdict: oneOf('match', 'no-match', 'reject') },
+    input: EVENT_INPUT,
+    required: { filter: isString, verdict: oneOf('match', 'no-match', 'reject') },
   },
   capture: {
-    input: event,
-    required: { ceiling: levels, expected: text },
+    input: EVENT_INPUT,
+    required: { ceiling: isCaptureLevel, expected: isString },
     optional: { verbatim: oneOf(true) },
   },
   redaction: {
     required: {
-      text,
-      expected: (value) => isObject(value) && texts(value.lacks) && texts(value.contains),
+      text: isString,
+      expected: (value) =>
+        isObject(value) && isStringArray(value.lacks) && isStringArray(value.contains),
     },
     optional: { settings: isObject },
   },
-  stream: { required: { events: Array.isArray, expected: findings } },
+  stream: { required: { events: Array.isArray, expected: isFindingList } },
   digest: {
     required: {
-      text,
+      text: isString,
       expected: (value) => typeof value === 'string' && /^[0-9a-f]{32}$/.test(value),
     },
   },
-  order: { required: { a: position, b: position, expected: oneOf('a', 'b', 'same') } },
-  'sse-id': { input: event, required: { expected: (value) => value === null || text(value) } },
+  order: { required: { a: isPosition, b: isPosition, expected: oneOf('a', 'b', 'same') } },
+  'sse-id': {
+    input: EVENT_INPUT,
+    required: { expected: (value) => value === null || isString(value) },
+  },
   'last-event-id': {
     required: {
-      text,
+      text: isString,
       expected: (value) =>
-        value === null || (position(value) && isObject(value) && text(value.session)),
+        value === null || (isPosition(value) && isObject(value) && isString(value.session)),
     },
   },
 };
 
-const COMMON: readonly string[] = ['id', 'clauses', 'title', 'reason'];
+const COMMON_FIELDS: readonly string[] = ['id', 'clauses', 'title', 'reason'];
 const ID = /^[a-z-]+\/[a-z0-9]+(?:-[a-z0-9]+)*$/;
 
 /**
@@ -82,39 +87,43 @@ export function checkCorpus(
   const seen = new Set<string>();
   for (const { area, path, cases } of files) {
     for (const [index, item] of cases.entries()) {
-      const where = isObject(item) && typeof item.id === 'string' ? item.id : `${path}[${index}]`;
-      if (seen.has(where)) problems.push(`${where}: duplicate id`);
-      seen.add(where);
-      for (const problem of checkCase(item, area, clauses)) problems.push(`${where}: ${problem}`);
+      const label = isObject(item) && typeof item.id === 'string' ? item.id : `${path}[${index}]`;
+      if (seen.has(label)) problems.push(`${label}: duplicate id`);
+      seen.add(label);
+      for (const problem of checkCase(item, area, clauses)) problems.push(`${label}: ${problem}`);
     }
   }
 
-  const empty = AREAS.filter(
+  const emptyAreas = AREAS.filter(
     (area) => !files.some((file) => file.area === area && file.cases.length > 0),
   );
-  return [...problems, ...empty.map((area) => `${area}: has no case`)];
+  return [...problems, ...emptyAreas.map((area) => `${area}: has no case`)];
 }
 
 function checkCase(item: unknown, area: Area, clauses: ReadonlySet<string>): string[] {
   if (!isObject(item)) return ['must be an object'];
-  return [...checkNames(item, area, clauses), ...checkShape(item, SHAPES[area])];
+  return [...checkCommonFields(item, area, clauses), ...checkShape(item, SHAPES[area])];
 }
 
-function* checkNames(item: Item, area: Area, clauses: ReadonlySet<string>): Generator<string> {
-  const { id, title, reason, clauses: named } = item;
+function* checkCommonFields(
+  item: Item,
+  area: Area,
+  clauses: ReadonlySet<string>,
+): Generator<string> {
+  const { id, title, reason, clauses: clauseIds } = item;
   if (typeof id !== 'string' || !ID.test(id) || !id.startsWith(`${area}/`)) {
     yield `id must be ${area}/ and lower-case words`;
   }
   if (typeof reason !== 'string' || reason === '') yield 'has no reason';
-  if (!Array.isArray(named) || !named.every(text)) {
+  if (!Array.isArray(clauseIds) || !clauseIds.every(isString)) {
     yield 'clauses must be a list of ids';
     return;
   }
-  for (const clause of named as readonly string[]) {
+  for (const clause of clauseIds as readonly string[]) {
     if (!clauses.has(clause)) yield `${clause} is not a known clause`;
   }
 
-  const suffix = named.length === 0 ? '' : ` [${named.join(', ')}]`;
+  const suffix = clauseIds.length === 0 ? '' : ` [${clauseIds.join(', ')}]`;
   if (
     typeof title !== 'string' ||
     !title.endsWith(suffix) ||
@@ -131,11 +140,11 @@ function* checkShape(item: Item, shape: Shape): Generator<string> {
     yield `must have exactly one of ${Object.keys(input).join(', ')}`;
   }
 
-  const known: Readonly<Record<string, Check>> = { ...input, ...required, ...optional };
+  const validators: Readonly<Record<string, Validator>> = { ...input, ...required, ...optional };
   for (const name of Object.keys(required)) if (!(name in item)) yield `${name} is missing`;
   for (const [name, value] of Object.entries(item)) {
-    if (COMMON.includes(name)) continue;
-    const check = known[name];
+    if (COMMON_FIELDS.includes(name)) continue;
+    const check = validators[name];
     if (check === undefined) yield `${name} is not a field for this kind of case`;
     else if (!check(value)) yield `${name} has an invalid value`;
   }

@@ -37,13 +37,15 @@ export interface RunOptions {
  */
 export async function runCorpus(options: RunOptions): Promise<readonly CaseResult[]> {
   const { implementation, cases = loadCorpus(), expectedFailures = {} } = options;
-  const listed = new Set(Object.keys(expectedFailures));
+  const unmatchedIds = new Set(Object.keys(expectedFailures));
   const results: CaseResult[] = [];
   for (const item of cases) {
-    results.push(await runCase(implementation, item, listed.delete(item.case.id)));
+    results.push(await runCase(implementation, item, unmatchedIds.delete(item.case.id)));
   }
-  if (listed.size > 0) {
-    throw new Error(`expected failures that are not in the corpus: ${[...listed].join(', ')}`);
+  if (unmatchedIds.size > 0) {
+    throw new Error(
+      `expected failures that are not in the corpus: ${[...unmatchedIds].join(', ')}`,
+    );
   }
   return results;
 }
@@ -58,7 +60,7 @@ export function isUnexpected(result: CaseResult): boolean {
 async function runCase(
   implementation: Implementation,
   item: CorpusCase,
-  isListed: boolean,
+  isExpectedToFail: boolean,
 ): Promise<CaseResult> {
   const { id, title } = item.case;
   const expected = 'verdict' in item.case ? item.case.verdict : item.case.expected;
@@ -75,14 +77,14 @@ async function runCase(
   let actual: unknown;
   let isCorrect: boolean;
   try {
-    actual = await ask(implementation, item);
+    actual = await invoke(implementation, item);
     isCorrect = matchesExpected(item, actual);
   } catch (error) {
     actual = error;
     isCorrect = false;
   }
 
-  if (isListed) return result(isCorrect ? 'unexpected-pass' : 'expected-failure', actual);
+  if (isExpectedToFail) return result(isCorrect ? 'unexpected-pass' : 'expected-failure', actual);
   return result(isCorrect ? 'passed' : 'failed', actual);
 }
 
@@ -101,7 +103,7 @@ const FUNCTIONS: Readonly<Record<CorpusCase['area'], keyof Implementation>> = {
   'last-event-id': 'lastEventId',
 };
 
-function ask(implementation: Implementation, item: CorpusCase): unknown {
+function invoke(implementation: Implementation, item: CorpusCase): unknown {
   switch (item.area) {
     case 'envelope':
       return implementation.envelope?.(toBytes(item.case));
@@ -140,10 +142,10 @@ function matchesExpected(item: CorpusCase, actual: unknown): boolean {
     case 'redaction':
       return typeof actual === 'string' && isRedacted(actual, item.case);
     case 'stream': {
-      const found = new Set(actual as Iterable<string>);
+      const findings = new Set(actual as Iterable<string>);
       return (
-        found.size === item.case.expected.length &&
-        item.case.expected.every((finding) => found.has(finding))
+        findings.size === item.case.expected.length &&
+        item.case.expected.every((finding) => findings.has(finding))
       );
     }
     case 'last-event-id': {

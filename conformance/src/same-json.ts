@@ -14,10 +14,10 @@ type Reviver = (
 ) => unknown;
 
 function normalize(text: string): string {
-  const exact: Reviver = (_name, value, { source = '' }) =>
+  const reviver: Reviver = (_name, value, { source = '' }) =>
     typeof value === 'number' ? { [NUMBER]: exactDecimal(source) } : value;
   return stringifySorted(
-    JSON.parse(text, exact as (this: unknown, name: string, value: unknown) => unknown),
+    JSON.parse(text, reviver as (this: unknown, name: string, value: unknown) => unknown),
   );
 }
 

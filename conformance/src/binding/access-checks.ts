@@ -88,9 +88,9 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       const filter = { session: [trial.session, session] };
       const inbox = await trial.subscribe(client, { filter, from: 'all' });
       await trial.post([trial.event()]);
-      const own = trial.event({ session });
-      await client.send(own);
-      await inbox.expect([own]);
+      const ownEvent = trial.event({ session });
+      await client.send(ownEvent);
+      await inbox.expect([ownEvent]);
     },
   },
   {

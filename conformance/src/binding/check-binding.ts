@@ -5,7 +5,7 @@ import { ACCESS_CHECKS } from './access-checks.js';
 import type { Binding } from './binding.js';
 import { SEND_CHECKS, SUBSCRIBE_CHECKS } from './delivery-checks.js';
 import { Testbed } from './testbed.js';
-import { type BindingCheck, Trial } from './trial.js';
+import { type BindingCheck, BindingTrial } from './trial.js';
 
 const CHECKS = [...SEND_CHECKS, ...SUBSCRIBE_CHECKS, ...ACCESS_CHECKS];
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -30,8 +30,8 @@ const MAX_DETAIL_CHARS = 2000;
  */
 export async function* checkBinding(binding: Binding): AsyncGenerator<CheckResult> {
   const skip = new Map(Object.entries(binding.skip ?? {}));
-  const unknown = [...skip.keys()].find((name) => !CHECKS.some((check) => check.name === name));
-  if (unknown !== undefined) throw new TypeError(`skip: there is no check ${unknown}`);
+  const unknownName = [...skip.keys()].find((name) => !CHECKS.some((check) => check.name === name));
+  if (unknownName !== undefined) throw new TypeError(`skip: there is no check ${unknownName}`);
 
   const testbed = await Testbed.open(binding);
   try {
@@ -41,7 +41,7 @@ export async function* checkBinding(binding: Binding): AsyncGenerator<CheckResul
         yield { ...check, result: 'skipped', detail: reason };
         continue;
       }
-      const detail = await findFailure(run, testbed);
+      const detail = await runCheck(run, testbed);
       yield detail === undefined
         ? { ...check, result: 'passed' }
         : { ...check, result: 'failed', detail };
@@ -52,19 +52,18 @@ export async function* checkBinding(binding: Binding): AsyncGenerator<CheckResul
 }
 
 /** Runs a check and returns why it failed, or `undefined` if it passed. */
-async function findFailure(
-  run: BindingCheck['run'],
-  testbed: Testbed,
-): Promise<string | undefined> {
+async function runCheck(run: BindingCheck['run'], testbed: Testbed): Promise<string | undefined> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = testbed.binding;
-  const trial = new Trial(testbed);
+  const trial = new BindingTrial(testbed);
   try {
-    const hasEnded = await within(
+    const hasFinished = await within(
       systemTimers,
       timeoutMs,
       run(trial).then(() => true),
     );
-    return hasEnded === true ? undefined : `waited ${timeoutMs} ms, last for ${trial.waitingFor}`;
+    return hasFinished === true
+      ? undefined
+      : `waited ${timeoutMs} ms, last for ${trial.waitingFor}`;
   } catch (error) {
     return (error instanceof Error ? error.message : String(error)).slice(0, MAX_DETAIL_CHARS);
   } finally {

@@ -4,16 +4,16 @@ import { ownString } from '@aepkit/utils';
 
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
 import { REPLAY_BUFFER, MAX_EVENT_BYTES } from './testbed.js';
-import type { BindingCheck, Trial } from './trial.js';
+import type { BindingCheck, BindingTrial } from './trial.js';
 
 /** Returns an Event whose text wouldn't survive being reserialized or split at U+2028. */
-function createAwkwardEvent(trial: Trial): WireEvent {
+function createFragileEvent(trial: BindingTrial): WireEvent {
   const data = String.raw`{ "n": 9007199254740993, "x": 1.50, "text": "\u0041 ${'\u2028'} 日本 😀" }`;
   return parseEvent(trial.event({ data: {} }).json.replace('"data":{}', `"data":${data}`));
 }
 
 /** Tampers with an Event's JSON, which clients don't revalidate. */
-function withText({ event, json }: WireEvent, from: string, to: string): WireEvent {
+function tamper({ event, json }: WireEvent, from: string, to: string): WireEvent {
   return { event, json: json.replace(from, to) };
 }
 
@@ -23,7 +23,7 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
     rule: 'When send resolves, the Events are stored, byte for byte',
     section: 'AEP-0001 §4.2',
     async run(trial) {
-      const events = [createAwkwardEvent(trial), ...trial.events(2)];
+      const events = [createFragileEvent(trial), ...trial.events(2)];
       await trial.connect().send(events);
       await trial.expectStored(events);
     },
@@ -60,7 +60,7 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
     section: 'AEP-0003 §3.2',
     async run(trial) {
       const client = trial.connect();
-      const invalid = withText(trial.event(), '"notice"', '"no such severity"');
+      const invalid = tamper(trial.event(), '"notice"', '"no such severity"');
       await trial.expectRejected('an invalid Event', client.send(invalid));
       const valid = trial.event();
       await client.send(valid);
@@ -89,11 +89,11 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
       await trial.post([trial.event({ subject })]);
       const filter = { session: trial.session, subject: [subject, 'last'] };
       const inbox = await trial.subscribe(trial.connect(), { filter });
-      const wanted = trial.event({ subject });
-      const other = trial.event({ subject: 'other' });
-      const last = parseEvent(createAwkwardEvent(trial).json.replace('{', '{"subject":"last",'));
-      await trial.post([wanted, other, last]);
-      await inbox.expect([wanted, last]);
+      const matchingEvent = trial.event({ subject });
+      const otherEvent = trial.event({ subject: 'other' });
+      const last = parseEvent(createFragileEvent(trial).json.replace('{', '{"subject":"last",'));
+      await trial.post([matchingEvent, otherEvent, last]);
+      await inbox.expect([matchingEvent, last]);
     },
   },
   {
@@ -158,7 +158,8 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
       const inbox = await trial.subscribe(trial.connect(), { from: 'all' });
       // About 10 MB, which exceeds the hub's queue and most socket buffers.
       const events = trial.events(160, { data: { text: 'x'.repeat(MAX_EVENT_BYTES - 1024) } });
-      for (let at = 0; at < events.length; at += 8) await trial.post(events.slice(at, at + 8));
+      for (let start = 0; start < events.length; start += 8)
+        await trial.post(events.slice(start, start + 8));
       await inbox.expect(events);
     },
   },

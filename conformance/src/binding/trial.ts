@@ -9,11 +9,11 @@ import { type CallerName, type Testbed, WITNESS } from './testbed.js';
 
 /** One rule for bindings. `run` throws if the binding breaks it. */
 export interface BindingCheck extends Omit<Check, 'run'> {
-  readonly run: (trial: Trial) => Promise<void>;
+  readonly run: (trial: BindingTrial) => Promise<void>;
 }
 
 /** Error codes for a permanent rejection. */
-const FINAL_CODES: readonly string[] = [
+const PERMANENT_ERROR_CODES: readonly string[] = [
   'unauthorized',
   'forbidden',
   'invalid-event',
@@ -25,7 +25,7 @@ const FINAL_CODES: readonly string[] = [
  * One check's clients and session. Results are verified over plain HTTP, so that a client bug can't
  * mask a server bug.
  */
-export class Trial {
+export class BindingTrial {
   readonly session: string = `conformance-${createId()}`;
   readonly testbed: Testbed;
   /** Describes the current step in a timeout message. */
@@ -115,9 +115,9 @@ export class Trial {
       () => 'success',
       (error: unknown) => ownString(error, 'code') ?? String(error),
     );
-    if (FINAL_CODES.includes(outcome)) return;
+    if (PERMANENT_ERROR_CODES.includes(outcome)) return;
     throw new Error(
-      `${subject}: expected one of the codes ${FINAL_CODES.join(', ')}, got ${outcome}`,
+      `${subject}: expected one of the codes ${PERMANENT_ERROR_CODES.join(', ')}, got ${outcome}`,
     );
   }
 
@@ -144,9 +144,9 @@ export class Inbox {
   /** Everything received so far, other than Events. */
   readonly others: ResumeItem[] = [];
   readonly #items: AsyncIterator<ResumeItem, void>;
-  readonly #trial: Trial;
+  readonly #trial: BindingTrial;
 
-  constructor(items: AsyncIterator<ResumeItem, void>, trial: Trial) {
+  constructor(items: AsyncIterator<ResumeItem, void>, trial: BindingTrial) {
     this.#items = items;
     this.#trial = trial;
   }

@@ -51,9 +51,9 @@ function resolveTarget({ url, timeoutMs = DEFAULT_TIMEOUT_MS, ...target }: Targe
 
 function selectChecks(only: readonly string[] | undefined): readonly Check[] {
   const names = CHECKS.map(({ name }) => name);
-  const unknown = only?.find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    const message = `there is no check ${unknown}. Choose from: ${names.join(', ')}`;
+  const unknownName = only?.find((name) => !names.includes(name));
+  if (unknownName !== undefined) {
+    const message = `there is no check ${unknownName}. Choose from: ${names.join(', ')}`;
     throw new ConformanceError('unknown-check', message);
   }
   return CHECKS.filter(({ name }) => only?.includes(name) ?? true);

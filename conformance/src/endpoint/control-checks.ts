@@ -38,7 +38,7 @@ export const CONTROL_CHECKS: readonly Check[] = [
 ];
 
 /** Connects an emitter, and waits until it has claimed a session. */
-async function claim(probe: Probe, session = probe.session): Promise<Socket> {
+async function claimSession(probe: Probe, session = probe.session): Promise<Socket> {
   const watcher = await probe.socketSubscription({ filter: { session } });
   const emitter = await probe.hello('emitter', { control: CONTROL });
   const source = `aep://conformance/${createId()}`;
@@ -94,17 +94,17 @@ async function checkRoster(probe: Probe): Promise<void> {
   probe.requireAdvertised('capabilities', 'roster');
   const consumer = await probe.hello('consumer');
   const request = { type: 'roster', id: 'list' };
-  const entries = async (): Promise<unknown[]> => {
+  const fetchEntries = async (): Promise<unknown[]> => {
     const roster = await consumer.ask(request);
     expectMembers('answer to roster', roster, request);
     return elementsOf(roster?.entries).filter((entry) => own(entry, 'session') === probe.session);
   };
 
   await probe.drain([await probe.socketSubscription()]);
-  expectEqual('entries for a session that was only posted', await entries(), []);
+  expectEqual('entries for a session that was only posted', await fetchEntries(), []);
 
-  const emitter = await claim(probe);
-  const [entry] = await entries();
+  const emitter = await claimSession(probe);
+  const [entry] = await fetchEntries();
   expectMembers('entry of the session', entry, {
     agent: AGENT,
     control: CONTROL,
@@ -114,18 +114,18 @@ async function checkRoster(probe: Probe): Promise<void> {
   expectMembers('answer to roster from an emitter', await emitter.ask(request), refusal);
   expectEqual('the emitter is still connected after that', await emitter.roundTrip(), true);
 
-  const rival = await claim(probe);
-  expectEqual('entries for a session with two emitters', (await entries()).length, 2);
+  const rival = await claimSession(probe);
+  expectEqual('entries for a session with two emitters', (await fetchEntries()).length, 2);
   rival.close();
   const deadline = performance.now() + probe.target.timeoutMs;
-  while ((await entries()).length > 1 && performance.now() < deadline) {
+  while ((await fetchEntries()).length > 1 && performance.now() < deadline) {
     await delay(systemTimers, POLL_INTERVAL_MS);
   }
-  expectEqual('entries after one of them has disconnected', (await entries()).length, 1);
+  expectEqual('entries after one of them has disconnected', (await fetchEntries()).length, 1);
 }
 
 async function checkCommandAccess(probe: Probe): Promise<void> {
-  const emitter = await claim(probe);
+  const emitter = await claimSession(probe);
   const posted = createCommand(probe);
   await probe.post([posted]);
   await probe.drain([await probe.socketSubscription()]);
@@ -148,11 +148,16 @@ async function checkRouting(probe: Probe): Promise<void> {
   const sender = await probe.hello('consumer');
 
   await probe.drain([consumer]);
-  const lost = createCommand(probe);
-  expectErrorFrame('a session without an emitter', await sender.ask(lost), lost, 'no-route');
+  const unroutable = createCommand(probe);
+  expectErrorFrame(
+    'a session without an emitter',
+    await sender.ask(unroutable),
+    unroutable,
+    'no-route',
+  );
 
-  const emitter = await claim(probe);
-  const bystander = await claim(probe, probe.other);
+  const emitter = await claimSession(probe);
+  const bystander = await claimSession(probe, probe.otherSession);
   const command = createCommand(probe);
   sender.send(command);
   expectMembers('command at the emitter', (await emitter.receive(command)).message, command);
@@ -168,7 +173,7 @@ async function checkRouting(probe: Probe): Promise<void> {
   const retry = await emitter.find('a retried command', ({ id }) => id === command.id, start);
   expectMembers('retried command at the emitter', retry?.message, { id: command.id });
 
-  const rival = await claim(probe);
+  const rival = await claimSession(probe);
   const contested = createCommand(probe);
   const answer = await sendCommand(contested, sender, emitter, rival);
   await expectUndelivered('a command for a session with two emitters', contested, emitter, rival);
@@ -177,7 +182,7 @@ async function checkRouting(probe: Probe): Promise<void> {
 
 async function checkAccepts(probe: Probe): Promise<void> {
   requireRouting(probe);
-  const emitter = await claim(probe);
+  const emitter = await claimSession(probe);
   const sender = await probe.hello('consumer');
   const command = createCommand(probe, { type: 'control.pause', data: {} });
   const answer = await sendCommand(command, sender, emitter);

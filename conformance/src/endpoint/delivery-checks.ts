@@ -80,7 +80,7 @@ async function checkSseFields(probe: Probe): Promise<void> {
   const stream = await probe.stream({ filter, matching: { subject } });
   const agentScoped = { type: 'agent.idle', source: `aep://conformance/agent/${AGENT}` };
   const cases = [
-    [probe.event({ subject, session: probe.other }), `${probe.other}:0:0`],
+    [probe.event({ subject, session: probe.otherSession }), `${probe.otherSession}:0:0`],
     [probe.event({ subject, epoch: 3, seq: 7 }), `${session}:3:7`],
     [probe.event({ subject, ...agentScoped, session: undefined, seq: undefined }), undefined],
   ] as const;
@@ -156,14 +156,14 @@ async function checkFilters(probe: Probe): Promise<void> {
     const create = (members: Message): Message => probe.event({ session, ...members });
     const [sample = {}] = matching;
     const readers = await probe.subscribe({ filter: { ...filter, session }, matching: sample });
-    const candidates = [...matching, ...others, { ...sample, session: probe.other }];
+    const candidates = [...matching, ...others, { ...sample, session: probe.otherSession }];
     const events = candidates.map(create);
     await probe.emit(...events);
 
     const eventsOf = await probe.drain(readers, [create(sample)]);
     for (const reader of readers) {
       const ids = new Set(eventsOf(reader).map(({ id }) => id));
-      const delivered = candidates.filter((_, place) => ids.has(events[place]?.id));
+      const delivered = candidates.filter((_, eventIndex) => ids.has(events[eventIndex]?.id));
       expectEqual(`Events for ${JSON.stringify(filter)} (${reader.name})`, delivered, matching);
     }
   }
@@ -235,9 +235,9 @@ export async function expectCeiling(
       const { message, data } = await reader.receive(sent);
       const { capture = 'metadata' } = message;
       const subject = `${String(sent.type)} at the ceiling ${ceiling} (${reader.name})`;
-      const highest = Math.min(rankOf(ceiling), rankOf(sent.capture));
-      if (rankOf(capture) < 0 || rankOf(capture) > highest) {
-        expectEqual(`capture of ${subject}`, capture, CAPTURES[highest]);
+      const maxRank = Math.min(rankOf(ceiling), rankOf(sent.capture));
+      if (rankOf(capture) < 0 || rankOf(capture) > maxRank) {
+        expectEqual(`capture of ${subject}`, capture, CAPTURES[maxRank]);
       }
       if (capture === 'none') expectEqual(`data of ${subject}`, message.data, undefined);
       const forbidden = capture === 'redacted' ? SECRET : 'log in with';
@@ -249,19 +249,25 @@ export async function expectCeiling(
 }
 
 async function checkCeilings(probe: Probe): Promise<void> {
-  const unlimited = await probe.subscribe();
+  const uncappedReaders = await probe.subscribe();
   const sendAndRead = async (events: readonly Message[]): Promise<unknown[]> => {
     await probe.emit(...events);
-    const copies = unlimited.flatMap((reader) => events.map((event) => reader.receive(event)));
+    const copies = uncappedReaders.flatMap((reader) =>
+      events.map((event) => reader.receive(event)),
+    );
     return (await Promise.all(copies)).map(({ message }) => [message.capture, message.data]);
   };
-  const alone = await sendAndRead(eventsWithText(probe));
+  const baseline = await sendAndRead(eventsWithText(probe));
 
   for (const capture of CAPTURES) {
     const readers = await probe.subscribe({ capture });
     const events = eventsWithText(probe);
-    const beside = await sendAndRead(events);
+    const withCappedConsumer = await sendAndRead(events);
     await expectCeiling(readers, capture, events);
-    expectEqual(`Events beside a consumer with the ceiling ${capture}`, beside, alone);
+    expectEqual(
+      `Events beside a consumer with the ceiling ${capture}`,
+      withCappedConsumer,
+      baseline,
+    );
   }
 }

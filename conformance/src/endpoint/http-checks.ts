@@ -142,7 +142,7 @@ async function checkTolerance(probe: Probe): Promise<void> {
 /** Whether each of the endpoint's bindings admits a caller. */
 type Admissions = Readonly<Record<string, boolean>>;
 
-async function mayRead(probe: Probe, credentials: Credentials): Promise<Admissions> {
+async function probeReadAccess(probe: Probe, credentials: Credentials): Promise<Admissions> {
   const admitted: Record<string, boolean> = {};
   if (probe.has('stream')) admitted.SSE = (await probe.requestStream({}, { credentials })).ok;
   if (probe.has('socket')) {
@@ -153,7 +153,7 @@ async function mayRead(probe: Probe, credentials: Credentials): Promise<Admissio
   return admitted;
 }
 
-async function maySend(probe: Probe, credentials: Credentials): Promise<Admissions> {
+async function probeSendAccess(probe: Probe, credentials: Credentials): Promise<Admissions> {
   const { status } = await probe.post([probe.event()], { credentials });
   const POST = status < 400;
   if (!probe.has('socket')) return { POST };
@@ -168,7 +168,7 @@ async function maySend(probe: Probe, credentials: Credentials): Promise<Admissio
   return { POST, WebSocket: consumer.count(event) > 0 };
 }
 
-const bindings = (admissions: Admissions, isAdmitted: boolean): string[] =>
+const filterBindings = (admissions: Admissions, isAdmitted: boolean): string[] =>
   Object.keys(admissions).filter((name) => admissions[name] === isAdmitted);
 
 function requireToken({ target }: Probe): string {
@@ -178,23 +178,23 @@ function requireToken({ target }: Probe): string {
 
 async function checkWrongTokens(probe: Probe): Promise<void> {
   const token = requireToken(probe);
-  const wrong = `wrong-${probe.session}`;
-  const { status } = await probe.post([probe.event()], { credentials: { header: wrong } });
+  const wrongToken = `wrong-${probe.session}`;
+  const { status } = await probe.post([probe.event()], { credentials: { header: wrongToken } });
   if (status !== 403) expectEqual('status of a POST with a wrong token', status, 401);
-  const senders = bindings(await maySend(probe, { header: wrong }), true);
+  const senders = filterBindings(await probeSendAccess(probe, { header: wrongToken }), true);
   expectEqual('bindings that take Events with a wrong token', senders, []);
 
   const attempts: Record<string, Credentials> = {
-    'a wrong token': { header: wrong },
-    'the start of the token': { header: token.slice(0, -1) || wrong },
+    'a wrong token': { header: wrongToken },
+    'the start of the token': { header: token.slice(0, -1) || wrongToken },
     'the token and one more character': { header: `${token}x` },
   };
   // An endpoint may ignore `access_token`, and then treats such a caller as anonymous.
-  if (bindings(await mayRead(probe, {}), true).length === 0) {
-    attempts['a wrong access_token'] = { query: wrong };
+  if (filterBindings(await probeReadAccess(probe, {}), true).length === 0) {
+    attempts['a wrong access_token'] = { query: wrongToken };
   }
   for (const [subject, credentials] of Object.entries(attempts)) {
-    const readable = bindings(await mayRead(probe, credentials), true);
+    const readable = filterBindings(await probeReadAccess(probe, credentials), true);
     expectEqual(`bindings that can be read with ${subject}`, readable, []);
   }
 }
@@ -202,11 +202,11 @@ async function checkWrongTokens(probe: Probe): Promise<void> {
 /** A token is optional on localhost, but it's useless unless every binding requires it. */
 async function checkAnonymous(probe: Probe): Promise<void> {
   requireToken(probe);
-  const rights = { read: await mayRead(probe, {}), send: await maySend(probe, {}) };
+  const rights = { read: await probeReadAccess(probe, {}), send: await probeSendAccess(probe, {}) };
   const allowed: string[] = [];
   for (const [verb, admissions] of Object.entries(rights)) {
-    const [open] = bindings(admissions, true);
-    const [guarded] = bindings(admissions, false);
+    const [open] = filterBindings(admissions, true);
+    const [guarded] = filterBindings(admissions, false);
     if (open === undefined) continue;
     if (guarded !== undefined) {
       throw new Error(`${guarded} needs a token to ${verb} Events, but ${open} does not`);

@@ -4,7 +4,7 @@ import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import { Skipped } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
-import { type Reader, Socket, Stream, wait } from './reader.js';
+import { type Reader, Socket, Stream, withTimeout } from './reader.js';
 import type { CheckResult, Target } from './target.js';
 
 export const AGENT = 'aep-conformance';
@@ -70,12 +70,12 @@ export interface ProbeResponse {
 export class Probe {
   readonly session: string = `conformance-${createId()}`;
   /** A second session, for checks that need two. */
-  readonly other: string = `${this.session}-other`;
+  readonly otherSession: string = `${this.session}-other`;
   readonly target: ResolvedTarget;
   /** The session for wake-up Events, which checks ignore. */
   readonly #wakeSession = `${this.session}-wake`;
   readonly #endpoint: Endpoint;
-  readonly #end = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #sockets: Socket[] = [];
   readonly #nextSeq = new Map<unknown, number>();
 
@@ -85,7 +85,7 @@ export class Probe {
   }
 
   close(): void {
-    this.#end.abort();
+    this.#abortController.abort();
     for (const socket of this.#sockets) socket.close();
   }
 
@@ -207,16 +207,18 @@ export class Probe {
    */
   async drain(
     readers: readonly Reader[],
-    lastEvents: readonly Message[] = [this.event()],
+    sentinels: readonly Message[] = [this.event()],
   ): Promise<(reader: Reader) => Message[]> {
-    await this.emit(...lastEvents);
-    for (const reader of readers) for (const last of lastEvents) await reader.receive(last);
-    const isOurs = ({ id, session }: Message): boolean =>
-      session === this.#wakeSession || lastEvents.some((last) => last.id === id);
+    await this.emit(...sentinels);
+    for (const reader of readers) for (const last of sentinels) await reader.receive(last);
+    const isSentinel = ({ id, session }: Message): boolean =>
+      session === this.#wakeSession || sentinels.some((last) => last.id === id);
     // Duplicates are legal (AEP-0003 §7), so only the first copy counts.
     return ({ events }) => {
       const copies = Map.groupBy(events, ({ source, id }) => JSON.stringify([source, id]));
-      return [...copies.values()].flatMap((all) => all.slice(0, 1)).filter((each) => !isOurs(each));
+      return [...copies.values()]
+        .flatMap((all) => all.slice(0, 1))
+        .filter((each) => !isSentinel(each));
     };
   }
 
@@ -225,12 +227,12 @@ export class Probe {
     subject: string,
     readers: readonly Reader[],
     expected: readonly Message[],
-    lastEvents?: readonly Message[],
+    sentinels?: readonly Message[],
   ): Promise<void> {
-    const eventsOf = await this.drain(readers, lastEvents);
+    const eventsOf = await this.drain(readers, sentinels);
     for (const reader of readers) {
-      const actual = positions(eventsOf(reader));
-      expectEqual(`${subject} (${reader.name})`, actual, positions(expected));
+      const actual = formatPositions(eventsOf(reader));
+      expectEqual(`${subject} (${reader.name})`, actual, formatPositions(expected));
     }
   }
 
@@ -324,7 +326,7 @@ export class Probe {
     const type = mediaType(response);
     if (type === 'text/event-stream') return { status, type, body: undefined };
     const subject = `the body from ${url.pathname}`;
-    const body = await wait(subject, this.target.timeoutMs, responseObject(response));
+    const body = await withTimeout(subject, this.target.timeoutMs, responseObject(response));
     return { status, type, body, retryAfterMs: parseRetryAfter(headers.get('retry-after')) };
   }
 
@@ -334,7 +336,7 @@ export class Probe {
     options: RequestOptions & { readonly signal?: AbortSignal | undefined },
     body?: string,
   ): Promise<Response> {
-    const { headers, signal = this.#end.signal, credentials } = options;
+    const { headers, signal = this.#abortController.signal, credentials } = options;
     const { header, query }: Credentials = credentials ?? { header: this.target.token };
     if (query !== undefined) url.searchParams.set('access_token', query);
     const method = body === undefined ? 'GET' : 'POST';
@@ -343,17 +345,17 @@ export class Probe {
       body: body ?? null,
       headers: { ...bearer(header), ...headers },
       redirect: 'manual',
-      signal: AbortSignal.any([signal, this.#end.signal]),
+      signal: AbortSignal.any([signal, this.#abortController.signal]),
     });
     const subject = `the headers of the response to ${method} ${url.pathname}`;
-    return wait(subject, this.target.timeoutMs, response);
+    return withTimeout(subject, this.target.timeoutMs, response);
   }
 }
 
 /**
  * Lists each Event's `epoch:seq`, grouped by session because there's no ordering across sessions.
  */
-function positions(events: readonly Message[]): string[] {
+function formatPositions(events: readonly Message[]): string[] {
   return events
     .toSorted((a, b) => String(a.session).localeCompare(String(b.session)))
     .map(({ epoch = 0, seq }) => `${Number(epoch)}:${Number(seq)}`);

@@ -11,7 +11,7 @@ import type { Message } from './expect.js';
 /** Read limit per connection. */
 const MAX_BYTES = 67_108_864;
 /** Frames that can answer a request. Any others may arrive at any time (AEP-0003 §2). */
-const ANSWERS = new Set<unknown>([
+const RESPONSE_TYPES = new Set<unknown>([
   'hello',
   'subscribed',
   'unsubscribed',
@@ -26,7 +26,11 @@ export interface Received extends EventSourceMessage {
 }
 
 /** Waits for a result. Throws after the timeout, naming what it waited for. */
-export async function wait<T>(subject: string, timeoutMs: number, result: Promise<T>): Promise<T> {
+export async function withTimeout<T>(
+  subject: string,
+  timeoutMs: number,
+  result: Promise<T>,
+): Promise<T> {
   // `within` returns undefined for a timeout, and the result itself can be undefined too.
   const settled = result.then(() => true);
   if ((await within(systemTimers, timeoutMs, settled)) === undefined) {
@@ -69,17 +73,17 @@ export abstract class Reader {
     test: (message: Message) => boolean,
     start = 0,
   ): Promise<Received | undefined> {
-    return wait(`${subject} (${this.name})`, this.timeoutMs, this.#search(test, start));
+    return withTimeout(`${subject} (${this.name})`, this.timeoutMs, this.#search(test, start));
   }
 
   /** Waits for an Event that was sent. */
   async receive(event: Message): Promise<Received> {
     const subject = `the Event ${String(event.type)}`;
-    const found = await this.find(subject, ({ id }) => id === event.id);
-    if (found === undefined) {
+    const match = await this.find(subject, ({ id }) => id === event.id);
+    if (match === undefined) {
       throw new Error(`the connection ended before ${subject} (${this.name})`);
     }
-    return found;
+    return match;
   }
 
   /** Waits until the endpoint ends the connection. */
@@ -171,7 +175,7 @@ export class Socket extends Reader {
 
   /** Rejects if the endpoint refuses the upgrade. */
   async opened(): Promise<void> {
-    await wait('the WebSocket to open', this.timeoutMs, once(this.#socket, 'open'));
+    await withTimeout('the WebSocket to open', this.timeoutMs, once(this.#socket, 'open'));
   }
 
   close(): void {
@@ -189,7 +193,7 @@ export class Socket extends Reader {
     const start = this.received.length;
     this.send(message);
     const subject = `the answer to ${String(message.type)}`;
-    return (await this.find(subject, ({ type }) => ANSWERS.has(type), start))?.message;
+    return (await this.find(subject, ({ type }) => RESPONSE_TYPES.has(type), start))?.message;
   }
 
   /** Waits for a ping to return. Resolves to false if the connection ends first. */

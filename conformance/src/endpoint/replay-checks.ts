@@ -68,7 +68,7 @@ function requireBuffer(probe: Probe): number {
 }
 
 /** Emits Events and waits for their delivery, which can come after the 202. */
-async function store(probe: Probe, ...events: readonly Message[]): Promise<void> {
+async function storeEvents(probe: Probe, ...events: readonly Message[]): Promise<void> {
   requireBuffer(probe);
   const session = [...new Set(events.map((event) => event.session))];
   const [reader] = await probe.subscribe({ filter: { session } });
@@ -84,28 +84,33 @@ function expectNoMarker(subject: string, readers: readonly Reader[]): void {
 }
 
 async function checkResume(probe: Probe): Promise<void> {
-  const { session, other } = probe;
+  const { session, otherSession } = probe;
   // As strings, 10 would come before 9. The gap after 10 is legal.
-  const own = [8, 9, 10, 15].map((seq) => probe.event({ seq }));
-  const others = [0, 1].map((seq) => probe.event({ session: other, seq }));
-  await store(probe, ...own, ...others);
+  const firstSession = [8, 9, 10, 15].map((seq) => probe.event({ seq }));
+  const secondSession = [0, 1].map((seq) => probe.event({ session: otherSession, seq }));
+  await storeEvents(probe, ...firstSession, ...secondSession);
 
-  const filter = { session: [session, other] };
+  const filter = { session: [session, otherSession] };
   const live = await probe.subscribe({ filter });
   const from = [
     { session, epoch: 0, seq: 9 },
-    { session: other, epoch: 0, seq: 0 },
+    { session: otherSession, epoch: 0, seq: 0 },
   ];
   const readers = await probe.subscribe({ filter, from });
-  const last = [probe.event(), probe.event({ session: other })];
-  const expected = [...own.slice(2), ...others.slice(1)];
-  await probe.expectEvents('Events of two sessions after 0:9 and 0:0', readers, expected, last);
+  const sentinels = [probe.event(), probe.event({ session: otherSession })];
+  const expected = [...firstSession.slice(2), ...secondSession.slice(1)];
+  await probe.expectEvents(
+    'Events of two sessions after 0:9 and 0:0',
+    readers,
+    expected,
+    sentinels,
+  );
   expectNoMarker('positions in the buffer', readers);
 
-  const eventsOf = await probe.drain(live, last);
-  const eager = live.find((reader) => eventsOf(reader).length > 0);
-  if (eager !== undefined) {
-    throw new Warning(`a subscription without from gets stored Events (${eager.name})`);
+  const eventsOf = await probe.drain(live, sentinels);
+  const replayingReader = live.find((reader) => eventsOf(reader).length > 0);
+  if (replayingReader !== undefined) {
+    throw new Warning(`a subscription without from gets stored Events (${replayingReader.name})`);
   }
 }
 
@@ -115,10 +120,10 @@ async function checkEpochs(probe: Probe): Promise<void> {
   const old = probe.event({ epoch: epoch - 1, seq: 50 });
   const start = probe.event({ epoch, seq: 1 });
   const later = [probe.event({ epoch, seq: 2 }), probe.event({ epoch: epoch + 1, seq: 0 })];
-  await store(probe, old, start, ...later);
+  await storeEvents(probe, old, start, ...later);
   const readers = await probe.subscribe({ from: [positionOf(start)] });
-  const last = [probe.event({ epoch: epoch + 1 })];
-  await probe.expectEvents(`Events after ${epoch}:1`, readers, later, last);
+  const sentinels = [probe.event({ epoch: epoch + 1 })];
+  await probe.expectEvents(`Events after ${epoch}:1`, readers, later, sentinels);
 }
 
 async function checkLastEventId(probe: Probe): Promise<void> {
@@ -126,15 +131,25 @@ async function checkLastEventId(probe: Probe): Promise<void> {
   // Only the last two colons separate the position.
   const session = `${probe.session}:1:2`;
   const events = [0, 1, 2, 3].map((seq) => probe.event({ session, epoch: 4, seq }));
-  await store(probe, ...events);
+  await storeEvents(probe, ...events);
 
   const filter = { session };
   const headers = { 'last-event-id': `${session}:4:2` };
   const byHeader = await probe.stream({ filter }, { headers });
   const byBoth = await probe.stream({ filter, from: [{ session, epoch: 4, seq: 0 }] }, { headers });
-  const last = [probe.event({ session, epoch: 4 })];
-  await probe.expectEvents('Events after Last-Event-ID 4:2', [byHeader], events.slice(3), last);
-  await probe.expectEvents('Events for from 4:0 with that header', [byBoth], events.slice(1), last);
+  const sentinels = [probe.event({ session, epoch: 4 })];
+  await probe.expectEvents(
+    'Events after Last-Event-ID 4:2',
+    [byHeader],
+    events.slice(3),
+    sentinels,
+  );
+  await probe.expectEvents(
+    'Events for from 4:0 with that header',
+    [byBoth],
+    events.slice(1),
+    sentinels,
+  );
 }
 
 async function checkAdmission(probe: Probe): Promise<void> {
@@ -142,27 +157,31 @@ async function checkAdmission(probe: Probe): Promise<void> {
   const once = probe.event();
   const twice = probe.event();
   const sameId = probe.event({ id: twice.id, source: 'aep://conformance/second-source' });
-  await store(probe, start, once, twice, twice, sameId, probe.event());
+  await storeEvents(probe, start, once, twice, twice, sameId, probe.event());
   const readers = await probe.subscribe({ from: [positionOf(start)] });
   await probe.drain(readers);
   for (const reader of readers) {
     // An endpoint may deliver duplicates for other reasons, so compare with an ordinary Event.
-    const usual = Math.max(reader.count(once), 1);
+    const expectedCopies = Math.max(reader.count(once), 1);
     const subject = `(${reader.name}) in a replay: copies of an Event`;
-    expectEqual(`${subject} that was sent twice`, reader.count(twice), usual);
-    expectEqual(`${subject} with the same id and another source`, reader.count(sameId), usual);
+    expectEqual(`${subject} that was sent twice`, reader.count(twice), expectedCopies);
+    expectEqual(
+      `${subject} with the same id and another source`,
+      reader.count(sameId),
+      expectedCopies,
+    );
   }
 }
 
 async function checkReplayLimits(probe: Probe): Promise<void> {
   const start = probe.event();
   const events = eventsWithText(probe);
-  await store(probe, start, ...events);
+  await storeEvents(probe, start, ...events);
   const hasAll = probe.advertised('capabilities', 'replay', 'all') === true;
-  const froms = [[positionOf(start)], ...(hasAll ? ['all'] : [])];
+  const startPoints = [[positionOf(start)], ...(hasAll ? ['all'] : [])];
 
   const filtered: Reader[] = [];
-  for (const from of froms) {
+  for (const from of startPoints) {
     for (const capture of ['redacted', 'metadata']) {
       await expectCeiling(await probe.subscribe({ from, capture }), capture, events);
     }
@@ -171,18 +190,18 @@ async function checkReplayLimits(probe: Probe): Promise<void> {
     filtered.push(...(await probe.subscribe({ from, filter, matching })));
   }
   const expected = events.filter(({ type }) => type === 'run.failed');
-  const last = [probe.event({ type: 'x.aepkit.check.last' })];
-  await probe.expectEvents('replayed Events of the type run.failed', filtered, expected, last);
+  const sentinels = [probe.event({ type: 'x.aepkit.check.last' })];
+  await probe.expectEvents('replayed Events of the type run.failed', filtered, expected, sentinels);
 }
 
 async function checkReplayAll(probe: Probe): Promise<void> {
-  const { session, other } = probe;
+  const { session, otherSession } = probe;
   // Neither session starts at 0:0, which must not look like an eviction.
-  const events = [session, other].flatMap((name) =>
+  const events = [session, otherSession].flatMap((name) =>
     [5, 6].map((seq) => probe.event({ session: name, seq })),
   );
-  await store(probe, ...events);
-  const request = { filter: { session: [session, other] }, from: 'all' };
+  await storeEvents(probe, ...events);
+  const request = { filter: { session: [session, otherSession] }, from: 'all' };
   if (probe.advertised('capabilities', 'replay', 'all') !== true && (await rejectsAll(probe)))
     return;
 
@@ -193,8 +212,8 @@ async function checkReplayAll(probe: Probe): Promise<void> {
     expectEqual('Events missing with live=0', missing.map(positionOf), []);
   }
   const readers = await probe.subscribe(request);
-  const last = [probe.event(), probe.event({ session: other })];
-  await probe.expectEvents('Events for from=all', readers, events, last);
+  const sentinels = [probe.event(), probe.event({ session: otherSession })];
+  await probe.expectEvents('Events for from=all', readers, events, sentinels);
   expectNoMarker('from=all', readers);
 }
 
@@ -227,8 +246,10 @@ async function checkExhaustion(probe: Probe): Promise<void> {
   // This evicts seq 0 to 2, so a consumer that continues after seq 0 misses some.
   const matching = { subject: 'newest' };
   const [watcher] = await probe.subscribe({ filter: matching, matching });
-  for (let left = buffer + 2; left > 0; left -= BATCH_EVENTS) {
-    await probe.emit(...Array.from({ length: Math.min(left, BATCH_EVENTS) }, () => probe.event()));
+  for (let remaining = buffer + 2; remaining > 0; remaining -= BATCH_EVENTS) {
+    await probe.emit(
+      ...Array.from({ length: Math.min(remaining, BATCH_EVENTS) }, () => probe.event()),
+    );
   }
   const newest = probe.event(matching);
   await probe.emit(newest);

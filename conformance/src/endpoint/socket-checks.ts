@@ -102,20 +102,20 @@ async function checkSurvival(probe: Probe): Promise<void> {
 }
 
 async function checkSubscriptions(probe: Probe): Promise<void> {
-  const { other } = probe;
+  const { otherSession } = probe;
   const socket = await probe.socketSubscription();
-  const bystander = await probe.socketSubscription({ filter: { session: other } });
+  const bystander = await probe.socketSubscription({ filter: { session: otherSession } });
 
-  const bad = { type: 'subscribe', id: 'bad', filter: { session: other, data: 1 } };
+  const bad = { type: 'subscribe', id: 'bad', filter: { session: otherSession, data: 1 } };
   expectMembers('answer to an invalid filter', await socket.ask(bad), { type: 'error', id: 'bad' });
   await expectOnlyFirst('after a rejected subscription');
 
-  const second = { type: 'subscribe', id: 'second', filter: { session: other } };
+  const second = { type: 'subscribe', id: 'second', filter: { session: otherSession } };
   expectMembers('answer to a second subscribe', await socket.ask(second), {
     type: 'subscribed',
     id: 'second',
   });
-  await probe.drain([socket], [probe.event(), probe.event({ session: other })]);
+  await probe.drain([socket], [probe.event(), probe.event({ session: otherSession })]);
 
   expectMembers('answer to unsubscribe', await socket.ask({ type: 'unsubscribe', id: 'second' }), {
     type: 'unsubscribed',
@@ -125,10 +125,10 @@ async function checkSubscriptions(probe: Probe): Promise<void> {
 
   // Ids belong to their connection, and the bystander's subscription is also called `first`.
   await socket.ask({ type: 'unsubscribe', id: 'first' });
-  await probe.drain([bystander], [probe.event({ session: other })]);
+  await probe.drain([bystander], [probe.event({ session: otherSession })]);
 
   async function expectOnlyFirst(when: string): Promise<void> {
-    const event = probe.event({ session: other });
+    const event = probe.event({ session: otherSession });
     await probe.drain([bystander], [event]);
     await probe.drain([socket]);
     expectEqual(`Events of the other session ${when}`, socket.count(event), 0);

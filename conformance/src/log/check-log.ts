@@ -2,7 +2,7 @@ import { systemTimers, within } from '@aepkit/utils';
 
 import type { CheckResult } from '../endpoint/target.js';
 import { CHECKS, type LogCheck } from './checks.js';
-import { type LogTarget, Trial } from './trial.js';
+import { type LogTarget, LogTrial } from './trial.js';
 
 const DEFAULT_TIMEOUT_MS = 60_000;
 
@@ -21,14 +21,14 @@ export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> 
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = target;
   const timedOut: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
   for (const check of CHECKS) {
-    const trial = new Trial(target);
+    const trial = new LogTrial(target);
     const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? timedOut;
     await within(systemTimers, timeoutMs, trial.close());
     yield { name: check.name, rule: check.rule, section: 'aepkit', ...outcome };
   }
 }
 
-async function runCheck({ needs = [], run }: LogCheck, trial: Trial): Promise<Outcome> {
+async function runCheck({ needs = [], run }: LogCheck, trial: LogTrial): Promise<Outcome> {
   try {
     const log = await trial.open();
     const missing = needs.find((member) => (log[member] ?? false) === false);

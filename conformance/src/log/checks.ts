@@ -1,24 +1,24 @@
-import { deepStrictEqual as same, ok, rejects } from 'node:assert';
+import { deepStrictEqual, ok, rejects } from 'node:assert';
 
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { isCursor } from '@aepkit/envelope/wire';
 import { type CommittedBatch, createHub, type EventLog, followLog, type Hub } from '@aepkit/hub';
 
-import type { Trial } from './trial.js';
+import type { LogTrial } from './trial.js';
 
 export interface LogCheck {
   readonly name: string;
   readonly rule: string;
   /** Optional log members without which the check is skipped. */
   readonly needs?: readonly (keyof EventLog)[];
-  readonly run: (log: EventLog, trial: Trial) => Promise<void>;
+  readonly run: (log: EventLog, trial: LogTrial) => Promise<void>;
 }
 
 const ALL = { type: 'all' } as const;
-const TAKEN = { code: 'session-taken' };
+const SESSION_TAKEN = { code: 'session-taken' };
 
 const seqs = (events: readonly WireEvent[]) => events.map(({ event }) => event.seq);
-const committed = (batches: readonly CommittedBatch[]) =>
+const committedSeqs = (batches: readonly CommittedBatch[]) =>
   batches.flatMap(({ events }) => seqs(events));
 
 function sendAs(hub: Hub, name: string, events: readonly WireEvent[]): Promise<unknown> {
@@ -29,7 +29,7 @@ function sendAs(hub: Hub, name: string, events: readonly WireEvent[]): Promise<u
 /** Takes a cursor from one log, and resumes at it in the one that `next` returns. */
 async function checkResume(
   log: EventLog,
-  trial: Trial,
+  trial: LogTrial,
   next: () => Promise<EventLog>,
 ): Promise<void> {
   await log.append(trial.events(0));
@@ -40,7 +40,7 @@ async function checkResume(
   await resumed.append(trial.events(3));
   const offset = await resumed.resolveCursor?.(cursor);
   ok(offset !== undefined, 'the cursor was refused');
-  same(seqs(await trial.replay(resumed, { type: 'offset', offset })), [2, 1, 3]);
+  deepStrictEqual(seqs(await trial.replay(resumed, { type: 'offset', offset })), [2, 1, 3]);
 }
 
 export const CHECKS: readonly LogCheck[] = [
@@ -51,8 +51,8 @@ export const CHECKS: readonly LogCheck[] = [
       const batches = trial.watch(log);
       const before = log.offset();
       await Promise.all([[3, 1], [0], [2]].map((each) => log.append(trial.events(...each))));
-      same(committed(batches), [3, 1, 0, 2]);
-      same(batches.at(-1)?.offset, log.offset());
+      deepStrictEqual(committedSeqs(batches), [3, 1, 0, 2]);
+      deepStrictEqual(batches.at(-1)?.offset, log.offset());
       ok(log.offset() > before, "the offset didn't grow");
     },
   },
@@ -61,10 +61,10 @@ export const CHECKS: readonly LogCheck[] = [
     rule: 'A repeated Event reaches listeners, but is stored once',
     async run(log, trial) {
       const batches = trial.watch(log);
-      same(await log.append(trial.events(0, 0)), ['admitted', 'duplicate']);
-      same(await log.append(trial.events(0, 1)), ['duplicate', 'admitted']);
-      same(committed(batches), [0, 0, 0, 1]);
-      same(seqs(await trial.replay(log, ALL)), [0, 1]);
+      deepStrictEqual(await log.append(trial.events(0, 0)), ['admitted', 'duplicate']);
+      deepStrictEqual(await log.append(trial.events(0, 1)), ['duplicate', 'admitted']);
+      deepStrictEqual(committedSeqs(batches), [0, 0, 0, 1]);
+      deepStrictEqual(seqs(await trial.replay(log, ALL)), [0, 1]);
     },
   },
   {
@@ -75,7 +75,7 @@ export const CHECKS: readonly LogCheck[] = [
       const texts = trial.events(0).map(({ json }) => json.slice(0, -1) + data);
       await log.append(texts.map((text) => parseEvent(text)));
       const replayed = await trial.replay(log.durable === true ? await trial.restart() : log, ALL);
-      same(
+      deepStrictEqual(
         replayed.map(({ json }) => json),
         texts,
       );
@@ -90,9 +90,12 @@ export const CHECKS: readonly LogCheck[] = [
       const upTo = log.offset();
       await log.append(trial.events(3));
       const positions = [{ session: trial.session, epoch: 0, seq: 0 }];
-      same(seqs(await trial.replay(log, ALL, upTo)), [0, 1, 2]);
-      same(seqs(await trial.replay(log, { type: 'positions', positions }, upTo)), [1, 2]);
-      same(seqs(await trial.replay(log, { type: 'offset', offset }, upTo)), [0, 2, 1]);
+      deepStrictEqual(seqs(await trial.replay(log, ALL, upTo)), [0, 1, 2]);
+      deepStrictEqual(
+        seqs(await trial.replay(log, { type: 'positions', positions }, upTo)),
+        [1, 2],
+      );
+      deepStrictEqual(seqs(await trial.replay(log, { type: 'offset', offset }, upTo)), [0, 2, 1]);
     },
   },
   {
@@ -103,7 +106,7 @@ export const CHECKS: readonly LogCheck[] = [
       await log.append(trial.events(0, 1));
       const [first] = (await Array.fromAsync(log.replay(from, log.offset()))).flat();
       ok(first?.type === 'event' && first.offset !== undefined, 'an Event has no offset');
-      same(seqs(await trial.replay(log, { ...from, offset: first.offset })), [1]);
+      deepStrictEqual(seqs(await trial.replay(log, { ...from, offset: first.offset })), [1]);
     },
   },
   {
@@ -112,10 +115,10 @@ export const CHECKS: readonly LogCheck[] = [
     async run(log, trial) {
       const hub = createHub({ log });
       await sendAs(hub, 'ada', trial.events(0));
-      await rejects(sendAs(hub, 'kim', trial.events(0)), TAKEN);
-      await rejects(sendAs(hub, 'kim', trial.events(1)), TAKEN);
+      await rejects(sendAs(hub, 'kim', trial.events(0)), SESSION_TAKEN);
+      await rejects(sendAs(hub, 'kim', trial.events(1)), SESSION_TAKEN);
       await sendAs(hub, 'ada', trial.events(2));
-      same(seqs(await trial.replay(log, ALL)), [0, 2]);
+      deepStrictEqual(seqs(await trial.replay(log, ALL)), [0, 2]);
     },
   },
   {
@@ -130,17 +133,17 @@ export const CHECKS: readonly LogCheck[] = [
     needs: ['cursor'],
     async run(log, trial) {
       await log.append(trial.events(0));
-      const real = log.cursor?.() ?? '';
+      const validCursor = log.cursor?.() ?? '';
       for (const forged of [
         '',
         ':',
         '1',
         'other:1',
-        `x${real}`,
-        `${real}000000`,
-        real.padEnd(200, '9'),
+        `x${validCursor}`,
+        `${validCursor}000000`,
+        validCursor.padEnd(200, '9'),
       ]) {
-        same(await log.resolveCursor?.(forged), undefined, `it accepted ${forged}`);
+        deepStrictEqual(await log.resolveCursor?.(forged), undefined, `it accepted ${forged}`);
       }
     },
   },
@@ -152,9 +155,11 @@ export const CHECKS: readonly LogCheck[] = [
       await sendAs(createHub({ log: before }), 'ada', trial.events(0, 1));
       const log = await trial.restart();
       const hub = createHub({ log });
-      await rejects(sendAs(hub, 'kim', trial.events(3)), TAKEN);
-      same(await sendAs(hub, 'ada', trial.events(1, 2)), { admissions: ['duplicate', 'admitted'] });
-      same(seqs(await trial.replay(log, ALL)), [0, 1, 2]);
+      await rejects(sendAs(hub, 'kim', trial.events(3)), SESSION_TAKEN);
+      deepStrictEqual(await sendAs(hub, 'ada', trial.events(1, 2)), {
+        admissions: ['duplicate', 'admitted'],
+      });
+      deepStrictEqual(seqs(await trial.replay(log, ALL)), [0, 1, 2]);
     },
   },
   {
@@ -175,10 +180,10 @@ export const CHECKS: readonly LogCheck[] = [
         await log.missed?.(earliest);
         await log.append(trial.events(earliest?.seq ?? 6));
         const later = log.cursor?.() ?? '';
-        same(await log.resolveCursor?.(earlier), undefined);
+        deepStrictEqual(await log.resolveCursor?.(earlier), undefined);
         if (log.durable === true) log = await trial.restart();
-        same(await log.resolveCursor?.(earlier), undefined, 'a restart forgot the loss');
-        same(await log.resolveCursor?.(later), log.offset());
+        deepStrictEqual(await log.resolveCursor?.(earlier), undefined, 'a restart forgot the loss');
+        deepStrictEqual(await log.resolveCursor?.(later), log.offset());
       }
     },
   },
@@ -188,15 +193,15 @@ export const CHECKS: readonly LogCheck[] = [
     needs: ['sync'],
     async run(log, trial) {
       const other = await trial.open();
-      const here = trial.watch(log);
-      const there = trial.watch(other);
+      const localBatches = trial.watch(log);
+      const remoteBatches = trial.watch(other);
       await Promise.all(
         [log, other, log, other].map((each, seq) => each.append(trial.events(seq))),
       );
       await Promise.all([log.sync?.(), other.sync?.()]);
-      same(committed(here), committed(there));
-      same(committed(here).sort(), [0, 1, 2, 3]);
-      same(await other.append(trial.events(0)), ['duplicate']);
+      deepStrictEqual(committedSeqs(localBatches), committedSeqs(remoteBatches));
+      deepStrictEqual(committedSeqs(localBatches).sort(), [0, 1, 2, 3]);
+      deepStrictEqual(await other.append(trial.events(0)), ['duplicate']);
     },
   },
   {
@@ -224,7 +229,7 @@ export const CHECKS: readonly LogCheck[] = [
       await log.append(trial.events(2));
       await trial.until(() => handled.length >= 3);
       await second.close();
-      same(seqs(handled), [0, 1, 2]);
+      deepStrictEqual(seqs(handled), [0, 1, 2]);
     },
   },
 ];

@@ -22,11 +22,11 @@ export interface LogTarget {
 }
 
 /** One check's logs and session. */
-export class Trial {
+export class LogTrial {
   readonly session: string = createId();
   readonly #target: LogTarget;
   readonly #logs: OpenLog[] = [];
-  #isOver = false;
+  #isClosed = false;
 
   constructor(target: LogTarget) {
     this.#target = target;
@@ -81,12 +81,12 @@ export class Trial {
   }
 
   /** Repeats `step` until it returns true. */
-  async until(step: () => boolean | Promise<boolean>): Promise<void> {
-    while (!this.#isOver && !(await step())) await delay(systemTimers, POLL_INTERVAL_MS);
+  async until(predicate: () => boolean | Promise<boolean>): Promise<void> {
+    while (!this.#isClosed && !(await predicate())) await delay(systemTimers, POLL_INTERVAL_MS);
   }
 
   async close(): Promise<void> {
-    this.#isOver = true;
+    this.#isClosed = true;
     await this.#closeLogs();
   }
 

@@ -40,7 +40,7 @@ const SERVER_UNAVAILABLE = 3;
 const NOT_AUTHORIZED = 5;
 
 /** State shared by all connections. */
-export interface Shared {
+export interface ServerContext {
   readonly host: Host;
   readonly values: EndpointValues;
   /** Connections per caller. */
@@ -53,7 +53,7 @@ export interface Shared {
  * Serves one socket until it closes. Each socket gets its own broker, because routing is the hub's
  * job: a shared broker would let callers read each other's messages or hijack client ids.
  */
-export async function serve(socket: Socket, shared: Shared): Promise<void> {
+export async function serveSocket(socket: Socket, context: ServerContext): Promise<void> {
   const broker = await Aedes.createBroker({
     connectTimeout: CONNECT_TIMEOUT_MS,
     maxInflightInbound: MAX_UNRELEASED,
@@ -62,15 +62,15 @@ export async function serve(socket: Socket, shared: Shared): Promise<void> {
     broker.close();
     return;
   }
-  const readable = socket.pipe(skipOversized(maxMessageBytes(shared.values) + HEADER_BYTES));
+  const readable = socket.pipe(skipOversized(maxMessageBytes(context.values) + HEADER_BYTES));
   const packets = Duplex.from({ readable, writable: socket });
-  const connection = new MqttConnection(socket, new Outbox(broker.handle(packets)), shared);
+  const connection = new MqttConnection(socket, new Outbox(broker.handle(packets)), context);
   packets.on('data', ({ length }: Buffer) => connection.countBytes(length));
   packets.on('close', () => socket.destroy());
   // MQTT requires hanging up on a malformed topic, which the broker does before we see the message.
   broker.on('clientError', (_client, { message }) => {
     if (!/PUBLISH|topic/.test(message)) return;
-    shared.host.reportRejection('mqtt', { status: 400, error: 'invalid-topic' });
+    context.host.reportRejection('mqtt', { status: 400, error: 'invalid-topic' });
   });
   broker.on('ping', () => connection.packetEnded());
   socket.on('close', () => {
@@ -103,7 +103,7 @@ function maxMessageBytes(values: EndpointValues): number {
 class MqttConnection {
   readonly #socket: Socket;
   readonly #outbox: Outbox;
-  readonly #shared: Shared;
+  readonly #context: ServerContext;
   readonly #inOrder = serial();
   /** The caller's token and address, which are rechecked for every packet. */
   #caller: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
@@ -117,10 +117,10 @@ class MqttConnection {
   #chargedBytes = 0;
   #hasFailed = false;
 
-  constructor(socket: Socket, outbox: Outbox, shared: Shared) {
+  constructor(socket: Socket, outbox: Outbox, context: ServerContext) {
     this.#socket = socket;
     this.#outbox = outbox;
-    this.#shared = shared;
+    this.#context = context;
     socket.on('close', () => {
       this.#stream?.connection.close();
       this.packetEnded();
@@ -134,26 +134,26 @@ class MqttConnection {
     this.#packetBytes += length;
     if (this.#socket.destroyed) return;
     if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) {
-      this.#shared.host.reportRejection(
+      this.#context.host.reportRejection(
         'mqtt',
         { status: 413, error: 'too-large' },
         this.#principal,
       );
       this.#socket.destroy();
-    } else if (this.#take(length)) {
+    } else if (this.#chargeBudget(length)) {
       this.#chargedBytes += length;
     }
   }
 
   packetEnded(): void {
-    this.#release(this.#chargedBytes);
+    this.#releaseBudget(this.#chargedBytes);
     this.#chargedBytes = 0;
     this.#packetBytes = 0;
   }
 
   /** Returns a CONNACK error code, or `undefined` on success. */
   authenticate(token: string | undefined): number | undefined {
-    const { host, values, callers } = this.#shared;
+    const { host, values, callers } = this.#context;
     const socket = this.#socket;
     const { remoteAddress } = socket;
     const caller = connectionInfo({ token, remoteAddress, encrypted: socket instanceof TLSSocket });
@@ -178,7 +178,7 @@ class MqttConnection {
     this.packetEnded();
     // The broker continues to read while earlier messages wait for the hub.
     const bytes = packet.topic.length + packet.payload.length + OVERHEAD_BYTES;
-    if (!this.#take(bytes)) throw new Error('too many pending messages');
+    if (!this.#chargeBudget(bytes)) throw new Error('too many pending messages');
     const { topic } = packet;
     const message = Buffer.from(packet.payload);
     // Blank the packet, so that the broker doesn't retain or forward it.
@@ -193,7 +193,7 @@ class MqttConnection {
         await this.#outbox.sendError(rejection);
         if (isRetryable) throw error;
       });
-    }).finally(() => this.#release(bytes));
+    }).finally(() => this.#releaseBudget(bytes));
   }
 
   /** Returns whether the subscription is granted. Never rejects. */
@@ -220,8 +220,8 @@ class MqttConnection {
    * Charges the caller's budget. If it's exhausted, hang up without sending a reason, since the
    * client could keep sending until it read it.
    */
-  #take(bytes: number): boolean {
-    const { host, pendingBytes } = this.#shared;
+  #chargeBudget(bytes: number): boolean {
+    const { host, pendingBytes } = this.#context;
     if (this.#principal === undefined) return false;
     if (pendingBytes.take(this.#principal, bytes)) return true;
     if (!this.#hasFailed) {
@@ -232,12 +232,12 @@ class MqttConnection {
     return false;
   }
 
-  #release(bytes: number): void {
-    if (this.#principal !== undefined) this.#shared.pendingBytes.release(this.#principal, bytes);
+  #releaseBudget(bytes: number): void {
+    if (this.#principal !== undefined) this.#context.pendingBytes.release(this.#principal, bytes);
   }
 
   async #ingest(topic: string, message: Buffer): Promise<void> {
-    const { host, values } = this.#shared;
+    const { host, values } = this.#context;
     const principal = host.access.admit(this.#caller, 'emit');
     if (topic === OVERSIZED_TOPIC || message.length > this.#maxBytes) {
       const detail = `the message has more than ${this.#maxBytes} bytes. Send it in parts`;
@@ -252,7 +252,7 @@ class MqttConnection {
   }
 
   #openStream(topic: string): void {
-    const { access, hub } = this.#shared.host;
+    const { access, hub } = this.#context.host;
     const principal = access.admit(this.#caller, 'observe');
     const query = parseStreamTopic(topic);
     if (query === undefined) {
@@ -288,7 +288,7 @@ class MqttConnection {
 
   /** Logs an error and converts it for the client. */
   #reject(error: unknown): RouteError {
-    const { host } = this.#shared;
+    const { host } = this.#context;
     const rejection = toRejection(error);
     host.reportRejection('mqtt', rejection.describe(error), this.#principal);
     return rejection;

@@ -8,7 +8,7 @@ import { FairBudget } from '@aepkit/access/fair-budget';
 import { type EndpointValues, integer } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
 
-import { serve } from './connection.js';
+import { serveSocket } from './connection.js';
 
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Allows `max-connections` sockets each for the owner, other callers and unauthenticated ones. */
@@ -34,7 +34,7 @@ const mqttPlugin = definePlugin({
 
     function accept(socket: Socket): void {
       socket.on('error', () => socket.destroy());
-      serve(socket, { host, values, callers, pendingBytes }).catch((error: unknown) => {
+      serveSocket(socket, { host, values, callers, pendingBytes }).catch((error: unknown) => {
         host.log.error({ err: error }, 'an MQTT connection failed');
         socket.destroy();
       });

@@ -10,7 +10,7 @@ const PUBLISH = 3;
 const QOS_BITS = 0b0110;
 const MAX_LENGTH_BYTES = 4;
 
-interface Head {
+interface PacketHeader {
   /** Size of the whole packet in bytes. */
   readonly size: number;
   readonly placeholder?: Buffer;
@@ -21,24 +21,24 @@ interface Head {
  * with an empty one for {@link OVERSIZED_TOPIC}. It keeps the QoS and packet id.
  */
 export function skipOversized(maxBytes: number): Transform {
-  let rest: Buffer = Buffer.alloc(0);
+  let buffered: Buffer = Buffer.alloc(0);
   let remaining = 0;
   let isSkipping = false;
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
-      rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-      while (rest.length > 0) {
+      buffered = buffered.length === 0 ? chunk : Buffer.concat([buffered, chunk]);
+      while (buffered.length > 0) {
         if (remaining === 0) {
-          const head = readHead(rest, maxBytes);
-          if (head === undefined) break;
-          remaining = head.size;
-          isSkipping = head.placeholder !== undefined;
-          if (isSkipping) this.push(head.placeholder);
+          const header = readHeader(buffered, maxBytes);
+          if (header === undefined) break;
+          remaining = header.size;
+          isSkipping = header.placeholder !== undefined;
+          if (isSkipping) this.push(header.placeholder);
         }
-        const part = rest.subarray(0, remaining);
+        const part = buffered.subarray(0, remaining);
         if (!isSkipping) this.push(part);
         remaining -= part.length;
-        rest = rest.subarray(part.length);
+        buffered = buffered.subarray(part.length);
       }
       done();
     },
@@ -46,22 +46,24 @@ export function skipOversized(maxBytes: number): Transform {
 }
 
 /** Reads the start of a packet (MQTT 3.1.1 §2.2, §3.3.2). Undefined if it needs more bytes. */
-function readHead(bytes: Buffer, maxBytes: number): Head | undefined {
+function readHeader(bytes: Buffer, maxBytes: number): PacketHeader | undefined {
   const digits = bytes.subarray(1, 1 + MAX_LENGTH_BYTES);
-  const count = digits.findIndex((byte) => byte < 0x80) + 1;
+  const lengthBytes = digits.findIndex((byte) => byte < 0x80) + 1;
   // The broker hangs up on a malformed length.
-  if (count === 0) return digits.length < MAX_LENGTH_BYTES ? undefined : { size: Infinity };
-  const length = digits.subarray(0, count).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
-  const size = 1 + count + length;
+  if (lengthBytes === 0) return digits.length < MAX_LENGTH_BYTES ? undefined : { size: Infinity };
+  const length = digits
+    .subarray(0, lengthBytes)
+    .reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+  const size = 1 + lengthBytes + length;
   const flags = bytes.readUInt8(0);
   if (flags >> 4 !== PUBLISH || length <= maxBytes) return { size };
 
-  const body = bytes.subarray(1 + count);
+  const body = bytes.subarray(1 + lengthBytes);
   if (body.length < 2) return undefined;
   const idStart = 2 + body.readUInt16BE(0);
   const idEnd = idStart + ((flags & QOS_BITS) === 0 ? 0 : 2);
   if (body.length < idEnd) return undefined;
   const topic = [0, OVERSIZED_TOPIC.length, ...Buffer.from(OVERSIZED_TOPIC)];
-  const variable = [...topic, ...body.subarray(idStart, idEnd)];
-  return { size, placeholder: Buffer.from([flags, variable.length, ...variable]) };
+  const variableHeader = [...topic, ...body.subarray(idStart, idEnd)];
+  return { size, placeholder: Buffer.from([flags, variableHeader.length, ...variableHeader]) };
 }

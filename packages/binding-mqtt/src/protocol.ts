@@ -58,8 +58,8 @@ export function parseStreamTopic(topic: string): StreamQuery | undefined {
   if (text === undefined) return undefined;
   const parameters = new URLSearchParams(text);
   const query = Object.fromEntries(parameters);
-  const known = ['filter', 'from', 'capture', 'live', 'cursor'].filter((name) =>
+  const validNames = ['filter', 'from', 'capture', 'live', 'cursor'].filter((name) =>
     parameters.has(name),
   );
-  return known.length === parameters.size ? query : undefined;
+  return validNames.length === parameters.size ? query : undefined;
 }

@@ -11,11 +11,11 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import { connectAsync, type MqttClient } from 'mqtt';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
-import { serve, type Shared } from '../src/connection.js';
+import { serveSocket, type ServerContext } from '../src/connection.js';
 
 const SHARE_BYTES = 300_000;
 
-let parts!: Pick<Shared, 'host' | 'values'>;
+let parts!: Pick<ServerContext, 'host' | 'values'>;
 const spy = definePlugin({
   name: 'spy',
   setup(host, values) {
@@ -36,7 +36,7 @@ async function listen() {
   const pendingBytes = new FairBudget(SHARE_BYTES, { minShare: SHARE_BYTES });
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy());
-    void serve(socket, { ...parts, callers, pendingBytes });
+    void serveSocket(socket, { ...parts, callers, pendingBytes });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());

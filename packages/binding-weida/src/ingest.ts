@@ -15,7 +15,7 @@ interface IngestDeps {
  * Creates the `/events` handler, which stores a request's Events atomically and resolves to their
  * count after the commit.
  */
-export function createIngest({
+export function createIngestHandler({
   hub,
   readBody,
   limits,

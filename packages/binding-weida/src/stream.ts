@@ -28,7 +28,7 @@ export const STREAM_LIMITS = {
 
 /** Enough for thousands of positions. */
 const MAX_REQUEST_BYTES = 1_048_576;
-const MEMBERS = ['filter', 'capture', 'from', 'live', 'cursor'];
+const REQUEST_FIELDS = ['filter', 'capture', 'from', 'live', 'cursor'];
 
 interface StreamDeps {
   readonly hub: Pick<Hub, 'connect'>;
@@ -38,7 +38,7 @@ interface StreamDeps {
 }
 
 /** Creates the `/stream` handler, which subscribes and resolves to the streamed reply. */
-export function createStreams({
+export function createStreamHandler({
   hub,
   readBody,
   sync,
@@ -46,7 +46,11 @@ export function createStreams({
 }: StreamDeps): (request: IncomingRequest, caller: Principal) => Promise<StreamSink> {
   const streams = new FairBudget(limits.maxConnections);
   return async (request, caller) => {
-    const wanted = await readBody(request, { caller, maxBytes: MAX_REQUEST_BYTES }, parseRequest);
+    const subscription = await readBody(
+      request,
+      { caller, maxBytes: MAX_REQUEST_BYTES },
+      parseRequest,
+    );
     // A replay has to contain what another process on the same log has just acknowledged.
     await sync?.();
 
@@ -54,12 +58,12 @@ export function createStreams({
     const sink = new StreamSink(limits.pingIntervalMs);
     const connection = connect(hub, sink, caller);
     try {
-      connection.subscribe(wanted);
+      connection.subscribe(subscription);
     } catch (error) {
       connection.close();
       throw error;
     }
-    if (isTextWithheld(caller, wanted.capture)) sink.withheld();
+    if (isTextWithheld(caller, subscription.capture)) sink.withheld();
     streams.take(caller);
     sink.start(request.signal, () => {
       connection.close();
@@ -72,8 +76,8 @@ export function createStreams({
 /** Rejects unknown fields, which could be a misspelled `capture`. The hub validates the values. */
 function parseRequest(body: Buffer): SubscribeRequest {
   const value = body.length === 0 ? {} : ignoreErrors(() => parseJson(body));
-  if (!isObject(value) || !Object.keys(value).every((name) => MEMBERS.includes(name))) {
-    const detail = `the request must be a JSON object with any of ${MEMBERS.join(', ')}`;
+  if (!isObject(value) || !Object.keys(value).every((name) => REQUEST_FIELDS.includes(name))) {
+    const detail = `the request must be a JSON object with any of ${REQUEST_FIELDS.join(', ')}`;
     throw new HubError('invalid-filter', detail);
   }
   const { filter, capture, from, cursor, live = true } = value;

@@ -5,9 +5,9 @@ import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { parseRetryAfter, type RejectedRequest } from '@aepkit/utils/http';
 import type { IncomingRequest, PeerIdentity, Server } from '@aepkit/weida';
 
-import { createIngest } from './ingest.js';
+import { createIngestHandler } from './ingest.js';
 import { BODY_LIMITS, createBodyReader } from './read-body.js';
-import { createStreams, STREAM_LIMITS } from './stream.js';
+import { createStreamHandler, STREAM_LIMITS } from './stream.js';
 
 type Limits = typeof EVENT_LIMITS & typeof BODY_LIMITS & typeof STREAM_LIMITS;
 
@@ -37,8 +37,8 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
   const { hub, access, sync, onRejection } = options;
   const limits = resolveLimits(options, LIMITS);
   const readBody = createBodyReader(limits);
-  const ingest = createIngest({ hub, readBody, limits });
-  const openStream = createStreams({ hub, readBody, sync, limits });
+  const ingest = createIngestHandler({ hub, readBody, limits });
+  const openStream = createStreamHandler({ hub, readBody, sync, limits });
 
   const admit = ({ peer }: IncomingRequest, scope: 'emit' | 'observe'): Principal =>
     access.admitPeer(toProvedPeer(peer), scope);
@@ -46,7 +46,7 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
   /**
    * A weida rejection can only carry a message, so we reply with the same members as HTTP instead.
    */
-  function describe(thrown: unknown, caller?: Principal): object {
+  function toErrorReply(thrown: unknown, caller?: Principal): object {
     const rejection = toRejection(thrown);
     ignoreErrors(() => onRejection?.(rejection.describe(thrown), caller));
     const { status, code, message, members, headers } = rejection;
@@ -60,7 +60,7 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
       caller = admit(request, 'emit');
       return { accepted: await ingest(request, caller) };
     } catch (thrown) {
-      return describe(thrown, caller);
+      return toErrorReply(thrown, caller);
     }
   });
   server.reply('/stream', async (request) => {
@@ -69,7 +69,7 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
       request.replyHeader.contentType = 'application/x-ndjson';
       return stream;
     } catch (thrown) {
-      return describe(thrown);
+      return toErrorReply(thrown);
     }
   });
 }

@@ -27,8 +27,8 @@ export interface Reply {
 }
 
 /** Accepts a weida address or a socket path, and throws a `TypeError` if it's unusable. */
-export function toTarget(given: string, identity: Identity | undefined): Target {
-  const address = given.includes('://') ? given : unixAddress(given);
+export function toTarget(pathOrAddress: string, identity: Identity | undefined): Target {
+  const address = pathOrAddress.includes('://') ? pathOrAddress : unixAddress(pathOrAddress);
   const target = { address, identity };
   try {
     // This only validates the address, since weida connects lazily.
@@ -52,9 +52,9 @@ export async function readReply(message: Message): Promise<Reply> {
   const value = await message.json({ maxBytes: MAX_REPLY_BYTES });
   const body = isObject(value) ? value : {};
   const { accepted, status, retryAfterMs } = body;
-  const rejection = isCount(status) && status >= 400 ? status : 0;
+  const errorStatus = isCount(status) && status >= 400 ? status : 0;
   return {
-    status: isCount(accepted) ? 202 : rejection,
+    status: isCount(accepted) ? 202 : errorStatus,
     body,
     retryAfterMs: isCount(retryAfterMs) ? retryAfterMs : undefined,
   };

@@ -44,11 +44,11 @@ export class WeidaSubscription extends StreamSubscription {
 
   protected fit(positions: readonly Position[]): number {
     let bytes = utf8Length(this.#encodeRequest({ resume: 'positions', positions: [] }));
-    const tooMany = positions.findIndex((position) => {
+    const overflowIndex = positions.findIndex((position) => {
       bytes += utf8Length(JSON.stringify(position)) + 1;
       return bytes > MAX_REQUEST_BYTES;
     });
-    return tooMany < 0 ? positions.length : tooMany;
+    return overflowIndex < 0 ? positions.length : overflowIndex;
   }
 
   /**
@@ -93,8 +93,8 @@ export class WeidaSubscription extends StreamSubscription {
   #encodeRequest({ resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
     const { capture, live = true } = this.#options;
     const from = { live: undefined, all: 'all', positions }[resume];
-    const others = JSON.stringify({ capture, from, live, cursor: this.cursor });
-    return this.filter === undefined ? others : `{"filter":${this.filter},${others.slice(1)}`;
+    const json = JSON.stringify({ capture, from, live, cursor: this.cursor });
+    return this.filter === undefined ? json : `{"filter":${this.filter},${json.slice(1)}`;
   }
 
   #readLine({ bytes, size }: BufferedLine, maxBytes: number): void {

@@ -61,20 +61,20 @@ export const SINCE_FLAG = [
 ] as const;
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
-const atLeast =
-  (least: number) =>
+const integerParser =
+  (min: number) =>
   (text: string): number => {
     const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-    if (!(value >= least && Number.isSafeInteger(value))) {
-      throw new InvalidArgumentError(`Use a whole number of at least ${least}.`);
+    if (!(value >= min && Number.isSafeInteger(value))) {
+      throw new InvalidArgumentError(`Use a whole number of at least ${min}.`);
     }
     return value;
   };
 
 /** Parses a flag value as an integer of at least 1. */
-export const positive = atLeast(1);
+export const positive = integerParser(1);
 /** Parses a flag value as an integer of at least 0. */
-export const nonNegative = atLeast(0);
+export const nonNegative = integerParser(0);
 
 const UNITS_MS: Readonly<Record<string, number | undefined>> = {
   s: 1000,

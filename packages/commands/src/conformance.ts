@@ -69,7 +69,7 @@ async function conformance(
   })) {
     checks.push(check);
     counts[check.result] += 1;
-    if (json !== true) await context.print(checkLines(check));
+    if (json !== true) await context.print(formatResult(check));
   }
 
   await context.print(
@@ -91,7 +91,7 @@ async function* runChecks(context: Context, target: Target): AsyncGenerator<Chec
   }
 }
 
-function checkLines({ name, rule, section, result, detail }: CheckResult): string[] {
+function formatResult({ name, rule, section, result, detail }: CheckResult): string[] {
   const labels = {
     passed: paint.green('ok  '),
     warning: paint.yellow('warn'),

@@ -69,8 +69,11 @@ export async function findEndpoint(
   context: Context,
   { url, tokenFile }: EndpointFlags,
 ): Promise<Endpoint> {
-  const named = url ?? context.variable('AEP_URL');
-  const endpoint = resolveEndpoint(context, named ?? (await findUrl(context, tokenFile)));
+  const explicitUrl = url ?? context.variable('AEP_URL');
+  const endpoint = resolveEndpoint(
+    context,
+    explicitUrl ?? (await resolveLocalUrl(context, tokenFile)),
+  );
   const { protocol, hostname } = new URL(endpoint.url);
   // Not an error: the network may be private, as between containers.
   const isExposed = protocol === 'http:' && !isLoopback(hostname);
@@ -90,18 +93,18 @@ export async function findEndpoint(
   if (owner === undefined) return endpoint;
 
   // With TLS, keep the host name that the user gave: the certificate may be for that name only.
-  const keepsName = named !== undefined && owner.url.startsWith('https:');
-  const ownUrl = keepsName ? endpoint.url : new URL(owner.url).href;
+  const keepsHostname = explicitUrl !== undefined && owner.url.startsWith('https:');
+  const localUrl = keepsHostname ? endpoint.url : new URL(owner.url).href;
   // A script with a read-only token must not gain the owner's rights.
-  if (isCreatedToken(endpoint.token)) return { url: ownUrl, token: endpoint.token };
-  return await elevate(context, { url: ownUrl, token: owner.token }, file);
+  if (isCreatedToken(endpoint.token)) return { url: localUrl, token: endpoint.token };
+  return await elevate(context, { url: localUrl, token: owner.token }, file);
 }
 
 /**
  * Returns the address in a live owner token file. There is no fallback to the port in the settings:
  * while the collector is down, any user of this machine can listen there.
  */
-async function findUrl({ local }: Context, tokenFile: string | undefined): Promise<string> {
+async function resolveLocalUrl({ local }: Context, tokenFile: string | undefined): Promise<string> {
   const fromFile = tokenFile === undefined ? undefined : await readOwnerToken(tokenFile);
   const owner = fromFile ?? (await local?.findOwner());
   if (owner !== undefined) return owner.url;

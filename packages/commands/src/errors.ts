@@ -99,11 +99,11 @@ export function toCliError(error: unknown): CliError {
   const hint = own(HINTS[error.name], errorCode(error) ?? '') as ErrorHint | undefined;
   const message = hint?.message ?? error.message;
   const advice = hint?.advice ?? (endsWithFileError(error) ? FILE_ADVICE : undefined);
-  const exitCode = hint?.exitCode ?? findExitCode(error);
+  const exitCode = hint?.exitCode ?? exitCodeOf(error);
   return new CliError(advice === undefined ? message : `${message}. ${advice}`, exitCode);
 }
 
-function findExitCode(error: Error): number {
+function exitCodeOf(error: Error): number {
   if (error instanceof CliError) return error.exitCode;
   const isUsage = USAGE_ERRORS.has(error.name) || UNUSABLE_SETTINGS.has(errorCode(error) ?? '');
   return isUsage ? EXIT.usage : EXIT.failure;

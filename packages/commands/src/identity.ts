@@ -28,7 +28,7 @@ export function identityCommand(context: Context) {
     .action(async (file, { operator }) => {
       const { privateKey, publicKey } = await createKeyPair(operator);
       const text = `${JSON.stringify(privateKey)}\n`;
-      await explain(`cannot create ${file}`, () =>
+      await withErrorPrefix(`cannot create ${file}`, () =>
         writeFile(file, text, { flag: 'wx', mode: 0o600 }),
       );
       await context.print(JSON.stringify(publicKey));
@@ -50,7 +50,7 @@ export function identityCommand(context: Context) {
     .action(async (file, { days, ...claims }) => {
       if (days > MAX_DAYS) throw new CliError(`--days must be at most ${MAX_DAYS}`, EXIT.usage);
       const validUntil = new Date(Date.now() + days * DAY_MS).toISOString();
-      const card = await explain(`cannot sign with ${file}`, async () => {
+      const card = await withErrorPrefix(`cannot sign with ${file}`, async () => {
         const [key] = parseKeys(await readPrivateFile(file));
         return await signCard({ ...claims, valid_until: validUntil }, key);
       });
@@ -64,10 +64,10 @@ export function identityCommand(context: Context) {
     .requiredOption('--keys <file>', 'File with the public keys that you trust')
     .addHelpText('after', '\nExample: aep identity verify deploy-bot.card --keys trusted-keys')
     .action(async (file, { keys }) => {
-      const verifier = await explain(`cannot use ${keys}`, async () =>
+      const verifier = await withErrorPrefix(`cannot use ${keys}`, async () =>
         createVerifier(parseKeys(await readFile(keys, 'utf8'))),
       );
-      const claims = await explain(`cannot verify ${file}`, async () =>
+      const claims = await withErrorPrefix(`cannot verify ${file}`, async () =>
         verifier.verify((await readFile(file, 'utf8')).trim()),
       );
       await context.print(JSON.stringify(claims));
@@ -75,12 +75,12 @@ export function identityCommand(context: Context) {
   return command;
 }
 
-/** Runs a step, prefixing any error with `context`. */
-async function explain<T>(context: string, step: () => Promise<T>): Promise<T> {
+/** Runs a step, prefixing any error with `prefix`. */
+async function withErrorPrefix<T>(prefix: string, step: () => Promise<T>): Promise<T> {
   try {
     return await step();
   } catch (cause) {
     const code = cause instanceof IdentityError ? ` (${cause.code})` : '';
-    throw new CliError(`${context}: ${(cause as Error).message}${code}`, EXIT.failure, { cause });
+    throw new CliError(`${prefix}: ${(cause as Error).message}${code}`, EXIT.failure, { cause });
   }
 }

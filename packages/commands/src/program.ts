@@ -73,8 +73,8 @@ const HELP_ORDER = {
 };
 const PIPE_HELP_COLUMNS = 80;
 
-/** Recursively configures help and error output. `words` is what you type to run the command. */
-function configure(context: Context, command: CommandUnknownOpts, words = 'aep'): void {
+/** Recursively configures help and error output. `commandPath` is the full command name. */
+function configure(context: Context, command: CommandUnknownOpts, commandPath = 'aep'): void {
   const width = ({ isTTY, columns }: Context['stdout']) => (isTTY ? columns : PIPE_HELP_COLUMNS);
   command
     .configureHelp(HELP_ORDER)
@@ -82,7 +82,7 @@ function configure(context: Context, command: CommandUnknownOpts, words = 'aep')
     // Needed at every level, or a parent would consume its subcommands' flags.
     .enablePositionalOptions()
     .exitOverride()
-    .showHelpAfterError(`For help, run: ${words} --help`)
+    .showHelpAfterError(`For help, run: ${commandPath} --help`)
     .configureOutput({
       writeOut: (text) => context.stdout.write(text),
       writeErr: (text) => context.stderr.write(text),
@@ -90,11 +90,12 @@ function configure(context: Context, command: CommandUnknownOpts, words = 'aep')
       getErrHelpWidth: () => width(context.stderr),
       outputError(message, write) {
         // Commander doesn't expose the error code here, so match the message.
-        const word = /^error: unknown option '(.*)'/.exec(message)?.[1];
-        const takesWords = command.registeredArguments.some(({ variadic }) => variadic);
-        const hint = `If it is an argument, put it last, after --: ${words} -- ${word ?? ''}\n`;
-        write(word !== undefined && takesWords ? message + hint : message);
+        const unknownFlag = /^error: unknown option '(.*)'/.exec(message)?.[1];
+        const isVariadic = command.registeredArguments.some(({ variadic }) => variadic);
+        const hint = `If it is an argument, put it last, after --: ${commandPath} -- ${unknownFlag ?? ''}\n`;
+        write(unknownFlag !== undefined && isVariadic ? message + hint : message);
       },
     });
-  for (const inner of command.commands) configure(context, inner, `${words} ${inner.name()}`);
+  for (const subcommand of command.commands)
+    configure(context, subcommand, `${commandPath} ${subcommand.name()}`);
 }

@@ -32,23 +32,23 @@ export function stringWidth(text: string): number {
 /** Truncates a string to a number of columns with an ellipsis, never splitting a character. */
 export function clip(text: string, columns: number): string {
   if (stringWidth(text) <= columns) return text;
-  let kept = '';
+  let prefix = '';
   // The ellipsis takes one column.
   let width = 1;
   for (const { segment } of new Intl.Segmenter().segment(text)) {
     width += stringWidth(segment);
     if (width > columns) break;
-    kept += segment;
+    prefix += segment;
   }
-  return `${kept}…`;
+  return `${prefix}…`;
 }
 
 /**
  * Truncates or pads a string to exactly this many columns. Chinese characters and emoji take two.
  */
 export function column(text: string, columns: number): string {
-  const cut = clip(text, columns);
-  return cut + ' '.repeat(Math.max(0, columns - stringWidth(cut)));
+  const clipped = clip(text, columns);
+  return clipped + ' '.repeat(Math.max(0, columns - stringWidth(clipped)));
 }
 
 const style = (name: Parameters<typeof styleText>[0]) => (text: string) => styleText(name, text);

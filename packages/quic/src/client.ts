@@ -54,8 +54,8 @@ export class QuicClient {
 
   #getEndpoint(remote: Address): Promise<Endpoint> {
     const key = `${remote.address} ${remote.port}`;
-    const known = this.#endpoints.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#endpoints.get(key);
+    if (existing !== undefined) return existing;
 
     const remove = (): void => void this.#endpoints.delete(key);
     const endpoint = this.#createEndpoint(remote, remove);

@@ -29,9 +29,9 @@ export class Endpoint implements ConnectionHost {
   readonly #options: EndpointOptions;
   /** Keyed by handle. Closed connections linger briefly to answer late packets (RFC 9000 §10.2). */
   readonly #connections = new Map<number, QuicConnection>();
-  readonly #open = new Set<QuicConnection>();
+  readonly #openConnections = new Set<QuicConnection>();
   readonly #dialing = new Set<QuicConnection>();
-  #due = new Set<QuicConnection>();
+  #scheduled = new Set<QuicConnection>();
   #quinn: Quinn;
   #state: 'open' | 'closing' | 'closed' = 'open';
 
@@ -59,14 +59,14 @@ export class Endpoint implements ConnectionHost {
     }
 
     const handshake = Promise.withResolvers<QuicError | undefined>();
-    const connection = this.#add(handle, remote, handshake.resolve);
-    const giveUp = (): void => connection.abort(new QuicError('unreachable'));
+    const connection = this.#addConnection(handle, remote, handshake.resolve);
+    const onAbort = (): void => connection.abort(new QuicError('unreachable'));
     this.#socket.ref();
     this.#dialing.add(connection);
-    signal?.addEventListener('abort', giveUp);
-    if (signal?.aborted === true) giveUp();
+    signal?.addEventListener('abort', onAbort);
+    if (signal?.aborted === true) onAbort();
     const error = await handshake.promise;
-    signal?.removeEventListener('abort', giveUp);
+    signal?.removeEventListener('abort', onAbort);
     this.#dialing.delete(connection);
     if (error !== undefined) throw error;
     return connection;
@@ -77,7 +77,8 @@ export class Endpoint implements ConnectionHost {
     if (this.#state !== 'open') return;
     this.#state = 'closing';
     this.#quinn.setAccepting(false);
-    for (const connection of this.#open) if (!connection.isEstablished) connection.close();
+    for (const connection of this.#openConnections)
+      if (!connection.isEstablished) connection.close();
     this.#closeIfUnused();
   }
 
@@ -86,15 +87,15 @@ export class Endpoint implements ConnectionHost {
    * response shares a datagram with our acknowledgement.
    */
   wake(connection: QuicConnection): void {
-    if (this.#due.size === 0) {
+    if (this.#scheduled.size === 0) {
       setImmediate(() => this.#dispatch());
       setImmediate(() => this.#flush());
     }
-    this.#due.add(connection);
+    this.#scheduled.add(connection);
   }
 
   onClosed(connection: QuicConnection): void {
-    this.#open.delete(connection);
+    this.#openConnections.delete(connection);
     this.#closeIfUnused();
   }
 
@@ -104,13 +105,13 @@ export class Endpoint implements ConnectionHost {
   }
 
   #dispatch(): void {
-    for (const connection of this.#due) connection.dispatch();
+    for (const connection of this.#scheduled) connection.dispatch();
   }
 
   #flush(): void {
-    const due = this.#due;
-    this.#due = new Set();
-    for (const connection of due) connection.flush();
+    const connections = this.#scheduled;
+    this.#scheduled = new Set();
+    for (const connection of connections) connection.flush();
   }
 
   #startQuinn(): Quinn {
@@ -139,20 +140,24 @@ export class Endpoint implements ConnectionHost {
   }
 
   #accept(handle: number, from: Address): QuicConnection {
-    const connection = this.#add(handle, from, (error) => {
+    const connection = this.#addConnection(handle, from, (error) => {
       if (error === undefined) this.#options.onConnection?.(connection);
     });
     return connection;
   }
 
-  #add(handle: number, remote: Address, onHandshake: (error?: QuicError) => void): QuicConnection {
+  #addConnection(
+    handle: number,
+    remote: Address,
+    onHandshake: (error?: QuicError) => void,
+  ): QuicConnection {
     const connection = new QuicConnection(this, this.#quinn, handle, {
       remoteAddress: remote.address,
       handshakeTimeoutMs: this.#options.limits.handshakeTimeoutMs,
       onHandshake,
     });
     this.#connections.set(handle, connection);
-    this.#open.add(connection);
+    this.#openConnections.add(connection);
     this.wake(connection);
     return connection;
   }
@@ -176,7 +181,7 @@ export class Endpoint implements ConnectionHost {
   }
 
   #closeIfUnused(): void {
-    if (this.#state === 'closed' || this.#open.size > 0) return;
+    if (this.#state === 'closed' || this.#openConnections.size > 0) return;
     const { isServer, onClose } = this.#options;
     if (isServer && this.#state === 'open') return;
     // Clients linger to answer late packets, but a server must free its port now.

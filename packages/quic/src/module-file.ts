@@ -11,9 +11,13 @@ export const SOURCES_HASH = '5c7cf25df02d82bfefee421c98b42b65b4f6c684b50b1e9f762
  */
 export function findModuleFile(): string | URL | undefined {
   const { XDG_CACHE_HOME = '' } = process.env;
-  const own = new URL('../wasm/quinn.wasm', import.meta.url);
-  if (existsSync(own)) return own;
-  const cached = join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'aepkit/quic', SOURCES_HASH);
+  const bundledFile = new URL('../wasm/quinn.wasm', import.meta.url);
+  if (existsSync(bundledFile)) return bundledFile;
+  const cacheFolder = join(
+    XDG_CACHE_HOME || join(homedir(), '.cache'),
+    'aepkit/quic',
+    SOURCES_HASH,
+  );
   // The build writes this file last.
-  return existsSync(join(cached, 'build.json')) ? join(cached, 'quinn.wasm') : undefined;
+  return existsSync(join(cacheFolder, 'build.json')) ? join(cacheFolder, 'quinn.wasm') : undefined;
 }

@@ -95,7 +95,7 @@ interface Host {
   onPanic(cause: unknown): void;
 }
 
-let compiled: object | undefined;
+let compiledModule: object | undefined;
 
 /** Returns whether the WebAssembly module exists. Only a clone of the repository can lack it. */
 export function isAvailable(): boolean {
@@ -113,7 +113,7 @@ export class Quinn {
   readonly #host: Host;
   readonly #options: QuinnOptions;
   readonly #exports: Exports;
-  readonly #bufferAt: number;
+  readonly #bufferPointer: number;
   #memory: Buffer = Buffer.alloc(0);
   #events: QuinnEvent[] = [];
   #remote: Address | undefined;
@@ -124,9 +124,9 @@ export class Quinn {
   constructor(options: QuinnOptions, host: Host) {
     this.#host = host;
     this.#options = options;
-    compiled ??= compile();
-    this.#exports = new WebAssembly.Instance(compiled, this.#imports()).exports as Exports;
-    this.#bufferAt = this.#exports.buffer();
+    compiledModule ??= compile();
+    this.#exports = new WebAssembly.Instance(compiledModule, this.#imports()).exports as Exports;
+    this.#bufferPointer = this.#exports.buffer();
     this.#configure();
     this.#start();
   }
@@ -154,13 +154,13 @@ export class Quinn {
 
   /** Copies bytes into the shared buffer and returns their length. */
   put(bytes: Uint8Array): number {
-    this.#view().set(bytes, this.#bufferAt);
+    this.#view().set(bytes, this.#bufferPointer);
     return bytes.length;
   }
 
   /** Copies bytes out of the shared buffer. */
   take(length: number): Buffer {
-    return this.#copy(this.#bufferAt, length);
+    return this.#copy(this.#bufferPointer, length);
   }
 
   /** Sets the address for `connect` and `receive`. Returns false if QUIC cannot use it. */
@@ -217,9 +217,9 @@ export class Quinn {
   }
 
   /** Pointers from 2 GiB up arrive as negative numbers, hence `>>> 0`. */
-  #copy(at: number, length: number): Buffer {
+  #copy(pointer: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    this.#view().copy(bytes, 0, at >>> 0, (at >>> 0) + length);
+    this.#view().copy(bytes, 0, pointer >>> 0, (pointer >>> 0) + length);
     return bytes;
   }
 
@@ -238,27 +238,29 @@ export class Quinn {
   #imports(): object {
     return {
       host: {
-        destination: (at: number, length: number, port: number) => {
-          this.#destination = { address: this.#copy(at, length).toString(), port };
+        destination: (pointer: number, length: number, port: number) => {
+          this.#destination = { address: this.#copy(pointer, length).toString(), port };
         },
-        datagram: (at: number, length: number) =>
-          this.#host.send(this.#copy(at, length), this.#destination),
+        datagram: (pointer: number, length: number) =>
+          this.#host.send(this.#copy(pointer, length), this.#destination),
         event: (kind: number, stream: number, code: number) =>
           this.#events.push({ kind: EVENTS[kind], stream, code }),
-        is_trusted: (at: number, length: number) => Number(this.#isTrusted(this.#copy(at, length))),
+        is_trusted: (pointer: number, length: number) =>
+          Number(this.#isTrusted(this.#copy(pointer, length))),
       },
       wasi_snapshot_preview1: {
-        clock_time_get: (clock: number, _precision: bigint, at: number) => {
+        clock_time_get: (clock: number, _precision: bigint, pointer: number) => {
           const ms = clock === WALL_CLOCK ? Date.now() : CLOCK_START_MS + performance.now();
-          this.#view().writeBigUInt64LE(BigInt(Math.round(ms * 1e6)), at >>> 0);
+          this.#view().writeBigUInt64LE(BigInt(Math.round(ms * 1e6)), pointer >>> 0);
           return SUCCESS;
         },
-        random_get: (at: number, length: number) => {
-          this.#view().set(randomFillSync(new Uint8Array(length)), at >>> 0);
+        random_get: (pointer: number, length: number) => {
+          this.#view().set(randomFillSync(new Uint8Array(length)), pointer >>> 0);
           return SUCCESS;
         },
-        environ_sizes_get: (countAt: number, sizeAt: number) => {
-          for (const at of [countAt, sizeAt]) this.#view().writeUInt32LE(0, at >>> 0);
+        environ_sizes_get: (countPointer: number, sizePointer: number) => {
+          for (const pointer of [countPointer, sizePointer])
+            this.#view().writeUInt32LE(0, pointer >>> 0);
           return SUCCESS;
         },
         environ_get: () => SUCCESS,

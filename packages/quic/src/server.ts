@@ -94,6 +94,6 @@ export async function listen(options: ListenOptions): Promise<QuicServer> {
  */
 function deriveSecret({ privateKey }: Identity, { address, port }: Address): Uint8Array {
   const key = privateKey.export({ type: 'pkcs8', format: 'der' });
-  const place = JSON.stringify([hostname(), address, port]);
-  return new Uint8Array(hkdfSync('sha256', key, 'aepkit quic reset', place, SECRET_BYTES));
+  const serverId = JSON.stringify([hostname(), address, port]);
+  return new Uint8Array(hkdfSync('sha256', key, 'aepkit quic reset', serverId, SECRET_BYTES));
 }

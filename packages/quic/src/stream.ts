@@ -35,7 +35,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   readonly #id: number;
   readonly #changed = new Wakeup();
   /** The bytes that were unread when the connection closed. */
-  #rest: { bytes: Uint8Array; readonly end: 'fin' | QuicError } | undefined;
+  #detachedData: { bytes: Uint8Array; readonly end: 'fin' | QuicError } | undefined;
   #hasWrittenLast = false;
 
   /** @internal */
@@ -58,10 +58,10 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   tryRead(maxBytes: number = BUFFER_BYTES): Uint8Array | undefined {
     checkInteger('maxBytes', maxBytes, 1, BUFFER_BYTES);
     if (this.readEnd !== undefined) return undefined;
-    if (this.#rest !== undefined) {
-      const bytes = this.#rest.bytes.subarray(0, maxBytes);
-      this.#rest.bytes = this.#rest.bytes.subarray(maxBytes);
-      if (this.#rest.bytes.length === 0) this.readEnd = this.#rest.end;
+    if (this.#detachedData !== undefined) {
+      const bytes = this.#detachedData.bytes.subarray(0, maxBytes);
+      this.#detachedData.bytes = this.#detachedData.bytes.subarray(maxBytes);
+      if (this.#detachedData.bytes.length === 0) this.readEnd = this.#detachedData.end;
       return bytes;
     }
 
@@ -69,7 +69,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     const length = this.#host.call('read_stream', this.#id, maxBytes);
     const [end] = quinn.takeEvents();
     if (end?.kind === 'ended') this.#endReading('fin');
-    else if (end !== undefined) this.#endReading(withCode('reset', end.code));
+    else if (end !== undefined) this.#endReading(streamError('reset', end.code));
     // Reading gives the sender new credit.
     if (length > 0 || end !== undefined) this.#host.wake();
     return length > 0 ? quinn.take(length) : undefined;
@@ -87,12 +87,17 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     }
     if (this.writeEnd !== undefined) return 0;
     this.#host.wake();
-    for (let at = 0; ; at += BUFFER_BYTES) {
-      const length = this.#host.quinn.put(bytes.subarray(at, at + BUFFER_BYTES));
-      const isRest = at + length === bytes.length;
-      const taken = this.#host.call('write_stream', this.#id, length, Number(isLast && isRest));
-      if (taken < length) return at + Math.max(taken, 0);
-      if (!isRest) continue;
+    for (let offset = 0; ; offset += BUFFER_BYTES) {
+      const length = this.#host.quinn.put(bytes.subarray(offset, offset + BUFFER_BYTES));
+      const isFinalChunk = offset + length === bytes.length;
+      const written = this.#host.call(
+        'write_stream',
+        this.#id,
+        length,
+        Number(isLast && isFinalChunk),
+      );
+      if (written < length) return offset + Math.max(written, 0);
+      if (!isFinalChunk) continue;
       this.#hasWrittenLast = isLast;
       return bytes.length;
     }
@@ -143,9 +148,9 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   stop(applicationCode: number): void {
     checkInteger('applicationCode', applicationCode);
     if (this.readEnd !== undefined) return;
-    if (this.#rest === undefined) this.#host.call('stop_stream', this.#id, applicationCode);
+    if (this.#detachedData === undefined) this.#host.call('stop_stream', this.#id, applicationCode);
     this.#host.wake();
-    this.#endReading(withCode('stopped', applicationCode));
+    this.#endReading(streamError('stopped', applicationCode));
     this.#changed.wake();
   }
 
@@ -168,7 +173,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     this.writeEnd ??= reason;
     this.#endReading(this.readEnd ?? reason);
     if (chunks.length === 0) return;
-    this.#rest = { bytes: Buffer.concat(chunks), end: this.readEnd ?? reason };
+    this.#detachedData = { bytes: Buffer.concat(chunks), end: this.readEnd ?? reason };
     this.readEnd = undefined;
   }
 
@@ -183,11 +188,11 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   }
 
   async #writeAll(bytes: Uint8Array, isLast: boolean): Promise<void> {
-    let rest = bytes;
+    let remaining = bytes;
     for (;;) {
-      rest = rest.subarray(this.tryWrite(rest, isLast));
+      remaining = remaining.subarray(this.tryWrite(remaining, isLast));
       if (this.writeEnd instanceof QuicError) throw this.writeEnd;
-      if (rest.length === 0) return;
+      if (remaining.length === 0) return;
       await this.#changed.wait();
     }
   }
@@ -195,7 +200,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   #abortWriting(code: 'reset' | 'stopped', applicationCode: number): void {
     this.#host.call('reset_stream', this.#id, applicationCode);
     this.#host.wake();
-    this.#endWriting(withCode(code, applicationCode));
+    this.#endWriting(streamError(code, applicationCode));
   }
 
   #endReading(end: 'fin' | QuicError): void {
@@ -209,5 +214,5 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
   }
 }
 
-const withCode = (code: 'reset' | 'stopped', applicationCode: number): QuicError =>
+const streamError = (code: 'reset' | 'stopped', applicationCode: number): QuicError =>
   new QuicError(code, undefined, { applicationCode });

@@ -154,11 +154,11 @@ function readJson(text: string | Uint8Array, maxBytes: number): JsonValue {
 /** Compiles one field. `budget.values` counts the values of all fields so far. */
 function compileClause(
   field: FilterField,
-  given: unknown,
+  rawValue: unknown,
   budget: Required<CompileOptions> & { values: number },
 ): FilterClause {
   const { maxValues, maxSegments, lenient } = budget;
-  const list = [given].flat();
+  const list = [rawValue].flat();
   if (list.length === 0) {
     throw new FilterError('empty-list', `$.${field}`, `${field} is an empty array`);
   }
@@ -172,8 +172,8 @@ function compileClause(
   }
   const values = new Set<string>();
   const patterns = new Map<string, TypePattern>();
-  for (const [at, item] of list.entries()) {
-    const path = Array.isArray(given) ? `$.${field}[${at}]` : `$.${field}`;
+  for (const [index, item] of list.entries()) {
+    const path = Array.isArray(rawValue) ? `$.${field}[${index}]` : `$.${field}`;
     if (typeof item !== 'string') {
       throw new FilterError(
         'invalid-value',

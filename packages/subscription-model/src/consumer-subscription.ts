@@ -55,10 +55,10 @@ export class TrackedSubscription implements ConsumerSubscription {
   readonly #tracked = new Map<string, TrackedEvent>();
   cursor: string | undefined;
   /** Highest `delivery.sequence` so far. */
-  #sequence = -1;
+  #maxSequence = -1;
   readonly #maxTracked: number;
   /** Set if an event couldn't be tracked, which pins the cursor before it until we resubscribe. */
-  #isHeld = false;
+  #isCursorPinned = false;
 
   constructor(filter: Filter, maxTracked: number) {
     this.filter = filter;
@@ -75,7 +75,7 @@ export class TrackedSubscription implements ConsumerSubscription {
    * unprocessed events.
    */
   startAt(cursor: string | undefined): void {
-    this.#isHeld = false;
+    this.#isCursorPinned = false;
     this.cursor ??= cursor;
   }
 
@@ -96,26 +96,26 @@ export class TrackedSubscription implements ConsumerSubscription {
    * events could still follow. It then blocks the cursor until settled, but never advances it.
    */
   track({ id, delivery }: Pick<Message, 'id' | 'delivery'>, isAmbiguous = false): void {
-    const known = this.#tracked.get(id);
-    if (known !== undefined) {
+    const existing = this.#tracked.get(id);
+    if (existing !== undefined) {
       // A redelivery reopens the event.
-      if (known.state !== 'settled') known.state = 'open';
+      if (existing.state !== 'settled') existing.state = 'open';
       return;
     }
     const { sequence, cursor } = delivery ?? {};
     // An event without a cursor cannot be requested again. It may also have overtaken events that
-    // have a cursor, so it must not raise `#sequence`.
+    // have a cursor, so it must not raise `#maxSequence`.
     if (cursor === undefined) return;
-    this.#isHeld ||= this.#tracked.size >= this.#maxTracked;
-    if (this.#isHeld) return;
-    if (sequence !== undefined && sequence < this.#sequence) return;
-    if (!isAmbiguous) this.#sequence = sequence ?? this.#sequence;
+    this.#isCursorPinned ||= this.#tracked.size >= this.#maxTracked;
+    if (this.#isCursorPinned) return;
+    if (sequence !== undefined && sequence < this.#maxSequence) return;
+    if (!isAmbiguous) this.#maxSequence = sequence ?? this.#maxSequence;
     this.#tracked.set(id, { cursor: isAmbiguous ? undefined : cursor, state: 'open' });
   }
 
   /** Stops the cursor from passing any later event until we resubscribe. */
   hold(): void {
-    this.#isHeld = true;
+    this.#isCursorPinned = true;
   }
 
   /** Records that the consumer has rejected an event. */

@@ -38,7 +38,7 @@ import {
   rejectionMessage,
   type SessionState,
   startHeartbeat,
-  statedHeartbeat,
+  peerHeartbeatMs,
 } from './peer.js';
 
 /** Sent until we know the producer's version, since it ignores the field it doesn't know (C8). */
@@ -68,9 +68,9 @@ type Outcome = ConsumerItem | 'handled' | undefined;
 export class SubscriptionConsumer {
   readonly #settings: ConsumerSettings;
   /** Ids of the latest events, to detect duplicates (C4). */
-  readonly #seen: BoundedMap<true>;
-  /** Ids in `#seen` whose events were passed to `onItem`, but are not processed yet. */
-  readonly #pending = new Set<string>();
+  readonly #seenIds: BoundedMap<true>;
+  /** Ids in `#seenIds` whose events were passed to `onItem`, but are not processed yet. */
+  readonly #pendingIds = new Set<string>();
   readonly #subscriptions = new Set<TrackedSubscription>();
   #state: SessionState = 'closed';
   #sessionId: string | undefined;
@@ -80,8 +80,8 @@ export class SubscriptionConsumer {
 
   constructor(options: ConsumerOptions) {
     this.#settings = resolveConsumerOptions(options);
-    this.#seen = new BoundedMap(this.#settings.maxRemembered, {
-      onEvict: (_, id) => this.#pending.delete(id),
+    this.#seenIds = new BoundedMap(this.#settings.maxRemembered, {
+      onEvict: (_, id) => this.#pendingIds.delete(id),
     });
   }
 
@@ -147,7 +147,7 @@ export class SubscriptionConsumer {
    * consumer
    */
   cancel(handle: ConsumerSubscription): void {
-    const subscription = this.#find((one) => one === handle);
+    const subscription = this.#findSubscription((candidate) => candidate === handle);
     if (subscription === undefined) {
       throw new ConsumerError(
         'unknown-subscription',
@@ -169,9 +169,9 @@ export class SubscriptionConsumer {
    */
   processed({ message, mode }: EventItem): void {
     if (mode === 'best_effort') return;
-    this.#pending.delete(message.id);
+    this.#pendingIds.delete(message.id);
     // Remember the id again, because newer ones may have evicted it during processing.
-    this.#seen.set(message.id, true);
+    this.#seenIds.set(message.id, true);
     for (const subscription of this.#subscriptions) subscription.settle(message.id);
     this.#acknowledge(message);
   }
@@ -183,9 +183,9 @@ export class SubscriptionConsumer {
    */
   reject({ message, mode }: EventItem, error: WireError): void {
     if (mode === 'best_effort') return;
-    this.#pending.delete(message.id);
+    this.#pendingIds.delete(message.id);
     // The redelivery must not count as a duplicate.
-    this.#seen.delete(message.id);
+    this.#seenIds.delete(message.id);
     for (const subscription of this.#subscriptions) subscription.reject(message.id);
     this.#send(rejectionMessage(message.id, error));
   }
@@ -235,7 +235,7 @@ export class SubscriptionConsumer {
       }
       return { type: 'bad', error: parsed, detail: parsed.message };
     }
-    this.#heartbeat?.heard();
+    this.#heartbeat?.resetTimeout();
     if (parsed.type === 'session.ready') this.#version = versionOf(parsed) ?? this.#version;
     // An event can name the session in which it occurred, so its session id is not checked (S-O27).
     if (!isControlType(parsed.type)) return this.#handleEvent(parsed, input);
@@ -255,8 +255,8 @@ export class SubscriptionConsumer {
   #handleEvent(message: Message, input: string | Uint8Array): ConsumerItem {
     const { mode = 'best_effort', cursor } = message.delivery ?? {};
     const needsAck = mode !== 'best_effort';
-    const isDuplicate = this.#seen.has(message.id);
-    const isPending = this.#pending.has(message.id);
+    const isDuplicate = this.#seenIds.has(message.id);
+    const isPending = this.#pendingIds.has(message.id);
     // A `best_effort` event is settled on arrival. Any other is settled once it was processed.
     const isSettled = isDuplicate ? !isPending : !needsAck;
     // A duplicate may be new for one of the subscriptions, whose cursor must then move past it too.
@@ -267,12 +267,12 @@ export class SubscriptionConsumer {
       if (needsAck && !isPending) this.#acknowledge(message);
       return { type: isDuplicate ? 'duplicate' : 'late', message };
     }
-    if (needsAck && this.#pending.size >= this.#settings.maxPending) {
+    if (needsAck && this.#pendingIds.size >= this.#settings.maxPending) {
       return { type: 'postponed', message };
     }
 
-    this.#seen.set(message.id, true);
-    if (needsAck) this.#pending.add(message.id);
+    this.#seenIds.set(message.id, true);
+    if (needsAck) this.#pendingIds.add(message.id);
     return {
       type: 'event',
       message,
@@ -304,7 +304,7 @@ export class SubscriptionConsumer {
 
   #handleControl(message: Message): Outcome {
     const { payload } = message;
-    const subscription = this.#find(
+    const subscription = this.#findSubscription(
       ({ id }) => id !== undefined && id === own(payload, 'subscription_id'),
     );
     const error = readWireError(own(payload, 'error'));
@@ -344,7 +344,7 @@ export class SubscriptionConsumer {
         return { type: 'dead-letter', eventId, subscription, error };
       case 'event.rejected': {
         const messageId = answeredId(message);
-        const request = this.#find(
+        const request = this.#findSubscription(
           ({ requestId, state }) => requestId === messageId && state === 'requested',
         );
         return (
@@ -356,10 +356,11 @@ export class SubscriptionConsumer {
     }
   }
 
-  #handleReplayed({ id, payload }: Message, named: TrackedSubscription | undefined): Outcome {
+  #handleReplayed({ id, payload }: Message, target: TrackedSubscription | undefined): Outcome {
     // Our producer names the subscription. The draft does not require that, so the fallback is the
     // oldest subscription that is replaying.
-    const subscription = named ?? this.#find((each) => each.id !== undefined && each.isReplaying);
+    const subscription =
+      target ?? this.#findSubscription((each) => each.id !== undefined && each.isReplaying);
     const toCursor = ownString(payload, 'to_cursor');
     subscription?.endReplay(id, toCursor);
     return {
@@ -377,16 +378,16 @@ export class SubscriptionConsumer {
     this.#state = 'ready';
     const { heartbeatIntervalMs, onItem } = this.#settings;
     const sessionId = this.#sessionId ?? '';
-    const statedMs = statedHeartbeat(payload);
+    const producerIntervalMs = peerHeartbeatMs(payload);
     const beat = (): void =>
       this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } });
     // The producer may drop us without heartbeats, but we only expect its own if we asked for them.
-    if (statedMs > 0) {
+    if (producerIntervalMs > 0) {
       this.#heartbeat = startHeartbeat(
-        Math.max(statedMs, MIN_HEARTBEAT_MS),
+        Math.max(producerIntervalMs, MIN_HEARTBEAT_MS),
         beat,
         (error) => this.#endSession('error', { error }),
-        heartbeatIntervalMs > 0 ? Math.max(statedMs, heartbeatIntervalMs) : Infinity,
+        heartbeatIntervalMs > 0 ? Math.max(producerIntervalMs, heartbeatIntervalMs) : Infinity,
       );
     }
     onItem({ type: 'ready', sessionId, capabilities: own(payload, 'capabilities') ?? null });
@@ -408,7 +409,7 @@ export class SubscriptionConsumer {
     this.#send({
       id: subscription.requestId,
       type: 'subscription.requested',
-      payload: requestOf(subscription),
+      payload: toRequestPayload(subscription),
     });
   }
 
@@ -454,15 +455,20 @@ export class SubscriptionConsumer {
    * (S-O20), so the fallbacks are the echoed filter, and then the oldest request.
    */
   #findRequester({ causation_id: cause, payload }: Message): TrackedSubscription | undefined {
-    const waiting = [...this.#subscriptions].filter(
+    const pendingRequests = [...this.#subscriptions].filter(
       ({ id, requestId }) => requestId !== undefined && id === undefined,
     );
-    if (cause !== undefined) return waiting.find(({ requestId }) => requestId === cause);
-    const echoed = ignoreErrors(() => canonicalJson(own(payload, 'filter') ?? null));
-    return waiting.find((each) => canonicalJson(requestOf(each)) === echoed) ?? waiting[0];
+    if (cause !== undefined) return pendingRequests.find(({ requestId }) => requestId === cause);
+    const echoedFilter = ignoreErrors(() => canonicalJson(own(payload, 'filter') ?? null));
+    return (
+      pendingRequests.find((each) => canonicalJson(toRequestPayload(each)) === echoedFilter) ??
+      pendingRequests[0]
+    );
   }
 
-  #find(test: (subscription: TrackedSubscription) => boolean): TrackedSubscription | undefined {
+  #findSubscription(
+    test: (subscription: TrackedSubscription) => boolean,
+  ): TrackedSubscription | undefined {
     return [...this.#subscriptions].find(test);
   }
 
@@ -510,7 +516,7 @@ export class SubscriptionConsumer {
   }
 }
 
-function requestOf({ filter, cursor }: ConsumerSubscription): JsonValue {
+function toRequestPayload({ filter, cursor }: ConsumerSubscription): JsonValue {
   return { ...filter.source, ...defined({ from_cursor: cursor }) };
 }
 

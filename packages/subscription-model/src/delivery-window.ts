@@ -6,7 +6,7 @@ import { retryDelayMs } from './producer-options.js';
 import type { ActiveSubscription, Session } from './producer-state.js';
 
 /** A delivered event that needs an acknowledgement. */
-interface Pending {
+interface PendingDelivery {
   readonly entry: StreamEntry;
   mode: DeliveryMode;
   /** Subscriptions for which it was delivered. */
@@ -27,9 +27,9 @@ interface Pending {
 export class DeliveryWindow {
   readonly #session: Session;
   readonly #onSettled: () => void;
-  readonly #entries = new Map<string, Pending>();
+  readonly #entries = new Map<string, PendingDelivery>();
   /** Redeliveries that came due under backpressure. */
-  readonly #overdue = new Set<Pending>();
+  readonly #overdue = new Set<PendingDelivery>();
   #bytes = 0;
 
   /** @param onSettled called if there may be room for further events */
@@ -55,8 +55,8 @@ export class DeliveryWindow {
    * acknowledgement is then enough for both.
    */
   add(entry: StreamEntry, mode: DeliveryMode, subscriptions: readonly ActiveSubscription[]): void {
-    const known = this.#entries.get(entry.message.id);
-    const pending: Pending = known ?? {
+    const existing = this.#entries.get(entry.message.id);
+    const pending: PendingDelivery = existing ?? {
       entry,
       mode,
       subscriptions: new Set(),
@@ -64,14 +64,14 @@ export class DeliveryWindow {
       attempts: 1,
       state: 'waiting',
     };
-    if (known === undefined) this.#bytes += entry.bytes;
+    if (existing === undefined) this.#bytes += entry.bytes;
     this.#entries.set(entry.message.id, pending);
     if (pending.state === 'acknowledged') {
       for (const subscription of pending.subscriptions) pending.acknowledgedBy.add(subscription);
     }
     for (const subscription of subscriptions) pending.subscriptions.add(subscription);
     pending.mode = strongestMode([pending, ...subscriptions]);
-    if (known?.state === 'waiting') return;
+    if (existing?.state === 'waiting') return;
     pending.state = 'waiting';
     pending.attempts = 1;
     this.#retryAfter(pending, this.#session.core.settings.retry.ackTimeoutMs);
@@ -93,7 +93,7 @@ export class DeliveryWindow {
     if (error.retryable && pending.attempts < this.#session.core.settings.retry.maxAttempts) {
       this.#retryAfter(pending, 0);
     } else {
-      this.#giveUp(pending, 'rejected', error);
+      this.#deadLetter(pending, 'rejected', error);
     }
   }
 
@@ -118,7 +118,7 @@ export class DeliveryWindow {
    * Schedules a redelivery after `waitMs` plus backoff, or gives up after `waitMs` if no attempts
    * remain.
    */
-  #retryAfter(pending: Pending, waitMs: number): void {
+  #retryAfter(pending: PendingDelivery, waitMs: number): void {
     const { retry } = this.#session.core.settings;
     this.#overdue.delete(pending);
     pending.cancelTimer?.();
@@ -128,11 +128,11 @@ export class DeliveryWindow {
     } else {
       // The draft has no error code for a missing acknowledgement (C3), so we use `internal_error`.
       const error = wireError('internal_error', 'not acknowledged in time');
-      pending.cancelTimer = schedule(waitMs, () => this.#giveUp(pending, 'timeout', error));
+      pending.cancelTimer = schedule(waitMs, () => this.#deadLetter(pending, 'timeout', error));
     }
   }
 
-  #redeliver(pending: Pending): void {
+  #redeliver(pending: PendingDelivery): void {
     const session = this.#session;
     if (!session.link.canSend) {
       this.#overdue.add(pending);
@@ -149,7 +149,7 @@ export class DeliveryWindow {
     session.sendEvent(pending.entry, pending.mode);
   }
 
-  #giveUp(pending: Pending, cause: 'rejected' | 'timeout', error: WireError): void {
+  #deadLetter(pending: PendingDelivery, cause: 'rejected' | 'timeout', error: WireError): void {
     const { entry, subscriptions, acknowledgedBy, attempts } = pending;
     const { core, id: sessionId } = this.#session;
     for (const subscription of subscriptions) {
@@ -175,13 +175,13 @@ export class DeliveryWindow {
     this.#settle(pending, 'given-up');
   }
 
-  #settle(pending: Pending, state: 'acknowledged' | 'given-up'): void {
+  #settle(pending: PendingDelivery, state: 'acknowledged' | 'given-up'): void {
     this.#stopRetrying(pending, state);
     this.#removeSettled();
     this.#onSettled();
   }
 
-  #stopRetrying(pending: Pending, state: 'acknowledged' | 'given-up'): void {
+  #stopRetrying(pending: PendingDelivery, state: 'acknowledged' | 'given-up'): void {
     pending.state = state;
     pending.cancelTimer?.();
     this.#overdue.delete(pending);

@@ -181,13 +181,13 @@ export function wireError(code: WireErrorCode, message: string, details?: JsonOb
 export function readWireError(value: unknown): WireError {
   if (!isObject(value)) return wireError('protocol_error', 'no error object');
   const { code, message, retryable, details } = value;
-  const known = WIRE_ERROR_CODES.find((each) => each === code) ?? 'protocol_error';
+  const resolvedCode = WIRE_ERROR_CODES.find((each) => each === code) ?? 'protocol_error';
   const error = wireError(
-    known,
+    resolvedCode,
     typeof message === 'string' ? message : '',
     isObject(details) ? details : undefined,
   );
-  return known === code && typeof retryable === 'boolean' ? { ...error, retryable } : error;
+  return resolvedCode === code && typeof retryable === 'boolean' ? { ...error, retryable } : error;
 }
 
 /** Returns whether an error means that events are gone, not that reading failed. */

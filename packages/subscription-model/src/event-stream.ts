@@ -113,20 +113,20 @@ export function memoryStream(
   const maxEvents = checkLimit('maxEvents', options.maxEvents ?? DEFAULT_MAX_EVENTS, 0);
   const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);
   const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
-  /** Keyed by `order`, and contiguous up to `newest`. */
-  const stored = new BoundedMap<StreamEntry>(maxEvents, { maxSize: maxBytes });
-  let newest = 0;
+  /** Keyed by `order`, and contiguous up to `headOrder`. */
+  const buffer = new BoundedMap<StreamEntry>(maxEvents, { maxSize: maxBytes });
+  let headOrder = 0;
 
   const positionAt = (order: number): StreamPosition => ({ order, cursor: `${id}:${order}` });
   const entryAt = (order: number): StreamEntry => {
-    const entry = stored.get(String(order));
+    const entry = buffer.get(String(order));
     if (entry === undefined) {
       throw new StreamError('evicted', 'the stream has dropped the next event');
     }
     return entry;
   };
   const read = ({ order }: StreamPosition): StreamReader => {
-    const upTo = positionAt(newest);
+    const upTo = positionAt(headOrder);
     const next = (): StreamEntry[] | undefined => {
       const entries: StreamEntry[] = [];
       while (order < upTo.order && entries.length < CHUNK_EVENTS) {
@@ -139,25 +139,25 @@ export function memoryStream(
   };
 
   return {
-    head: () => positionAt(newest),
+    head: () => positionAt(headOrder),
     onAppend: (listener) => addListener(listeners, listener),
     open(cursor) {
       const order = Number(cursor.slice(id.length + 1));
       const isStored =
-        order === newest || (Number.isInteger(order) && stored.has(String(order + 1)));
+        order === headOrder || (Number.isInteger(order) && buffer.has(String(order + 1)));
       // Comparing the strings rejects other streams' cursors and non-canonical numbers such as
       // `01`.
       return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
     },
     read,
     append(message, text) {
-      newest += 1;
-      const position = positionAt(newest);
+      headOrder += 1;
+      const position = positionAt(headOrder);
       // A message with its text needs twice the memory.
       const size = text === undefined ? JSON.stringify(message).length : 2 * text.length;
       const entry: StreamEntry = {
         ...position,
-        sequence: newest,
+        sequence: headOrder,
         message,
         bytes: size,
         stored: true,
@@ -165,7 +165,7 @@ export function memoryStream(
       };
       // If the event is too large to store, drop the older ones too, since replaying them would
       // leave a gap.
-      if (!stored.set(String(newest), entry, size + ENTRY_BYTES)) stored.clear();
+      if (!buffer.set(String(headOrder), entry, size + ENTRY_BYTES)) buffer.clear();
       for (const listener of [...listeners]) listener([entry]);
       return position;
     },

@@ -26,8 +26,13 @@ export class DeliveryEncoder {
     const cached = this.#texts.get(key);
     if (cached !== undefined) return cached;
     const { message, text, sequence } = entry;
-    const { mode: _mode, sequence: _sequence, cursor: _cursor, ...others } = message.delivery ?? {};
-    const delivery = { ...others, mode, sequence, cursor };
+    const {
+      mode: _mode,
+      sequence: _sequence,
+      cursor: _cursor,
+      ...extraFields
+    } = message.delivery ?? {};
+    const delivery = { ...extraFields, mode, sequence, cursor };
     const json =
       text === undefined
         ? JSON.stringify({ ...message, delivery })

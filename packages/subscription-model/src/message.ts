@@ -53,9 +53,9 @@ export function supportedVersions({ spec_version }: Version): readonly string[] 
 /** Picks the version to respond with, even for an invalid message, unless it states none. */
 export function versionOf(message: object): Version | undefined {
   if (own(message, 'aep_version') !== undefined) return DEFAULT_VERSION;
-  const stated = own(message, 'spec_version');
-  if (stated === undefined) return undefined;
-  return { spec_version: stated === MESSAGE_VERSION ? stated : SPEC_VERSION };
+  const specVersion = own(message, 'spec_version');
+  if (specVersion === undefined) return undefined;
+  return { spec_version: specVersion === MESSAGE_VERSION ? specVersion : SPEC_VERSION };
 }
 
 /** The feature we advertise to promise that every replay ends with `event.replayed` (C4). */
@@ -201,10 +201,14 @@ export function checkMessage(value: unknown): Message {
 
   // Check the version first, because other versions may have different fields.
   const version = versionOf(value) ?? DEFAULT_VERSION;
-  const member = version.spec_version === undefined ? 'aep_version' : 'spec_version';
+  const versionField = version.spec_version === undefined ? 'aep_version' : 'spec_version';
   const supported = supportedVersions(version);
-  if (!supported.includes(requireString(member))) {
-    reject('unsupported-version', member, `${member} must be ${supported.join(' or ')}`);
+  if (!supported.includes(requireString(versionField))) {
+    reject(
+      'unsupported-version',
+      versionField,
+      `${versionField} must be ${supported.join(' or ')}`,
+    );
   }
   requireString('id');
   if (!TYPE.test(requireString('type'))) {
@@ -234,7 +238,12 @@ export function checkMessage(value: unknown): Message {
     isDeliveryMode,
     'best_effort, at_least_once or replayable',
   );
-  checkOptional('delivery.sequence', own(delivery, 'sequence'), isCount, 'an integer, 0 or more');
+  checkOptional(
+    'delivery.sequence',
+    own(delivery, 'sequence'),
+    isSequenceNumber,
+    'an integer, 0 or more',
+  );
   checkOptional('delivery.cursor', own(delivery, 'cursor'), isString, 'a string');
   return value as Message;
 }
@@ -243,7 +252,7 @@ const isString = (value: unknown): value is string => typeof value === 'string';
 const isExpiry = (value: unknown): boolean =>
   value === null || (isString(value) && isRfc3339(value));
 // Unlike `isCount` in utils, accepts integers above 2^53, because `sequence` is unbounded.
-const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
+const isSequenceNumber = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Salvages the fields needed to respond to a possibly invalid message. */
 function salvageParts(value: JsonObject): MessageParts {

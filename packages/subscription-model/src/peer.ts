@@ -129,50 +129,52 @@ export function schedule(ms: number, callback: () => void): () => void {
 }
 
 /** Returns the peer's heartbeat interval in milliseconds, or 0 for none (C2). */
-export function statedHeartbeat(payload: JsonValue): number {
-  const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
-  return typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0 ? theirs : 0;
+export function peerHeartbeatMs(payload: JsonValue): number {
+  const peerIntervalMs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
+  return typeof peerIntervalMs === 'number' && Number.isFinite(peerIntervalMs) && peerIntervalMs > 0
+    ? peerIntervalMs
+    : 0;
 }
 
 /** Returns the longer of the two sides' intervals, or 0 if either has none (C2). */
-export function agreedHeartbeat(ours: number, payload: JsonValue): number {
-  const theirs = statedHeartbeat(payload);
-  return ours > 0 && theirs > 0 ? Math.max(ours, theirs) : 0;
+export function negotiateHeartbeatMs(localIntervalMs: number, payload: JsonValue): number {
+  const peerIntervalMs = peerHeartbeatMs(payload);
+  return localIntervalMs > 0 && peerIntervalMs > 0 ? Math.max(localIntervalMs, peerIntervalMs) : 0;
 }
 
 export interface Heartbeat {
   /** Resets the timeout. Call it for every message from the peer. */
-  heard(): void;
+  resetTimeout(): void;
   stop(): void;
 }
 
 /**
- * Calls `send` after each interval, and `onSilence` if the peer has missed three of its own (C2).
+ * Calls `send` after each interval, and `onTimeout` if the peer has missed three of its own (C2).
  */
 export function startHeartbeat(
   intervalMs: number,
   send: () => void,
-  onSilence: (error: WireError) => void,
+  onTimeout: (error: WireError) => void,
   peerIntervalMs: number = intervalMs,
 ): Heartbeat {
-  const watch = (): (() => void) =>
+  const startTimeout = (): (() => void) =>
     schedule(peerIntervalMs * MISSED_HEARTBEATS, () =>
-      onSilence(wireError('session_timeout', 'missed three heartbeats')),
+      onTimeout(wireError('session_timeout', 'missed three heartbeats')),
     );
   const beat = (): void => {
-    stopBeating = schedule(intervalMs, beat);
+    cancelBeat = schedule(intervalMs, beat);
     send();
   };
-  let stopBeating = schedule(intervalMs, beat);
-  let stopWatching = watch();
+  let cancelBeat = schedule(intervalMs, beat);
+  let cancelTimeout = startTimeout();
   return {
-    heard() {
-      stopWatching();
-      stopWatching = watch();
+    resetTimeout() {
+      cancelTimeout();
+      cancelTimeout = startTimeout();
     },
     stop() {
-      stopBeating();
-      stopWatching();
+      cancelBeat();
+      cancelTimeout();
     },
   };
 }

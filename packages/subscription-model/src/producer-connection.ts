@@ -72,9 +72,9 @@ export class ConnectionCore implements ProducerConnection, Link {
   readonly #onClose: () => void;
   #isFull = false;
   /** Number of control messages since the transport became full. */
-  #backlog = 0;
+  #controlBacklog = 0;
   /** The session that `drained` served first last time. */
-  #first = -1;
+  #roundRobinIndex = -1;
 
   constructor(core: ProducerCore, options: ConnectOptions, onClose: () => void) {
     this.#core = core;
@@ -111,11 +111,14 @@ export class ConnectionCore implements ProducerConnection, Link {
   drained(): void {
     if (this.closed) return;
     this.#isFull = false;
-    this.#backlog = 0;
+    this.#controlBacklog = 0;
     // Rotate the order, so that a session with a large backlog doesn't starve the others.
     const sessions = [...this.sessions.values()];
-    this.#first = (this.#first + 1) % Math.max(1, sessions.length);
-    for (const session of [...sessions.slice(this.#first), ...sessions.slice(0, this.#first)]) {
+    this.#roundRobinIndex = (this.#roundRobinIndex + 1) % Math.max(1, sessions.length);
+    for (const session of [
+      ...sessions.slice(this.#roundRobinIndex),
+      ...sessions.slice(0, this.#roundRobinIndex),
+    ]) {
       session.delivery.drained();
     }
   }
@@ -134,8 +137,9 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   send(outgoing: Outgoing): void {
-    if (this.#isFull) this.#backlog += 1;
-    if (this.#backlog > this.#core.settings.maxControlBacklog) this.fail({ type: 'overloaded' });
+    if (this.#isFull) this.#controlBacklog += 1;
+    if (this.#controlBacklog > this.#core.settings.maxControlBacklog)
+      this.fail({ type: 'overloaded' });
     else this.sendText(JSON.stringify(createMessage(this.#core.settings, this.version, outgoing)));
   }
 
@@ -165,22 +169,25 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   #handle(message: Message, input: string | Uint8Array): WireError | undefined {
-    if (message.type === 'session.opened') return this.#open(message);
+    if (message.type === 'session.opened') return this.#openSession(message);
     const needsSession =
       message.type === 'subscription.requested' &&
       message.session_id === undefined &&
       this.sessions.size === 0;
-    return (needsSession ? this.#openFor(message) : undefined) ?? this.#dispatch(message, input);
+    return (
+      (needsSession ? this.#openImplicitSession(message) : undefined) ??
+      this.#dispatch(message, input)
+    );
   }
 
   /**
    * Either side may open a session (C2), so open one for a consumer that subscribes straight away
    * (§3).
    */
-  #openFor(request: Message): WireError | undefined {
+  #openImplicitSession(request: Message): WireError | undefined {
     const version = this.version.spec_version ?? MESSAGE_VERSION;
     const payload = { session_id: `sess_${createId()}`, version };
-    return this.#open({ ...request, payload }, { type: 'session.opened', payload });
+    return this.#openSession({ ...request, payload }, { type: 'session.opened', payload });
   }
 
   /** Passes a message to its session or to `onMessage`, or returns why it cannot. */
@@ -215,7 +222,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   /** Opens a session, or returns why it cannot. */
-  #open(message: Message, announcement?: Outgoing): WireError | undefined {
+  #openSession(message: Message, announcement?: Outgoing): WireError | undefined {
     const id = ownString(message.payload, 'session_id') ?? '';
     const version = ownString(message.payload, 'version');
     const { maxIdLength, maxSessions } = this.#core.settings;

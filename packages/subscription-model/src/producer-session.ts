@@ -13,7 +13,7 @@ import {
   SPEC_VERSION,
 } from './message.js';
 import {
-  agreedHeartbeat,
+  negotiateHeartbeatMs,
   answeredId,
   type Heartbeat,
   type Outgoing,
@@ -30,7 +30,7 @@ import type {
 import { SessionDelivery } from './session-delivery.js';
 
 /** The latest time that a Date can have. */
-const LATEST_MS = 8.64e15;
+const MAX_DATE_MS = 8.64e15;
 
 /** The parts of a request that its response needs. */
 type Request = Pick<Message, 'id' | 'source' | 'payload' | 'correlation_id'>;
@@ -46,23 +46,23 @@ export class ProducerSession implements Session {
   readonly subscriptions: Map<string, ActiveSubscription> = new Map<string, ActiveSubscription>();
   readonly delivery: SessionDelivery;
   /** The peer's `source`, used as the `target` of our messages. */
-  readonly #peer: string;
+  readonly #peerSource: string;
   /**
    * No other state is needed: a producer answers `session.opened` immediately, so the session is
    * ready until it ends.
    */
   ended = false;
   /** Number of subscriptions so far, including ended ones. */
-  #issued = 0;
+  #issuedCount = 0;
   /** Requests waiting for their cursor to open, which already count toward the limits. */
-  #opening = 0;
+  #pendingRequests = 0;
   #heartbeat: Heartbeat | undefined;
 
   constructor(core: ProducerCore, link: Link, id: string, peer: string) {
     this.id = id;
     this.core = core;
     this.link = link;
-    this.#peer = peer;
+    this.#peerSource = peer;
     this.delivery = new SessionDelivery(this);
   }
 
@@ -107,15 +107,15 @@ export class ProducerSession implements Session {
   /** Handles `session.opened` (C2). */
   open(request: Message): void {
     const { heartbeatIntervalMs } = this.core.settings;
-    const intervalMs = agreedHeartbeat(heartbeatIntervalMs, request.payload);
+    const intervalMs = negotiateHeartbeatMs(heartbeatIntervalMs, request.payload);
     const payload = { session_id: this.id };
-    const onSilence = (error: WireError): boolean =>
+    const onTimeout = (error: WireError): boolean =>
       this.end({ type: 'session.error', payload: { ...payload, error: { ...error } } });
     if (intervalMs > 0) {
       this.#heartbeat = startHeartbeat(
         intervalMs,
         () => this.send({ type: 'session.heartbeat', payload }),
-        onSilence,
+        onTimeout,
       );
     }
     this.#respond(request, 'session.ready', {
@@ -126,7 +126,7 @@ export class ProducerSession implements Session {
 
   /** Handles a control message. The session must still be open. */
   receive(message: Message): void {
-    this.#heartbeat?.heard();
+    this.#heartbeat?.resetTimeout();
     this.#expireDue();
     // Reporting an expiry can close the connection.
     if (this.ended) return;
@@ -137,7 +137,7 @@ export class ProducerSession implements Session {
         this.#settleEvent(message);
         break;
       case 'subscription.requested':
-        this.#request(message);
+        this.#handleRequest(message);
         break;
       case 'subscription.cancelled':
         this.#cancel(message);
@@ -228,10 +228,10 @@ export class ProducerSession implements Session {
   }
 
   send(outgoing: Outgoing): void {
-    this.link.send({ target: this.#peer, session_id: this.id, ...outgoing });
+    this.link.send({ target: this.#peerSource, session_id: this.id, ...outgoing });
   }
 
-  #request(request: Message): void {
+  #handleRequest(request: Message): void {
     let filter: Filter;
     try {
       filter = compileFilter(request.payload, this.core.settings);
@@ -246,9 +246,9 @@ export class ProducerSession implements Session {
       });
       return;
     }
-    const error = this.#check(filter);
+    const error = this.#admissionError(filter);
     if (error !== undefined) this.#reject(request, error);
-    else if (filter.fromCursor === undefined) this.#create(request, filter, []);
+    else if (filter.fromCursor === undefined) this.#createSubscription(request, filter, []);
     else this.#openCursor(request, filter, filter.fromCursor);
   }
 
@@ -256,11 +256,11 @@ export class ProducerSession implements Session {
    * Checks a valid filter against the limits (S-O33), authorization (C7), supported modes and
    * replay support (§5).
    */
-  #check(filter: Filter): WireError | undefined {
-    const { settings, index, opening } = this.core;
+  #admissionError(filter: Filter): WireError | undefined {
+    const { settings, index, pendingRequests } = this.core;
     const isFull =
-      this.subscriptions.size + this.#opening >= settings.maxSubscriptionsPerSession ||
-      index.size + opening >= settings.maxSubscriptions ||
+      this.subscriptions.size + this.#pendingRequests >= settings.maxSubscriptionsPerSession ||
+      index.size + pendingRequests >= settings.maxSubscriptions ||
       this.link.filterBytes + filter.bytes > settings.maxFilterBytesPerConnection;
     if (isFull) {
       return wireError(
@@ -269,14 +269,14 @@ export class ProducerSession implements Session {
         { reason: 'limit' },
       );
     }
-    const allowed = settings.authorize(filter, {
+    const verdict = settings.authorize(filter, {
       identity: this.link.options.identity,
       sessionId: this.id,
     });
-    if (allowed !== true) {
+    if (verdict !== true) {
       return wireError(
         'unauthorized',
-        allowed === false ? 'you are not allowed to use this filter' : allowed,
+        verdict === false ? 'you are not allowed to use this filter' : verdict,
       );
     }
     if (settings.rejectDowngrade !== false && !this.#modes().includes(filter.mode)) {
@@ -300,16 +300,16 @@ export class ProducerSession implements Session {
     cursor: string,
   ): void {
     const { stream, onIncident } = this.core.settings;
-    // Retain only the fields that `count` charges for, so that memory stays bounded.
+    // Retain only the fields that `adjustUsage` charges for, to keep memory bounded.
     const request = defined({ id, source, payload, correlation_id });
-    const count = (change: 1 | -1): void => {
-      this.#opening += change;
-      this.core.opening += change;
+    const adjustUsage = (change: 1 | -1): void => {
+      this.#pendingRequests += change;
+      this.core.pendingRequests += change;
       this.link.filterBytes +=
         change * (filter.bytes + id.length + source.length + (correlation_id?.length ?? 0));
     };
-    const opened = (reader: OpenedCursor): void => {
-      count(-1);
+    const onOpened = (reader: OpenedCursor): void => {
+      adjustUsage(-1);
       this.#startReplay(request, filter, reader);
     };
     const reportFailure = (error: unknown): 'failed' => {
@@ -317,7 +317,7 @@ export class ProducerSession implements Session {
       return 'failed';
     };
 
-    count(1);
+    adjustUsage(1);
     let reader;
     try {
       reader = stream.open(cursor);
@@ -325,9 +325,9 @@ export class ProducerSession implements Session {
       reader = reportFailure(error);
     }
     if (reader instanceof Promise) {
-      reader.then(opened, (error: unknown) => opened(reportFailure(error)));
+      reader.then(onOpened, (error: unknown) => onOpened(reportFailure(error)));
     } else {
-      opened(reader);
+      onOpened(reader);
     }
   }
 
@@ -346,7 +346,7 @@ export class ProducerSession implements Session {
       const { stream } = this.core.settings;
       const readers = [reader];
       if (stream.head().order > reader.upTo.order) readers.push(stream.read(reader.upTo));
-      this.#create(request, filter, readers);
+      this.#createSubscription(request, filter, readers);
     }
   }
 
@@ -358,13 +358,14 @@ export class ProducerSession implements Session {
   }
 
   /** `readers` supply the replay, if there is one. */
-  #create(request: Request, filter: Filter, readers: StreamReader[]): void {
+  #createSubscription(request: Request, filter: Filter, readers: StreamReader[]): void {
     const { settings, index } = this.core;
-    this.#issued += 1;
+    this.#issuedCount += 1;
     const now = Date.now();
-    const expiresAt = now + settings.lifetimeMs > LATEST_MS ? Infinity : now + settings.lifetimeMs;
+    const expiresAt =
+      now + settings.lifetimeMs > MAX_DATE_MS ? Infinity : now + settings.lifetimeMs;
     const subscription: ActiveSubscription = {
-      id: subscriptionId(this.#issued),
+      id: subscriptionId(this.#issuedCount),
       filter,
       mode: effectiveMode(filter.mode, this.#modes()),
       session: this,
@@ -408,7 +409,7 @@ export class ProducerSession implements Session {
     const id = ownString(request.payload, 'subscription_id') ?? '';
     const subscription = this.subscriptions.get(id);
     // A cancellation can race with expiry, so only reject ids that never existed (S-O22).
-    if (!wasIssued(id, this.#issued)) {
+    if (!wasIssued(id, this.#issuedCount)) {
       this.link.reject(
         request,
         wireError('subscription_error', 'no such subscription in this session'),

@@ -15,7 +15,7 @@ export interface ProducerCore {
   readonly index: SubscriptionIndex<ActiveSubscription>;
   readonly encoder: DeliveryEncoder;
   /** Requests waiting for their cursor to open, which already count toward `maxSubscriptions`. */
-  opening: number;
+  pendingRequests: number;
   readonly counts: { dropped: number; deadLettered: number; ignored: number };
 }
 

@@ -59,7 +59,7 @@ export class SubscriptionProducer<I = unknown> {
       counts,
       index: new SubscriptionIndex(),
       encoder: new DeliveryEncoder(),
-      opening: 0,
+      pendingRequests: 0,
     };
     this.#unlisten = settings.stream.onAppend((entries) => this.#enqueue(entries));
     this.#position = settings.stream.head();

@@ -11,7 +11,7 @@ interface Backlog {
   /** A replay has a second reader for the events that arrived while its cursor was being opened. */
   readonly readers: StreamReader[];
   /** Events read but not yet delivered, reversed so that `pop` returns the next one. */
-  rest: StreamEntry[];
+  buffered: StreamEntry[];
   /** Number of events replayed so far. */
   count: number;
 }
@@ -71,7 +71,7 @@ export class SessionDelivery {
    * it.
    */
   addReplay(subscription: ActiveSubscription, readers: StreamReader[]): void {
-    this.#backlogs.add({ replayOf: subscription, readers, rest: [], count: 0 });
+    this.#backlogs.add({ replayOf: subscription, readers, buffered: [], count: 0 });
   }
 
   drained(): void {
@@ -83,7 +83,7 @@ export class SessionDelivery {
   remove(subscription: ActiveSubscription): void {
     this.window.remove(subscription);
     // Only lossless subscriptions read from the stream. Without one, no backlog is needed.
-    const wasLast = this.#lossless().length === 0;
+    const wasLast = this.#losslessSubscriptions().length === 0;
     if (wasLast) this.#catchUpFrom = undefined;
     for (const backlog of this.#backlogs) {
       if (wasLast || backlog.replayOf === subscription) this.#discard(backlog);
@@ -96,27 +96,27 @@ export class SessionDelivery {
    * before it returns.
    */
   catchUp(): void {
-    if (!this.#isReading && !this.#isUpToDate()) void this.#read();
+    if (!this.#isReading && !this.#isUpToDate()) void this.#drainBacklogs();
   }
 
-  async #read(): Promise<void> {
+  async #drainBacklogs(): Promise<void> {
     this.#isReading = true;
     while (!this.#session.ended && this.#hasRoom() && !this.#isUpToDate()) {
       // Once the replays are done, start on the missed events.
-      const [backlog = { readers: [], rest: [], count: 0 }] = this.#backlogs;
+      const [backlog = { readers: [], buffered: [], count: 0 }] = this.#backlogs;
       this.#backlogs.add(backlog);
       try {
-        const entry = backlog.rest.pop();
+        const entry = backlog.buffered.pop();
         if (entry !== undefined) {
-          this.#take(backlog, entry);
+          this.#deliverFromBacklog(backlog, entry);
           continue;
         }
         const reader = this.#currentReader(backlog);
         const next = reader.next();
         const entries = next instanceof Promise ? await next : next;
-        if (entries !== undefined) backlog.rest = entries.toReversed();
+        if (entries !== undefined) backlog.buffered = entries.toReversed();
         // `remove` may have discarded the backlog during the read.
-        else if (this.#backlogs.has(backlog)) this.#finish(backlog, reader.upTo);
+        else if (this.#backlogs.has(backlog)) this.#finishReader(backlog, reader.upTo);
       } catch (error) {
         if (this.#backlogs.has(backlog)) this.#fail(backlog, error);
       }
@@ -136,12 +136,12 @@ export class SessionDelivery {
   }
 
   /** Delivers an event that was read from the stream, if a subscription needs it. */
-  #take(backlog: Backlog, entry: StreamEntry): void {
+  #deliverFromBacklog(backlog: Backlog, entry: StreamEntry): void {
     const { replayOf } = backlog;
     // Events up to a subscription's `liveAfter` only reach it through its own replay.
     const candidates =
       replayOf === undefined
-        ? this.#lossless().filter(
+        ? this.#losslessSubscriptions().filter(
             ({ liveAfter }) => entry.order > Math.max(liveAfter, this.#handledUpTo),
           )
         : [replayOf];
@@ -153,7 +153,7 @@ export class SessionDelivery {
   }
 
   /** Called when a reader is exhausted. */
-  #finish(backlog: Backlog, upTo: StreamPosition): void {
+  #finishReader(backlog: Backlog, upTo: StreamPosition): void {
     const { replayOf, readers, count } = backlog;
     readers.shift();
     if (readers.length > 0) return;
@@ -172,7 +172,9 @@ export class SessionDelivery {
         this.#session.core.settings.stream.head().order > upTo.order ? upTo : undefined;
     }
     if (!this.#isUpToDate()) return;
-    for (const subscription of this.#lossless().filter(({ catchingUp }) => catchingUp)) {
+    for (const subscription of this.#losslessSubscriptions().filter(
+      ({ catchingUp }) => catchingUp,
+    )) {
       subscription.catchingUp = false;
       // Prevent duplicates, since the producer may still offer events that the backlog delivered.
       subscription.liveAfter = Math.max(subscription.liveAfter, this.#handledUpTo);
@@ -189,7 +191,8 @@ export class SessionDelivery {
     if (backlog.replayOf === undefined) this.#catchUpFrom = undefined;
     if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
 
-    const affected = backlog.replayOf === undefined ? this.#lossless() : [backlog.replayOf];
+    const affected =
+      backlog.replayOf === undefined ? this.#losslessSubscriptions() : [backlog.replayOf];
     for (const subscription of affected) {
       // An in-process consumer can react to an earlier `expire` by cancelling this subscription.
       if (!subscriptions.has(subscription.id)) continue;
@@ -240,7 +243,7 @@ export class SessionDelivery {
     return this.#session.link.canSend && this.window.hasRoom;
   }
 
-  #lossless(): ActiveSubscription[] {
+  #losslessSubscriptions(): ActiveSubscription[] {
     return [...this.#session.subscriptions.values()].filter(isLossless);
   }
 }

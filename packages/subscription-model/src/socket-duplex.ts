@@ -23,7 +23,7 @@ export class SocketDuplex implements TextDuplex {
   /** The socket must not answer pings itself: `autoPong: false`. */
   constructor(socket: WebSocket, idleTimeoutMs: number) {
     this.#socket = socket;
-    const pings =
+    const pingTimer =
       idleTimeoutMs === Infinity
         ? undefined
         : setInterval(() => this.#ping(), idleTimeoutMs / MAX_MISSED_PINGS).unref();
@@ -38,7 +38,7 @@ export class SocketDuplex implements TextDuplex {
     // After an error, ws sends a close frame with the reason.
     socket.on('error', () => this.close());
     socket.on('close', () => {
-      clearInterval(pings);
+      clearInterval(pingTimer);
       this.#changed.wake();
     });
   }

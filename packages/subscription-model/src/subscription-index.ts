@@ -47,7 +47,7 @@ interface Node<T> {
 
 interface Entry<T> extends IndexEntry<T> {
   /** Clauses that the path does not check. */
-  readonly rest: readonly FilterClause[];
+  readonly otherClauses: readonly FilterClause[];
   /** The last event checked against this entry, which may be reachable by several paths. */
   lastEvent: number;
 }
@@ -59,7 +59,7 @@ interface Entry<T> extends IndexEntry<T> {
  * @example
  * const index = new SubscriptionIndex<Subscriber>();
  * const entry = index.add(compileFilter({ types: 'task.*' }), subscriber);
- * for (const found of index.match(message)) found.deliver(message);
+ * for (const subscriber of index.match(message)) subscriber.deliver(message);
  * index.delete(entry);
  */
 export class SubscriptionIndex<T> {
@@ -85,17 +85,17 @@ export class SubscriptionIndex<T> {
     const costs = filter.clauses.map((clause) =>
       listPaths(clause).reduce((sum, path) => sum + this.#cost(clause.field, path), 0),
     );
-    const chosen = filter.clauses[costs.indexOf(Math.min(...costs))];
+    const indexedClause = filter.clauses[costs.indexOf(Math.min(...costs))];
     const entry = {
       filter,
       value,
-      rest: filter.clauses.filter((clause) => clause !== chosen),
+      otherClauses: filter.clauses.filter((clause) => clause !== indexedClause),
       lastEvent: 0,
     };
     const nodes =
-      chosen === undefined
+      indexedClause === undefined
         ? []
-        : listPaths(chosen).map((path) => path.reduce(ensureChild, this.#root));
+        : listPaths(indexedClause).map((path) => path.reduce(ensureChild, this.#root));
     for (const node of nodes) {
       node.entries ??= new Set();
       node.entries.add(entry);
@@ -115,7 +115,7 @@ export class SubscriptionIndex<T> {
 
   /** Returns the values of all entries whose filters match, in no particular order. */
   match(event: Routable): T[] {
-    const found: T[] = [];
+    const matches: T[] = [];
     this.#eventNumber += 1;
     const eventNumber = this.#eventNumber;
     const collect = (node: Node<T> | undefined): void => {
@@ -123,9 +123,9 @@ export class SubscriptionIndex<T> {
       for (const entry of node.entries) {
         if (
           entry.lastEvent !== eventNumber &&
-          entry.rest.every((clause) => clauseMatches(clause, event))
+          entry.otherClauses.every((clause) => clauseMatches(clause, event))
         ) {
-          found.push(entry.value);
+          matches.push(entry.value);
         }
         entry.lastEvent = eventNumber;
       }
@@ -135,7 +135,7 @@ export class SubscriptionIndex<T> {
       if (node.key === 'types') visitPatterns(node, event.type, collect);
       else if (value !== undefined) collect(node.children?.get(value));
     }
-    return found;
+    return matches;
   }
 
   #cost(field: FilterField, path: readonly string[]): number {
@@ -192,8 +192,8 @@ function visitPatterns<T>(
   visit: (node: Node<T> | undefined) => void,
 ): void {
   // `from` is the index in the type at which the next segment starts.
-  const waiting: { node: Node<T> | undefined; from: number }[] = [{ node: root, from: 0 }];
-  for (let { node, from } of waiting) {
+  const branches: { node: Node<T> | undefined; from: number }[] = [{ node: root, from: 0 }];
+  for (let { node, from } of branches) {
     // Follow the literal segments, queuing each `*` branch along the way.
     while (node?.children !== undefined && from <= type.length) {
       const dot = type.indexOf('.', from);
@@ -203,7 +203,7 @@ function visitPatterns<T>(
       visit(node.children.get(REST));
       // If the segment itself is `*`, the next line follows that child already.
       if (segment !== '*' && node.children.has('*')) {
-        waiting.push({ node: node.children.get('*'), from });
+        branches.push({ node: node.children.get('*'), from });
       }
       node = node.children.get(segment);
     }

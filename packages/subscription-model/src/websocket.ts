@@ -107,17 +107,17 @@ export async function openWebSocket(
     headers: { ...headers, ...bearer(token) },
   });
   const duplex = new SocketDuplex(socket, idleTimeoutMs);
-  const giveUp = (): void => socket.terminate();
-  signal?.addEventListener('abort', giveUp);
+  const terminate = (): void => socket.terminate();
+  signal?.addEventListener('abort', terminate);
   try {
     return await new Promise((resolve, reject) => {
       socket.once('open', () => resolve(duplex)).once('error', reject);
       socket.once('unexpected-response', (_request, response) => {
-        void readRejection(response).then(reject).finally(giveUp);
+        void readRejection(response).then(reject).finally(terminate);
       });
     });
   } finally {
-    signal?.removeEventListener('abort', giveUp);
+    signal?.removeEventListener('abort', terminate);
   }
 }
 

@@ -42,7 +42,7 @@ let decoder: { decode(bytes: Uint8Array): string } | undefined;
 
 /** Returns the text in `bytes[from..to)`, or `undefined` if it is not valid UTF-8. */
 export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
-  const text = to - from <= MAX_SHORT_BYTES ? shortAscii(bytes, from, to) : undefined;
+  const text = to - from <= MAX_SHORT_BYTES ? decodeShortAscii(bytes, from, to) : undefined;
   if (text !== undefined) return text;
   // Despite its name, `ignoreBOM` keeps a byte-order mark. The mark must stay, because strings such
   // as topics are compared exactly.
@@ -55,10 +55,10 @@ export function readText(bytes: Uint8Array, from: number, to: number): string | 
 }
 
 /** Decodes `bytes[from..to)` eight bytes at a time, or returns `undefined` if it isn't ASCII. */
-function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
+function decodeShortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
   let text = '';
   for (let at = from; at < to; at += 8) {
-    const part = asciiPart(bytes, at, to - at);
+    const part = decodeAsciiChunk(bytes, at, to - at);
     if (part === undefined) return undefined;
     text = at === from ? part : text + part;
   }
@@ -66,26 +66,27 @@ function shortAscii(bytes: Uint8Array, from: number, to: number): string | undef
 }
 
 /**
- * Decodes `min(left, 8)` bytes starting at `at`, or returns `undefined` if they aren't ASCII.
+ * Decodes `min(remaining, 8)` bytes from `at`, or returns `undefined` if they aren't ASCII.
  * Unrolled because a loop makes header decoding 10% slower.
  */
 // eslint-disable-next-line complexity -- an unrolled hot loop
-function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
+function decodeAsciiChunk(bytes: Uint8Array, at: number, remaining: number): string | undefined {
   const a = bytes[at] ?? 0;
-  if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);
+  if (remaining === 1) return a > 0x7f ? undefined : String.fromCharCode(a);
   const b = bytes[at + 1] ?? 0;
-  if (left === 2) return (a | b) > 0x7f ? undefined : String.fromCharCode(a, b);
+  if (remaining === 2) return (a | b) > 0x7f ? undefined : String.fromCharCode(a, b);
   const c = bytes[at + 2] ?? 0;
-  if (left === 3) return (a | b | c) > 0x7f ? undefined : String.fromCharCode(a, b, c);
+  if (remaining === 3) return (a | b | c) > 0x7f ? undefined : String.fromCharCode(a, b, c);
   const d = bytes[at + 3] ?? 0;
-  if (left === 4) return (a | b | c | d) > 0x7f ? undefined : String.fromCharCode(a, b, c, d);
+  if (remaining === 4) return (a | b | c | d) > 0x7f ? undefined : String.fromCharCode(a, b, c, d);
   const e = bytes[at + 4] ?? 0;
   const firstFive = a | b | c | d | e;
-  if (left === 5) return firstFive > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
+  if (remaining === 5) return firstFive > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
   const f = bytes[at + 5] ?? 0;
-  if (left === 6) return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
+  if (remaining === 6)
+    return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
   const g = bytes[at + 6] ?? 0;
-  if (left === 7) {
+  if (remaining === 7) {
     return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
   }
   const h = bytes[at + 7] ?? 0;

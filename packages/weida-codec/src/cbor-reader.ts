@@ -39,7 +39,7 @@ const EMPTY = new Uint8Array(0);
 /** Reads a header item by item, accepting only the CBOR subset that weida §5 allows. */
 export class CborReader {
   #bytes: Uint8Array = EMPTY;
-  #at = 0;
+  #position = 0;
   #end = 0;
   /** Position in the stream of the byte at index 0. */
   #base = 0;
@@ -47,7 +47,7 @@ export class CborReader {
   /** Starts reading `bytes[start..end)`, which begins at `offset` in the stream. */
   open(bytes: Uint8Array, start: number, end: number, offset: number): void {
     this.#bytes = bytes;
-    this.#at = start;
+    this.#position = start;
     this.#end = end;
     this.#base = offset - start;
   }
@@ -59,7 +59,7 @@ export class CborReader {
 
   /** Index of the next item, for {@link failAt}. */
   get at(): number {
-    return this.#at;
+    return this.#position;
   }
 
   failAt(at: number, code: WeidaDecodeErrorCode, clause: string, detail: string): never {
@@ -69,30 +69,31 @@ export class CborReader {
   /** Reads the head of the outermost map, and returns its number of entries. */
   headerMap(): number {
     const info = this.#peek() - MAJOR.map;
-    if (info >= 0 && info <= MAX_INFO) return info < 24 ? this.#short(info) : this.map();
+    if (info >= 0 && info <= MAX_INFO) return info < 24 ? this.#readShortHead(info) : this.map();
     if (info === INDEFINITE) {
-      this.failAt(this.#at, 'indefinite-length', 'W-149', 'a map has indefinite length');
+      this.failAt(this.#position, 'indefinite-length', 'W-149', 'a map has indefinite length');
     }
-    return this.failAt(this.#at, 'not-a-map', 'W-121', 'the header is not a map');
+    return this.failAt(this.#position, 'not-a-map', 'W-121', 'the header is not a map');
   }
 
   /** Reads a map's head and returns its entry count. */
   map(): number {
-    const at = this.#at;
-    const entries = Number(this.#head(MAJOR.map, 'a map'));
+    const at = this.#position;
+    const entries = Number(this.#readHead(MAJOR.map, 'a map'));
     // A one-byte head announces at most 23 entries, so skip the size check: reading them locates an
     // error more precisely.
-    if (this.#at > at + 1) this.#checkItems(at, 2 * entries);
+    if (this.#position > at + 1) this.#checkItems(at, 2 * entries);
     return entries;
   }
 
   /** Reads the next key. `previous` is the key before it, or -1. */
   key(previous: Uint): Uint {
-    const at = this.#at;
+    const at = this.#position;
     // The major type of an unsigned integer is 0, so its first byte equals its info.
     const info = this.#peek();
-    if (info > MAX_INFO) this.#unexpected('key-type', 'W-124', 'a key is not an unsigned integer');
-    const key = info < 24 ? this.#short(info) : this.#argument(info);
+    if (info > MAX_INFO)
+      this.#failUnexpected('key-type', 'W-124', 'a key is not an unsigned integer');
+    const key = info < 24 ? this.#readShortHead(info) : this.#readArgument(info);
     if (key > previous) return key;
     // Keys must ascend, so comparing with the previous key finds all duplicates (weida §5 D5).
     if (key === previous) this.failAt(at, 'duplicate-key', 'W-123', `key ${key} twice`);
@@ -100,12 +101,12 @@ export class CborReader {
   }
 
   uint(): Uint {
-    return this.#head(MAJOR.uint, 'an unsigned integer');
+    return this.#readHead(MAJOR.uint, 'an unsigned integer');
   }
 
   /** Reads a number from 0 to `max`. `name` and `clause` are for the error. */
   choice(name: string, max: number, clause: string): Uint {
-    const at = this.#at;
+    const at = this.#position;
     const value = this.uint();
     return value <= max
       ? value
@@ -114,8 +115,8 @@ export class CborReader {
 
   /** Reads a string of at most `maxBytes` bytes. */
   text(maxBytes: number): string {
-    const at = this.#at;
-    const length = this.#head(MAJOR.text, 'a text string');
+    const at = this.#position;
+    const length = this.#readHead(MAJOR.text, 'a text string');
     if (length > maxBytes) {
       return this.failAt(
         at,
@@ -125,31 +126,33 @@ export class CborReader {
       );
     }
     const from = this.#advance(at, length);
-    return readText(this.#bytes, from, this.#at) ?? this.#invalidUtf8(from, this.#at);
+    return (
+      readText(this.#bytes, from, this.#position) ?? this.#failInvalidUtf8(from, this.#position)
+    );
   }
 
   /**
    * Returns a copy of a byte string with exactly `length` bytes. The only such field is `producer`.
    */
   bytes(length: number): Uint8Array {
-    const at = this.#at;
-    const found = this.#head(MAJOR.bytes, 'a byte string');
-    if (found !== length) {
+    const at = this.#position;
+    const actualLength = this.#readHead(MAJOR.bytes, 'a byte string');
+    if (actualLength !== length) {
       return this.failAt(
         at,
         'producer-length',
         'W-201',
-        `the value has ${found} bytes instead of ${length}`,
+        `the value has ${actualLength} bytes instead of ${length}`,
       );
     }
     const from = this.#advance(at, length);
     // `slice` of a Node Buffer would return a view instead of a copy.
-    return Uint8Array.from(this.#bytes.subarray(from, this.#at));
+    return Uint8Array.from(this.#bytes.subarray(from, this.#position));
   }
 
   uints(max: number = MAX_LIST_ITEMS, clause = 'W-173'): readonly Uint[] {
-    const at = this.#at;
-    const count = this.#head(MAJOR.array, 'an array');
+    const at = this.#position;
+    const count = this.#readHead(MAJOR.array, 'an array');
     // Check the length before allocating memory (weida §5 D10).
     if (count > max) {
       return this.failAt(
@@ -166,11 +169,11 @@ export class CborReader {
   skip(): void {
     // The number of remaining items at each level, outermost first.
     const levels = [1];
-    for (let left = levels.pop(); left !== undefined; left = levels.pop()) {
-      if (left === 0) continue;
-      const at = this.#at;
-      const inside = this.#skipHead();
-      if (inside > 0 && levels.length === MAX_DEPTH) {
+    for (let remaining = levels.pop(); remaining !== undefined; remaining = levels.pop()) {
+      if (remaining === 0) continue;
+      const at = this.#position;
+      const childCount = this.#skipHead();
+      if (childCount > 0 && levels.length === MAX_DEPTH) {
         this.failAt(
           at,
           'too-deep',
@@ -178,14 +181,14 @@ export class CborReader {
           `containers are nested more than ${MAX_DEPTH} levels deep`,
         );
       }
-      levels.push(left - 1, inside);
+      levels.push(remaining - 1, childCount);
     }
   }
 
   /** Throws if anything follows the map. */
   finish(): void {
-    if (this.#at < this.#end) {
-      this.failAt(this.#at, 'trailing-bytes', 'W-172', 'there are bytes after the map');
+    if (this.#position < this.#end) {
+      this.failAt(this.#position, 'trailing-bytes', 'W-172', 'there are bytes after the map');
     }
   }
 
@@ -194,66 +197,68 @@ export class CborReader {
    * items inside.
    */
   #skipHead(): number {
-    const at = this.#at;
+    const at = this.#position;
     const byte = this.#peek();
     this.#rejectForbidden();
     const major = byte & ~INFO_BITS;
-    const argument = Number(this.#argument(byte & INFO_BITS));
+    const argument = Number(this.#readArgument(byte & INFO_BITS));
     if (major === MAJOR.array) return this.#checkItems(at, argument);
     if (major === MAJOR.map) return this.#checkItems(at, 2 * argument);
     if (major !== MAJOR.bytes && major !== MAJOR.text) return 0;
     const from = this.#advance(at, argument);
-    if (major === MAJOR.text && readText(this.#bytes, from, this.#at) === undefined) {
-      this.#invalidUtf8(from, this.#at);
+    if (major === MAJOR.text && readText(this.#bytes, from, this.#position) === undefined) {
+      this.#failInvalidUtf8(from, this.#position);
     }
     return 0;
   }
 
   #peek(): number {
-    return this.#at < this.#end ? (this.#bytes[this.#at] ?? 0) : this.#truncated(this.#at);
+    return this.#position < this.#end
+      ? (this.#bytes[this.#position] ?? 0)
+      : this.#failTruncated(this.#position);
   }
 
   /** Reads the head of an item of one major type, and returns its value or length. */
-  #head(major: number, expected: string): Uint {
+  #readHead(major: number, expected: string): Uint {
     const info = this.#peek() - major;
-    if (info >= 0 && info < 24) return this.#short(info);
+    if (info >= 0 && info < 24) return this.#readShortHead(info);
     return info >= 0 && info <= MAX_INFO
-      ? this.#argument(info)
-      : this.#unexpected('wrong-type', 'W-125', `the value must be ${expected}`);
+      ? this.#readArgument(info)
+      : this.#failUnexpected('wrong-type', 'W-125', `the value must be ${expected}`);
   }
 
   /** Fast path for one-byte heads, which are by far the most common. */
-  #short(value: number): number {
-    this.#at++;
+  #readShortHead(value: number): number {
+    this.#position++;
     return value;
   }
 
   /** Moves past `length` bytes of the item at `at`, and returns the index of the first one. */
   #advance(at: number, length: Uint): number {
-    const from = this.#at;
+    const from = this.#position;
     // A length that needs a `bigint` exceeds any header. Adding `#end` instead also moves past the
     // end, so the next line throws.
-    this.#at += typeof length === 'number' ? length : this.#end;
-    return this.#at > this.#end ? this.#truncated(at) : from;
+    this.#position += typeof length === 'number' ? length : this.#end;
+    return this.#position > this.#end ? this.#failTruncated(at) : from;
   }
 
   /** Throws if the announced items can't fit in the rest of the header, at one byte each. */
   #checkItems(at: number, items: number): number {
-    return items > this.#end - this.#at ? this.#truncated(at) : items;
+    return items > this.#end - this.#position ? this.#failTruncated(at) : items;
   }
 
   /** Moves past a head with this info, and returns its argument. */
-  #argument(info: number): Uint {
-    const at = this.#at++;
+  #readArgument(info: number): Uint {
+    const at = this.#position++;
     if (info < 24) return info;
     return info < MAX_INFO
-      ? this.#bigEndian(at, 1 << (info - 24))
-      : joinUint(this.#bigEndian(at, 4), this.#bigEndian(at, 4));
+      ? this.#readBigEndian(at, 1 << (info - 24))
+      : joinUint(this.#readBigEndian(at, 4), this.#readBigEndian(at, 4));
   }
 
-  #bigEndian(at: number, size: number): number {
+  #readBigEndian(at: number, size: number): number {
     let value = 0;
-    for (let i = this.#advance(at, size); i < this.#at; i++) {
+    for (let i = this.#advance(at, size); i < this.#position; i++) {
       value = value * 256 + (this.#bytes[i] ?? 0);
     }
     return value;
@@ -263,14 +268,14 @@ export class CborReader {
    * Throws because the next item has the wrong type. If the item is forbidden everywhere, such as a
    * tag, the error names that rule instead.
    */
-  #unexpected(code: WeidaDecodeErrorCode, clause: string, detail: string): never {
+  #failUnexpected(code: WeidaDecodeErrorCode, clause: string, detail: string): never {
     this.#rejectForbidden();
-    return this.failAt(this.#at, code, clause, detail);
+    return this.failAt(this.#position, code, clause, detail);
   }
 
   /** Throws if no header may contain the next item (weida §5 D7, D8). */
   #rejectForbidden(): void {
-    const at = this.#at;
+    const at = this.#position;
     const major = this.#peek() & ~INFO_BITS;
     const info = this.#peek() & INFO_BITS;
     const clause = info === INDEFINITE ? INDEFINITE_CLAUSES[major] : undefined;
@@ -289,7 +294,7 @@ export class CborReader {
     }
   }
 
-  #invalidUtf8(from: number, to: number): never {
+  #failInvalidUtf8(from: number, to: number): never {
     return this.failAt(
       from + invalidUtf8At(this.#bytes.subarray(from, to)),
       'invalid-utf8',
@@ -298,7 +303,7 @@ export class CborReader {
     );
   }
 
-  #truncated(at: number): never {
+  #failTruncated(at: number): never {
     return this.failAt(at, 'malformed', 'W-121', 'the header ends inside an item');
   }
 }

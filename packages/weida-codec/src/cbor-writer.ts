@@ -32,34 +32,34 @@ const TEXT_CLAUSE = {
 export class CborWriter {
   readonly #bytes = new Uint8Array(BUFFER_BYTES);
   readonly #view = new DataView(this.#bytes.buffer);
-  #at = HEADER_START;
+  #position = HEADER_START;
 
   /** Starts a header. */
   open(): void {
     this.#bytes[HEADER_START] = MAJOR.map;
-    this.#at = HEADER_START + 1;
+    this.#position = HEADER_START + 1;
   }
 
   /** Length of the header so far in bytes. */
   get length(): number {
-    return this.#at - HEADER_START;
+    return this.#position - HEADER_START;
   }
 
   /**
    * Returns a copy of the header. If a frame kind is given, the preamble comes first (weida §3).
    */
   finish(kind?: number): Uint8Array {
-    if (kind === undefined) return this.#bytes.slice(HEADER_START, this.#at);
+    if (kind === undefined) return this.#bytes.slice(HEADER_START, this.#position);
     // Write the length as a two-byte varint (0x4000). If it fits in one byte, the preamble starts a
     // byte later, so that the kind overwrites the varint's high byte.
     const start = this.length < 64 ? 1 : 0;
     this.#view.setUint16(2, 0x4000 | this.length);
     this.#view.setUint16(start, (MAGIC << 8) | kind);
-    return this.#bytes.slice(start, this.#at);
+    return this.#bytes.slice(start, this.#position);
   }
 
   uint(key: number, field: string, value: unknown): void {
-    this.#entry(key, MAJOR.uint, checkUint(field, value));
+    this.#writeEntry(key, MAJOR.uint, checkUint(field, value));
   }
 
   /** Writes a list of unsigned integers and returns them. */
@@ -77,22 +77,22 @@ export class CborWriter {
     const items = Array.from({ length: values.length }, (_, i) =>
       checkUint(`${field}[${i}]`, values[i]),
     );
-    this.#entry(key, MAJOR.array, items.length);
-    for (const item of items) this.#head(MAJOR.uint, item);
+    this.#writeEntry(key, MAJOR.array, items.length);
+    for (const item of items) this.#writeHead(MAJOR.uint, item);
     return items;
   }
 
   /** Writes a nested map of unsigned integers, unless it is empty. */
   map(key: number, entries: readonly (readonly [key: number, value: Uint])[]): void {
-    if (entries.length > 0) this.#entry(key, MAJOR.map, entries.length);
-    for (const value of entries.flat()) this.#head(MAJOR.uint, value);
+    if (entries.length > 0) this.#writeEntry(key, MAJOR.map, entries.length);
+    for (const value of entries.flat()) this.#writeHead(MAJOR.uint, value);
   }
 
   /** Writes a byte string, or an encoded string if `major` says so. */
   bytes(key: number, value: Uint8Array, major: number = MAJOR.bytes): void {
-    this.#entry(key, major, value.length);
-    this.#bytes.set(value, this.#at);
-    this.#at += value.length;
+    this.#writeEntry(key, major, value.length);
+    this.#bytes.set(value, this.#position);
+    this.#position += value.length;
   }
 
   text(key: number, field: keyof typeof MAX_TEXT_BYTES, value: unknown): void {
@@ -128,40 +128,40 @@ export class CborWriter {
     const { length } = value;
     const bytes = this.#bytes;
     // Leave space for the key, the first byte of the head, and the length.
-    const start = this.#at + 2 + (length < 24 ? 0 : argumentBytes(length));
+    const start = this.#position + 2 + (length < 24 ? 0 : argumentBytes(length));
     for (let i = 0; i < length; i++) {
       const unit = value.charCodeAt(i);
       if (unit > 0x7f) return false;
       bytes[start + i] = unit;
     }
-    this.#entry(key, MAJOR.text, length);
-    this.#at += length;
+    this.#writeEntry(key, MAJOR.text, length);
+    this.#position += length;
     return true;
   }
 
   /** Increments the map's entry count, then writes the key and the value's head. */
-  #entry(key: number, major: number, argument: Uint): void {
+  #writeEntry(key: number, major: number, argument: Uint): void {
     // The count always fits into this byte, because no header has more than 13 entries.
     this.#bytes[HEADER_START] = this.#view.getUint8(HEADER_START) + 1;
-    this.#bytes[this.#at++] = key;
-    this.#head(major, argument);
+    this.#bytes[this.#position++] = key;
+    this.#writeHead(major, argument);
   }
 
   /** Writes the head of an item in its shortest form. */
-  #head(major: number, argument: Uint): void {
+  #writeHead(major: number, argument: Uint): void {
     if (argument < 24) {
-      this.#bytes[this.#at++] = major | Number(argument);
+      this.#bytes[this.#position++] = major | Number(argument);
       return;
     }
     const size = argumentBytes(argument);
-    this.#bytes[this.#at++] = major | (24 + Math.log2(size));
-    if (size === 8) this.#view.setBigUint64(this.#at, BigInt(argument));
+    this.#bytes[this.#position++] = major | (24 + Math.log2(size));
+    if (size === 8) this.#view.setBigUint64(this.#position, BigInt(argument));
     else {
       for (let i = 0; i < size; i++) {
-        this.#bytes[this.#at + i] = Number(argument) >>> (8 * (size - 1 - i));
+        this.#bytes[this.#position + i] = Number(argument) >>> (8 * (size - 1 - i));
       }
     }
-    this.#at += size;
+    this.#position += size;
   }
 }
 

@@ -100,7 +100,7 @@ function readEntries(
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let key: Uint = -1;
-  for (let left = count; left > 0; left--) {
+  for (let remaining = count; remaining > 0; remaining--) {
     key = reader.key(key);
     const field = fields[Number(key)];
     if (field === undefined) {
@@ -123,8 +123,9 @@ function readFields(
   const values = readEntries(reader.headerMap(), fields, offsets);
   reader.finish();
 
-  const missing = fields.findIndex(({ name, isOptional }) => !isOptional && !(name in values));
-  if (missing >= 0) reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
+  const missingKey = fields.findIndex(({ name, isOptional }) => !isOptional && !(name in values));
+  if (missingKey >= 0)
+    reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missingKey}`);
   return { kind, ...values } as Frame;
 }
 
@@ -164,7 +165,7 @@ function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
   let endpoint: string | undefined;
   let filter: string | undefined;
   let key: Uint = -1;
-  for (let left = reader.headerMap(); left > 0; left--) {
+  for (let remaining = reader.headerMap(); remaining > 0; remaining--) {
     key = reader.key(key);
     if (key === 0) endpoint = readEndpoint();
     else if (key === 1) filter = readFilter();
@@ -200,7 +201,7 @@ function readData(): DataFrame {
   // Offset of `reportId` or `report`, which must appear together. It stays 0 if both are absent.
   let reportAt = 0;
   let key: Uint = -1;
-  for (let left = reader.headerMap(); left > 0; left--) {
+  for (let remaining = reader.headerMap(); remaining > 0; remaining--) {
     key = reader.key(key);
     if (key === 9 || key === 10) reportAt = reader.at;
     // Extracting this switch into a function makes header decoding 8% slower.

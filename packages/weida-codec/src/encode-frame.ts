@@ -143,13 +143,13 @@ function writeGuarantees(key: number, field: string, set: GuaranteeSet = {}): Gu
       issue.detail,
     );
   }
-  const written = withoutDefaults(set);
+  const nonDefaults = withoutDefaults(set);
   const entries = DIMENSIONS.flatMap(({ name }, index) => {
-    const value = written[name];
+    const value = nonDefaults[name];
     return value === undefined ? [] : [[index, value] as const];
   });
   writer.map(key, entries);
-  return written;
+  return nonDefaults;
 }
 
 function writeData(frame: DataFrame): void {

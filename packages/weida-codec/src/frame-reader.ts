@@ -119,11 +119,11 @@ export class FrameReader {
    *   if data is missing
    */
   end(): void {
-    this.#failure ??= this.#truncation();
+    this.#failure ??= this.#truncationError();
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  #truncation(): WeidaDecodeError | undefined {
+  #truncationError(): WeidaDecodeError | undefined {
     const at = this.#position;
     if (this.#headerAt === 0) {
       return new WeidaDecodeError(

@@ -135,21 +135,23 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
       return { dimension: name, clause, isCombination: false, detail: 'the value is not defined' };
     }
   }
-  const checked = withoutDefaults(set);
-  return storageIssue(checked) ?? deduplicationIssue(checked) ?? backpressureIssue(checked);
+  const normalized = withoutDefaults(set);
+  return (
+    storageIssue(normalized) ?? deduplicationIssue(normalized) ?? backpressureIssue(normalized)
+  );
 }
 
 function storageIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   const { acknowledgement, durability, replicas } = set;
   const isStored = acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
   if (durability !== undefined && !isStored) {
-    return combination('durability', 'W-300', 'requires acknowledgement 3 or 4');
+    return combinationIssue('durability', 'W-300', 'requires acknowledgement 3 or 4');
   }
   if (replicas !== undefined && acknowledgement !== LEVEL.replicated) {
-    return combination('replicas', 'W-301', 'requires acknowledgement 4');
+    return combinationIssue('replicas', 'W-301', 'requires acknowledgement 4');
   }
   if (replicas !== undefined && replicas < 2) {
-    return combination('replicas', 'W-302', 'must be at least 2');
+    return combinationIssue('replicas', 'W-302', 'must be at least 2');
   }
   return undefined;
 }
@@ -157,22 +159,22 @@ function storageIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
 function deduplicationIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   const { deduplication, dedupWindowMs } = set;
   if (deduplication === DEDUPLICATION.bounded && dedupWindowMs === undefined) {
-    return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
+    return combinationIssue('dedupWindowMs', 'W-303', 'required with deduplication 1');
   }
   if (dedupWindowMs !== undefined && deduplication !== DEDUPLICATION.bounded) {
-    return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
+    return combinationIssue('dedupWindowMs', 'W-304', 'requires deduplication 1');
   }
   return undefined;
 }
 
 function backpressureIssue({ backpressure, ordering }: GuaranteeSet): GuaranteeIssue | undefined {
   if (backpressure === BACKPRESSURE.coalesce && ordering === ORDERING.perProducerReassemble) {
-    return combination('backpressure', 'W-305', '4 is not allowed with ordering 2');
+    return combinationIssue('backpressure', 'W-305', '4 is not allowed with ordering 2');
   }
   return undefined;
 }
 
-function combination(
+function combinationIssue(
   dimension: GuaranteeDimension,
   clause: string,
   detail: string,
@@ -185,12 +187,12 @@ function combination(
  * `number` if it fits.
  */
 export function withoutDefaults(set: GuaranteeSet): GuaranteeSet {
-  const kept: Record<string, Uint> = {};
+  const result: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     const value = set[name];
-    if (value !== undefined && normalizeUint(value) !== core) kept[name] = normalizeUint(value);
+    if (value !== undefined && normalizeUint(value) !== core) result[name] = normalizeUint(value);
   }
-  return kept;
+  return result;
 }
 
 /**
@@ -201,13 +203,14 @@ export function firstUnmet(
   required: GuaranteeSet,
 ): GuaranteeDimension | undefined {
   return DIMENSIONS.find(({ name, core }) => {
-    const wanted = required[name] ?? core;
+    const requiredLevel = required[name] ?? core;
     // Durable deduplication has no window, so it satisfies any. Every other missing value satisfies
     // nothing.
-    const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
+    const effectiveLevel = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // These two have no order, so they must match exactly. `durability` and `replicas` must only
     // match between two offers: a higher value satisfies a lower requirement (NOTE-10).
-    if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
-    return wanted !== undefined && reached < wanted;
+    if (name === 'backpressure' || name === 'producerNaming')
+      return effectiveLevel !== requiredLevel;
+    return requiredLevel !== undefined && effectiveLevel < requiredLevel;
   })?.name;
 }

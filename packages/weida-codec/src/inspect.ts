@@ -4,7 +4,7 @@ import { type Frame, MAGIC } from './frames.js';
 import type { CursorRecord } from './reports.js';
 
 /** Trailing bytes that are only counted: a payload, or `ignored` data after a finished stream. */
-interface Rest {
+interface TrailingBytes {
   readonly type: 'payload' | 'ignored';
   readonly at: number;
 }
@@ -19,7 +19,7 @@ export type InspectedPart =
       readonly frame: Frame;
     }
   | ({ readonly type: 'record'; readonly at: number } & CursorRecord)
-  | (Rest & { readonly length: number })
+  | (TrailingBytes & { readonly length: number })
   | { readonly type: 'error'; readonly at: number; readonly error: WeidaDecodeError };
 
 /**
@@ -45,8 +45,8 @@ class Inspector {
   streamAt = 0;
   readonly #options: FrameReaderOptions;
   #reader: FrameReader;
-  #bytes = 0;
-  #rest: Rest | undefined;
+  #bytesRead = 0;
+  #trailing: TrailingBytes | undefined;
 
   constructor(options: FrameReaderOptions) {
     this.#options = options;
@@ -56,29 +56,31 @@ class Inspector {
   *push(chunk: Uint8Array): Generator<InspectedPart> {
     // Feed one byte at a time, because an error would discard earlier events from the same chunk.
     let index = 0;
-    for (; index < chunk.length && this.#rest === undefined; index += 1) {
-      yield* this.#pushByte(chunk.subarray(index, index + 1), this.#bytes + index);
+    for (; index < chunk.length && this.#trailing === undefined; index += 1) {
+      yield* this.#pushByte(chunk.subarray(index, index + 1), this.#bytesRead + index);
     }
-    this.#bytes += chunk.length;
-    if (this.#rest?.type === 'payload') this.#reader.push(chunk.subarray(index));
+    this.#bytesRead += chunk.length;
+    if (this.#trailing?.type === 'payload') this.#reader.push(chunk.subarray(index));
   }
 
   *end(): Generator<InspectedPart> {
-    if (this.#rest !== undefined) yield { ...this.#rest, length: this.#bytes - this.#rest.at };
+    if (this.#trailing !== undefined)
+      yield { ...this.#trailing, length: this.#bytesRead - this.#trailing.at };
     this.#reader.end();
   }
 
   *#pushByte(byte: Uint8Array, at: number): Generator<InspectedPart> {
     if (this.#reader.finished) {
       if (byte[0] !== MAGIC) {
-        this.#rest = { type: 'ignored', at };
+        this.#trailing = { type: 'ignored', at };
         return;
       }
       this.streamAt = at;
       this.#reader = new FrameReader(this.#options);
     }
     for (const event of this.#reader.push(byte)) {
-      if (event.type === 'payload') this.#rest = { type: 'payload', at: this.streamAt + event.at };
+      if (event.type === 'payload')
+        this.#trailing = { type: 'payload', at: this.streamAt + event.at };
       else yield this.#toPart(event);
     }
   }

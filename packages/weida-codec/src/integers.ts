@@ -40,25 +40,25 @@ export class VarintReader {
   #high = 0;
   #low = 0;
   /** Bytes still to read. */
-  #left = 0;
+  #remainingBytes = 0;
 
   /** Whether a value has started but is not complete. */
   get partial(): boolean {
-    return this.#left > 0;
+    return this.#remainingBytes > 0;
   }
 
   /** Reads a byte. Returns the value after its last byte. */
   push(byte: number): Uint | undefined {
-    if (this.#left === 0) {
-      this.#left = (1 << (byte >> 6)) - 1;
+    if (this.#remainingBytes === 0) {
+      this.#remainingBytes = (1 << (byte >> 6)) - 1;
       this.#high = 0;
       this.#low = byte & 0x3f;
     } else {
-      this.#left--;
+      this.#remainingBytes--;
       this.#high = ((this.#high << 8) | (this.#low >>> 24)) >>> 0;
       this.#low = ((this.#low << 8) | byte) >>> 0;
     }
-    return this.#left === 0 ? joinUint(this.#high, this.#low) : undefined;
+    return this.#remainingBytes === 0 ? joinUint(this.#high, this.#low) : undefined;
   }
 }
 

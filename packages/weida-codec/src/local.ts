@@ -120,7 +120,7 @@ export class PipeReader {
   /** The start of the current chunk: its kind, then its length or code. */
   #head: number[] = [];
   /** Remaining bytes of the current payload chunk. */
-  #left = 0;
+  #remainingBytes = 0;
   #position = 0;
   #end: 'fin' | 'reset' | undefined;
   #failure: WeidaDecodeError | undefined;
@@ -136,11 +136,11 @@ export class PipeReader {
     checkBytes(input);
     const events: PipeEvent[] = [];
     for (let i = 0; i < input.length && this.#end === undefined;) {
-      if (this.#left > 0) {
-        const bytes = input.subarray(i, i + this.#left);
+      if (this.#remainingBytes > 0) {
+        const bytes = input.subarray(i, i + this.#remainingBytes);
         events.push({ type: 'payload', bytes });
         i += bytes.length;
-        this.#left -= bytes.length;
+        this.#remainingBytes -= bytes.length;
         continue;
       }
       const end = this.#readHead(input[i] ?? 0, this.#position + i);
@@ -165,7 +165,7 @@ export class PipeReader {
       return { type: 'reset', code: joinUint(this.#uint32At(5), this.#uint32At(1)) };
     }
     if (kind === CHUNK.payload && length === 1 + 4) {
-      this.#left = this.#uint32At(1);
+      this.#remainingBytes = this.#uint32At(1);
       this.#head = [];
     }
     return undefined;

@@ -54,15 +54,15 @@ export function hello(options: HelloOptions = {}): HelloFrame {
   const { acknowledgement, backpressure, producerNaming } = offered ?? {};
   // A HELLO must offer everything it requires, and an omitted requirement means the default. These
   // are the only dimensions in which an offer can fall short of it.
-  const least = withoutDefaults({
+  const impliedRequirements = withoutDefaults({
     acknowledgement: acknowledgement === LEVEL.none ? LEVEL.none : undefined,
     backpressure,
     producerNaming,
   });
   const required: GuaranteeSet | undefined =
-    options.required === undefined && Object.keys(least).length === 0
+    options.required === undefined && Object.keys(impliedRequirements).length === 0
       ? undefined
-      : { ...least, ...options.required };
+      : { ...impliedRequirements, ...options.required };
   return {
     kind: 'HELLO',
     versions: [WIRE_VERSION],
@@ -111,16 +111,18 @@ const FAILED = { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed 
  * continues if both succeed. All requirements of `theirs` must be met; the peer checks ours.
  */
 export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
-  const known = new Set(ours.versions.map(normalizeUint));
-  const common = theirs.versions.map(normalizeUint).filter((each) => known.has(each));
-  const version = common.sort(ascending).at(-1);
+  const supportedVersions = new Set(ours.versions.map(normalizeUint));
+  const commonVersions = theirs.versions
+    .map(normalizeUint)
+    .filter((each) => supportedVersions.has(each));
+  const version = commonVersions.sort(ascending).at(-1);
   if (version === undefined) return { ...FAILED, reason: 'no-common-version' };
 
   // No capabilities are defined, so none can be supported.
   const [capability] = theirs.requiredCapabilities;
   if (capability !== undefined) return { ...FAILED, reason: 'required-capability', capability };
 
-  const combined = combine(
+  const combined = intersectOffers(
     withoutDefaults(ours.guaranteesOffered ?? {}),
     withoutDefaults(theirs.guaranteesOffered ?? {}),
   );
@@ -139,7 +141,10 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
  * Returns the weaker of both offers in each dimension, or the first dimension that cannot be
  * compared (NOTE-10).
  */
-function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | GuaranteeDimension {
+function intersectOffers(
+  ours: GuaranteeSet,
+  theirs: GuaranteeSet,
+): GuaranteeSet | GuaranteeDimension {
   const effective: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     if (!applies(name, effective)) continue;

@@ -21,9 +21,9 @@ export function filterIssue(filter: string): FilterIssue | undefined {
     const unit = filter.charCodeAt(index);
     if (unit !== STAR && unit !== HASH) continue;
     const isLast = index === filter.length - 1;
-    const isAlone =
+    const isWholeSegment =
       (index === 0 || filter[index - 1] === '.') && (isLast || filter[index + 1] === '.');
-    if (!isAlone) {
+    if (!isWholeSegment) {
       return {
         code: 'filter-wildcard',
         index,
@@ -189,9 +189,9 @@ export class TopicFilterIndex<T> {
 
   /** Returns the values of all entries whose filter matches the topic, in no particular order. */
   match(topic: string): T[] {
-    const found: T[] = [];
-    collect(this.#root, topic, 0, found);
-    return found;
+    const matches: T[] = [];
+    collectMatches(this.#root, topic, 0, matches);
+    return matches;
   }
 }
 
@@ -210,13 +210,18 @@ function ensureChild<T>(parent: Node<T>, segment: string): Node<T> {
  * Collects the values under `node` that match the topic from index `start`. The maximum filter
  * length bounds the recursion.
  */
-function collect<T>(node: Node<T> | undefined, topic: string, start: number, found: T[]): void {
+function collectMatches<T>(
+  node: Node<T> | undefined,
+  topic: string,
+  start: number,
+  matches: T[],
+): void {
   if (node === undefined) return;
   // `start` is past the end once every segment has matched. `#` consumes the rest, so it jumps
   // there.
-  if (start > topic.length) for (const { value } of node.entries) found.push(value);
+  if (start > topic.length) for (const { value } of node.entries) matches.push(value);
   if (node.children.size === 0) return;
-  collect(node.children.get('#'), topic, topic.length + 1, found);
+  collectMatches(node.children.get('#'), topic, topic.length + 1, matches);
   if (start > topic.length) return;
   const dot = topic.indexOf('.', start);
   const end = dot < 0 ? topic.length : dot;
@@ -224,7 +229,7 @@ function collect<T>(node: Node<T> | undefined, topic: string, start: number, fou
   // In a topic, `*` and `#` are ordinary segments. Looking them up by name would visit the node of
   // a wildcard a second time.
   if (segment !== '*' && segment !== '#') {
-    collect(node.children.get(segment), topic, end + 1, found);
+    collectMatches(node.children.get(segment), topic, end + 1, matches);
   }
-  collect(node.children.get('*'), topic, end + 1, found);
+  collectMatches(node.children.get('*'), topic, end + 1, matches);
 }

@@ -11,8 +11,8 @@ export class Cursor {
 
   /** Applies a record, or returns false if it's stale or its level wasn't requested. */
   advance({ level, offset }: CursorRecord): boolean {
-    const highest = this.#offsets.get(String(level));
-    if (highest === undefined || offset <= highest) return false;
+    const maxOffset = this.#offsets.get(String(level));
+    if (maxOffset === undefined || offset <= maxOffset) return false;
     this.#offsets.set(String(level), offset);
     return true;
   }

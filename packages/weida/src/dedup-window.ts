@@ -36,9 +36,9 @@ export class DedupWindow {
   /** Returns whether the id is new, and remembers it. */
   admit(id: string): boolean {
     const now = performance.now();
-    for (const [old, since] of this.#seen) {
-      if (now - since < this.#windowMs) break;
-      this.#seen.delete(old);
+    for (const [seenId, seenAt] of this.#seen) {
+      if (now - seenAt < this.#windowMs) break;
+      this.#seen.delete(seenId);
     }
     if (this.#seen.has(id)) return false;
     this.#seen.set(id, now);

@@ -107,8 +107,8 @@ export class Dialer {
     const { options } = this.#connector.settings;
     try {
       // Skip the backoff if the server announced a restart, but only once, to avoid a busy loop.
-      const freeFailures = this.lastError?.code === 'restarting' ? 1 : 0;
-      const mustWait = this.#failures > freeFailures && options.reconnect !== false;
+      const immediateRetries = this.lastError?.code === 'restarting' ? 1 : 0;
+      const mustWait = this.#failures > immediateRetries && options.reconnect !== false;
       // This timer deliberately keeps a subscriber's process alive while the server is down.
       if (mustWait) {
         await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
@@ -134,12 +134,13 @@ export class Dialer {
     this.#links.add(link);
     void link.closed().then(() => this.#links.delete(link));
     const onTransfer = (transfer: Transfer): void => {
-      const isOurs = this.#onTransfer !== undefined && transfer.header.endpoint === this.#path;
+      const isSubscribedPath =
+        this.#onTransfer !== undefined && transfer.header.endpoint === this.#path;
       if (transfer.stream.role === 'initiating') {
         // A client does not take requests.
-        const decision = dispatch('bidi', isOurs ? 'subscriber' : undefined);
+        const decision = dispatch('bidi', isSubscribedPath ? 'subscriber' : undefined);
         if (decision.action === 'reject') respond(transfer, decision.reply, decision.stop);
-      } else if (isOurs) {
+      } else if (isSubscribedPath) {
         this.#onTransfer(transfer);
       } else {
         respond(transfer, undefined, APPLICATION_CODE.unknownEndpoint);

@@ -82,7 +82,7 @@ export class Endpoints implements SessionHandler {
     const path = transfer.header.endpoint ?? '';
     const endpoint = this.#endpoints.get(path);
     const kind = QUIC_KINDS[transfer.stream.role] ?? 'local';
-    const decision = dispatch(kind, endpoint?.pattern, this.#authorization(transfer.session, path));
+    const decision = dispatch(kind, endpoint?.pattern, this.#authorize(transfer.session, path));
     if (decision.action === 'accept') {
       endpoint?.onTransfer?.(transfer);
       return;
@@ -100,7 +100,7 @@ export class Endpoints implements SessionHandler {
   onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
     const { endpoint: path, filter } = frame;
     // These frames have no reply, so an unauthorized client simply receives nothing.
-    if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
+    if (frame.kind !== 'UNSUBSCRIBE' && this.#authorize(session, path) !== 'allowed') return;
     const client = this.#clients.get(session) ?? {
       session,
       subscriptions: new SubscriptionTable(this.settings.maxSubscriptions),
@@ -118,7 +118,7 @@ export class Endpoints implements SessionHandler {
         ),
       );
     }
-    this.#update(client, path);
+    this.#updateSubscribers(client, path);
   }
 
   onCapacity(session: Session): void {
@@ -132,11 +132,11 @@ export class Endpoints implements SessionHandler {
     const client = this.#clients.get(session);
     if (client === undefined) return;
     this.#clients.delete(session);
-    for (const path of client.paths) this.#update(client, path);
+    for (const path of client.paths) this.#updateSubscribers(client, path);
   }
 
   /** Updates the subscribers of a path after a client has changed. */
-  #update(client: Client, path: string): void {
+  #updateSubscribers(client: Client, path: string): void {
     const subscribers = this.#subscribers.get(path) ?? new Set();
     if (this.#clients.has(client.session) && client.subscriptions.at(path).length > 0) {
       client.paths.add(path);
@@ -153,7 +153,7 @@ export class Endpoints implements SessionHandler {
    * Fails closed if `authorize` throws or returns an unknown value. It only sees the authenticated
    * identity, never a process id or IP address, which can be reused (weida §9.4).
    */
-  #authorization({ link: { identity } }: Session, path: string): Authorization {
+  #authorize({ link: { identity } }: Session, path: string): Authorization {
     const { authorize } = this.settings.options;
     if (authorize === undefined) return 'allowed';
     try {

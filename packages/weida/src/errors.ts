@@ -80,21 +80,21 @@ const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<strin
 };
 
 /** `no-reply` → `noReply` */
-const codecName = (code: WeidaErrorCode): string =>
+const toCamelCase = (code: WeidaErrorCode): string =>
   code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /** Errors without a wire code, such as `timeout`, are sent as `canceled`. */
 export const toApplicationCode = (error: WeidaError): number =>
-  WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
+  WIRE_CODES.application[toCamelCase(error.code)] ?? APPLICATION_CODE.canceled;
 
 /** Converts a code from the peer. Unknown codes become `internal` (weida §6.3). */
 export function fromWire(
-  set: 'application' | 'frame',
+  codeSpace: 'application' | 'frame',
   wireCode: Uint,
   message?: string,
 ): WeidaError {
   const code = (Object.keys(MESSAGES) as WeidaErrorCode[]).find(
-    (each) => WIRE_CODES[set][codecName(each)] === wireCode,
+    (each) => WIRE_CODES[codeSpace][toCamelCase(each)] === wireCode,
   );
   return new WeidaError(code ?? 'internal', message, { wireCode });
 }
@@ -126,4 +126,4 @@ export function asIndeterminate(error: unknown): WeidaError {
 }
 
 /** For rejections that are reported elsewhere. */
-export const ignoreError = (): undefined => undefined;
+export const noop = (): undefined => undefined;

@@ -76,8 +76,8 @@ export class Inbox<M> implements Messages<M> {
     this.#isClosed = true;
     this.end();
     this.#onClose();
-    // Each `#take` lets a waiting message into the queue, so this loop rejects those too.
-    for (let transfer = this.#take(); transfer !== undefined; transfer = this.#take()) {
+    // Each `#dequeue` lets a waiting message into the queue, so this loop rejects those too.
+    for (let transfer = this.#dequeue(); transfer !== undefined; transfer = this.#dequeue()) {
       transfer.stream.stop(APPLICATION_CODE.rejected);
     }
   }
@@ -85,7 +85,7 @@ export class Inbox<M> implements Messages<M> {
   async next(): Promise<IteratorResult<M, undefined>> {
     // Several loops can share an inbox, so the queue may be empty again after the wait.
     while (this.#queue.length === 0 && !this.#isEnded) await this.#changed.wait();
-    const transfer = this.#take();
+    const transfer = this.#dequeue();
     if (transfer !== undefined) return { value: this.#toMessage(transfer) };
     if (this.#error !== undefined) throw this.#error;
     return { done: true, value: undefined };
@@ -100,7 +100,7 @@ export class Inbox<M> implements Messages<M> {
     return this;
   }
 
-  #take(): Transfer | undefined {
+  #dequeue(): Transfer | undefined {
     const transfer = this.#queue.shift();
     if (transfer !== undefined) this.#slots.release();
     return transfer;

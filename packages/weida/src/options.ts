@@ -120,8 +120,8 @@ export function resolveSettings(
   guarantees: Settings['guarantees'],
 ): Settings {
   // `maxParkedReverse` is the only limit that can be 0, so it has its own check below.
-  const { maxParkedReverse: wanted, ...others } = options;
-  const limits = resolveLimits(others, DEFAULT_LIMITS);
+  const { maxParkedReverse: requestedParked, ...otherOptions } = options;
+  const limits = resolveLimits(otherOptions, DEFAULT_LIMITS);
   // `FrameReader` accepts at most 2^30. Without this check, a larger value would throw only when a
   // peer connects.
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
@@ -129,7 +129,7 @@ export function resolveSettings(
   const maxParked = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
   const maxParkedReverse = checkInteger(
     'maxParkedReverse',
-    wanted ?? Math.min(limits.maxParkedReverse, maxParked),
+    requestedParked ?? Math.min(limits.maxParkedReverse, maxParked),
     0,
     maxParked,
   );

@@ -4,14 +4,14 @@ import type { DataFrame, Uint } from '@aepkit/weida-codec';
 
 // `max_sequence_scopes` and `max_reorder_hold` in weida §10.
 const MAX_SCOPES = 1024;
-const MAX_WAITING = 256;
+const DEFAULT_CAPACITY = 256;
 
 export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 'topic'>): string {
   return JSON.stringify([endpoint, topic]);
 }
 
 /** Inserts a value into an LRU map, and returns the evicted value, if any. */
-function remember<T>(map: Map<string, T>, key: string, value: T): T | undefined {
+function setLru<T>(map: Map<string, T>, key: string, value: T): T | undefined {
   map.delete(key);
   map.set(key, value);
   if (map.size <= MAX_SCOPES) return undefined;
@@ -36,19 +36,19 @@ export class SequenceCounter {
   use<T>(scope: string, start: (sequence: number) => T): T {
     const sequence = this.#next.get(scope) ?? 0;
     const result = start(sequence);
-    remember(this.#next, scope, sequence + 1);
+    setLru(this.#next, scope, sequence + 1);
     return result;
   }
 }
 
 /** A message that leaves a {@link ReorderBuffer}. */
-export interface Released<T> {
+export interface ReleasedMessage<T> {
   readonly value: T;
   /** How many messages in its scope were skipped just before this one. They may still arrive. */
   readonly missed: number;
 }
 
-interface Waiting<T> {
+interface BufferedMessage<T> {
   readonly value: T;
   readonly scope: Scope<T>;
   readonly sequence: bigint;
@@ -58,7 +58,7 @@ interface Scope<T> {
   /** The number that is expected next. */
   next: bigint;
   /** Early messages by number. A sender can use a number twice, and both messages are passed on. */
-  readonly waiting: Map<bigint, Waiting<T>[]>;
+  readonly buffered: Map<bigint, BufferedMessage<T>[]>;
 }
 
 /**
@@ -67,32 +67,32 @@ interface Scope<T> {
  * recently used scope is flushed and evicted.
  */
 export class ReorderBuffer<T> {
-  readonly #maxWaiting: number;
+  readonly #capacity: number;
   readonly #scopes = new Map<string, Scope<T>>();
   /** In order of arrival. */
-  readonly #waiting = new Set<Waiting<T>>();
+  readonly #buffered = new Set<BufferedMessage<T>>();
 
-  /** @param maxWaiting how many messages to hold back across all scopes. 0 only detects gaps. */
-  constructor(maxWaiting: number = MAX_WAITING) {
-    this.#maxWaiting = maxWaiting;
+  /** @param capacity how many messages to hold back across all scopes. 0 only detects gaps. */
+  constructor(capacity: number = DEFAULT_CAPACITY) {
+    this.#capacity = capacity;
   }
 
-  /** Number of waiting messages. */
+  /** Number of buffered messages. */
   get size(): number {
-    return this.#waiting.size;
+    return this.#buffered.size;
   }
 
   /**
    * Adds a message and returns those that are now deliverable, in order. A scope starts at the
    * first number seen (NOTE-15), and late messages are released immediately.
    */
-  push(scope: string, sequence: Uint, value: T): Released<T>[] {
+  push(scope: string, sequence: Uint, value: T): ReleasedMessage<T>[] {
     const number = BigInt(sequence);
     const state: Scope<T> = this.#scopes.get(scope) ?? {
       next: number,
-      waiting: new Map(),
+      buffered: new Map(),
     };
-    const evicted = remember(
+    const evicted = setLru(
       this.#scopes,
 
       scope,
@@ -107,39 +107,39 @@ export class ReorderBuffer<T> {
       return [...released, { value, missed: 0 }, ...this.#releaseFrom(state, state.next)];
     }
 
-    const item: Waiting<T> = { value, scope: state, sequence: number };
-    this.#waiting.add(item);
-    state.waiting.set(number, [...(state.waiting.get(number) ?? []), item]);
-    if (this.#waiting.size <= this.#maxWaiting) return [];
+    const item: BufferedMessage<T> = { value, scope: state, sequence: number };
+    this.#buffered.add(item);
+    state.buffered.set(number, [...(state.buffered.get(number) ?? []), item]);
+    if (this.#buffered.size <= this.#capacity) return [];
 
-    const [oldest = item] = this.#waiting;
+    const [oldest = item] = this.#buffered;
     return this.#skipGaps(oldest.scope, oldest.sequence);
   }
 
-  /** Returns all waiting messages, in order within each scope. */
-  flush(): Released<T>[] {
+  /** Returns all buffered messages, in order within each scope. */
+  flush(): ReleasedMessage<T>[] {
     return [...this.#scopes.values()].flatMap((scope) => this.#skipGaps(scope, Infinity));
   }
 
   /** Releases the messages of a scope up to a number, and those that follow directly. */
-  #skipGaps(scope: Scope<T>, last: Uint): Released<T>[] {
-    const numbers = [...scope.waiting.keys()].filter((number) => number <= last);
+  #skipGaps(scope: Scope<T>, last: Uint): ReleasedMessage<T>[] {
+    const numbers = [...scope.buffered.keys()].filter((number) => number <= last);
     return numbers
       .sort((a, b) => Number(a - b))
       .flatMap((number) => this.#releaseFrom(scope, number));
   }
 
-  /** Releases the waiting messages from a number up to the next gap. */
-  #releaseFrom(scope: Scope<T>, first: bigint): Released<T>[] {
-    const released: Released<T>[] = [];
-    for (let number = first; scope.waiting.has(number); number++) {
-      for (const item of scope.waiting.get(number) ?? []) {
-        this.#waiting.delete(item);
+  /** Releases the buffered messages from a number up to the next gap. */
+  #releaseFrom(scope: Scope<T>, first: bigint): ReleasedMessage<T>[] {
+    const released: ReleasedMessage<T>[] = [];
+    for (let number = first; scope.buffered.has(number); number++) {
+      for (const item of scope.buffered.get(number) ?? []) {
+        this.#buffered.delete(item);
         released.push({ value: item.value, missed: Number(number - scope.next) });
         // Only the first message with this number reports the gap.
         scope.next = number;
       }
-      scope.waiting.delete(number);
+      scope.buffered.delete(number);
       scope.next = number + 1n;
     }
     return released;

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 
 import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/weida-codec';
 
-import { ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { noop, toWeidaError, WeidaError } from './errors.js';
 import type { Stream } from './transport/stream.js';
 
 /**
@@ -22,7 +22,7 @@ export type Metadata = Partial<
   Record<'topic' | 'contentType' | 'traceparent' | 'tracestate', string | undefined>
 >;
 
-export interface Outgoing {
+export interface OutgoingMessage {
   readonly header: DataFrame;
   readonly body: Uint8Array | AsyncIterable<unknown>;
 }
@@ -32,10 +32,10 @@ export function toOutgoing(
   endpoint: string | undefined,
   payload: Payload,
   metadata: Metadata,
-): Outgoing {
+): OutgoingMessage {
   // Without a listener, an early error such as a missing file would crash the process. It isn't
   // lost: reading the stream rethrows it.
-  if (payload instanceof Readable) payload.on('error', ignoreError);
+  if (payload instanceof Readable) payload.on('error', noop);
   const raw = isStreamed(payload) ? payload : asBytes(payload);
   const body = raw ?? toJson(payload);
 
@@ -91,14 +91,14 @@ export function checkPath(path: string): void {
   encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter: '' });
 }
 
-export async function* splitIntoPieces(body: Outgoing['body']): AsyncGenerator<Uint8Array> {
+export async function* splitIntoPieces(body: OutgoingMessage['body']): AsyncGenerator<Uint8Array> {
   for await (const chunk of isStreamed(body) ? body : [body]) {
     const bytes = asBytes(chunk);
     if (bytes === undefined) {
       throw new WeidaError('invalid-argument', 'a streamed payload must yield strings or bytes');
     }
-    for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-      yield bytes.subarray(at, at + PIECE_BYTES);
+    for (let offset = 0; offset < bytes.length; offset += PIECE_BYTES) {
+      yield bytes.subarray(offset, offset + PIECE_BYTES);
     }
   }
 }
@@ -110,7 +110,7 @@ export async function* splitIntoPieces(body: Outgoing['body']): AsyncGenerator<U
 export async function writeTransfer(
   stream: Stream,
   head: Uint8Array,
-  body: Outgoing['body'],
+  body: OutgoingMessage['body'],
 ): Promise<void> {
   try {
     if (!isStreamed(body) && body.length <= PIECE_BYTES) {
@@ -136,11 +136,11 @@ export async function writeTransfer(
 async function writePieces(
   stream: Stream,
   head: Uint8Array,
-  body: Outgoing['body'],
+  body: OutgoingMessage['body'],
 ): Promise<void> {
   // The loop must start even if this write fails, because only leaving a `for await` closes the
   // source. The next write then throws the error.
-  await stream.write([head], 'more').catch(ignoreError);
+  await stream.write([head], 'more').catch(noop);
   for await (const piece of splitIntoPieces(body)) await stream.write([piece], 'more');
   await stream.write([], 'fin');
 }

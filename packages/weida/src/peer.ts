@@ -2,7 +2,7 @@ import { checkDuration, MAX_TIMER_MS } from '@aepkit/utils';
 import type { DataFrame } from '@aepkit/weida-codec';
 
 import { Dialer } from './dialer.js';
-import { asIndeterminate, ignoreError, toError, toWeidaError, WeidaError } from './errors.js';
+import { asIndeterminate, noop, toError, toWeidaError, WeidaError } from './errors.js';
 import { Message } from './message.js';
 import {
   type ConnectOptions,
@@ -105,12 +105,12 @@ export class Peer implements AsyncDisposable {
         const { report } = options;
         const reportFields = report && session.reports.requestForExchange(report, stream);
         // If the upload fails, reading the reply reports the reason.
-        upload(encodeHead({ ...header, ...reportFields }, session.agreed)).catch(ignoreError);
+        upload(encodeHead({ ...header, ...reportFields }, session.agreed)).catch(noop);
         if (await stream.hasResponse()) return new Message(await session.readReply(stream));
-        const silence = `the connection ended without a reply. Check that the server is still running and that ${path} accepts requests`;
+        const message = `the connection ended without a reply. Check that the server is still running and that ${path} accepts requests`;
         // The server may or may not have processed the request.
         throw asIndeterminate(
-          toError(stream.failure ?? new WeidaError('connection-lost', silence)),
+          toError(stream.failure ?? new WeidaError('connection-lost', message)),
         );
       },
     );
@@ -229,7 +229,7 @@ export class Peer implements AsyncDisposable {
     const timer = setTimeout(onTimeout, Math.min(timeoutMs, MAX_TIMER_MS));
 
     const stopListening = onAbort(options.signal, (error) => cancellation.cancel(error));
-    const forget = (): void => {
+    const cleanup = (): void => {
       stopListening();
       calls.delete(cancellation);
       idleTimer.refresh();
@@ -237,12 +237,12 @@ export class Peer implements AsyncDisposable {
     };
     calls.add(cancellation);
 
-    let opened: Stream | undefined;
+    let openedStream: Stream | undefined;
     try {
       const use = { kind, payloadBytes: isStreamed(body) ? Infinity : body.length };
       const prepare = options.report && ((session: Session) => session.reports.expect(path));
       const { session, stream } = await dialer.open(cancellation, use, prepare);
-      opened = stream;
+      openedStream = stream;
       cancellation.onCancel((error) => stream.cancel(error));
       const upload = async (head: Uint8Array): Promise<void> => {
         isTimerPaused = isStreamed(body) && options.timeoutMs === undefined;
@@ -253,13 +253,13 @@ export class Peer implements AsyncDisposable {
       };
       return await run({ session, stream, header, cancellation, upload });
     } catch (cause) {
-      opened?.cancel();
+      openedStream?.cancel();
       throw toWeidaError(cause);
     } finally {
       clearTimeout(timer);
       // The call counts until its stream closes, because the caller may still read the reply.
-      if (opened === undefined) forget();
-      else opened.onClose(forget);
+      if (openedStream === undefined) cleanup();
+      else openedStream.onClose(cleanup);
     }
   }
 

@@ -5,7 +5,7 @@ import { BACKPRESSURE, type DataFrame } from '@aepkit/weida-codec';
 
 import { type ByteBudget, MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
 import type { Client, Endpoints } from './endpoints.js';
-import { ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { noop, toWeidaError, WeidaError } from './errors.js';
 import { SequenceCounter, sequenceScope } from './ordering.js';
 import {
   encodeHead,
@@ -57,16 +57,16 @@ export class Publisher {
   readonly #changed = new Condition();
   /** With `coalesce`: the newest unsent message of each subscriber, by topic. */
   readonly #unsent = new Map<Client, Map<string, Copy>>();
-  readonly #remove: () => void;
+  readonly #unregister: () => void;
   #dropped = 0;
   #isClosed = false;
 
   constructor(endpoints: Endpoints, path: string) {
     this.#endpoints = endpoints;
     this.#path = path;
-    this.#remove = endpoints.add(path, {
+    this.#unregister = endpoints.add(path, {
       pattern: 'publisher',
-      onChange: (client) => this.#sendUnsent(client),
+      onChange: (client) => this.#flushUnsent(client),
       onClose: () => this.close(),
     });
   }
@@ -105,9 +105,11 @@ export class Publisher {
     }
     // Copy the body, because the caller may reuse its buffer.
     const copies = this.#createCopies(header, Buffer.from(body));
-    const taken = copies.filter((copy) => this.#send(copy) || this.#keep(copy, topic)).length;
-    this.#dropped += copies.length - taken;
-    return taken;
+    const acceptedCount = copies.filter(
+      (copy) => this.#send(copy) || this.#coalesce(copy, topic),
+    ).length;
+    this.#dropped += copies.length - acceptedCount;
+    return acceptedCount;
   }
 
   /**
@@ -144,13 +146,14 @@ export class Publisher {
   ready(timeoutMs: number = DEFAULT_READY_TIMEOUT_MS): Promise<boolean> {
     const isFull = (client: Client | undefined): boolean =>
       client?.paths.has(this.#path) === true && !client.session.link.canOpen;
-    let full: Client[] = [];
+    let blockedClients: Client[] = [];
     // This runs on every change, so only rescan the subscribers once all known full ones have
     // recovered.
     const isReady = (): boolean => {
-      while (full.length > 0 && !isFull(full.at(-1))) full.pop();
-      if (full.length === 0) full = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
-      return full.length === 0;
+      while (blockedClients.length > 0 && !isFull(blockedClients.at(-1))) blockedClients.pop();
+      if (blockedClients.length === 0)
+        blockedClients = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
+      return blockedClients.length === 0;
     };
     return this.#changed.until(isReady, checkDuration('timeoutMs', timeoutMs, 0));
   }
@@ -158,8 +161,8 @@ export class Publisher {
   /** Frees the path. Subscriptions remain for the next publisher. */
   close(): void {
     this.#isClosed = true;
-    this.#remove();
-    for (const client of this.#unsent.keys()) this.#sendUnsent(client);
+    this.#unregister();
+    for (const client of this.#unsent.keys()) this.#flushUnsent(client);
   }
 
   /**
@@ -172,16 +175,16 @@ export class Publisher {
     }
     // Sequence numbers are negotiated per subscriber. A dropped copy still consumes its number, so
     // that the subscriber sees the gap.
-    const plain = encodeHead(header);
-    const numbered = this.#counter.use(sequenceScope(header), (sequence) =>
+    const plainHead = encodeHead(header);
+    const numberedHead = this.#counter.use(sequenceScope(header), (sequence) =>
       encodeHead({ ...header, sequence }),
     );
     const copies: Copy[] = [];
     for (const client of this.#endpoints.subscribersOf(this.#path)) {
       if (client.subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
       // Flush the backlog first, so that a stale message never follows this one.
-      if (this.#unsent.has(client)) this.#sendUnsent(client);
-      const head = client.session.isNumbered ? numbered : plain;
+      if (this.#unsent.has(client)) this.#flushUnsent(client);
+      const head = client.session.isNumbered ? numberedHead : plainHead;
       if (fitsPeer(head, client.session)) copies.push({ client, head, body });
       else this.#dropped++;
     }
@@ -218,21 +221,21 @@ export class Publisher {
   /** Sends a copy. Returns false if the subscriber cannot take it now. */
   #send({ client, head, body }: Copy): boolean {
     const stream = this.#open(client, body.length, body.length);
-    if (stream !== undefined) writeTransfer(stream, head, body).catch(ignoreError);
+    if (stream !== undefined) writeTransfer(stream, head, body).catch(noop);
     return stream !== undefined;
   }
 
   /**
    * Keeps a copy for later, if both sides have set `coalesce` and it fits. Returns whether it did.
    */
-  #keep(copy: Copy, topic: string): boolean {
+  #coalesce(copy: Copy, topic: string): boolean {
     const { client } = copy;
     if (client.session.agreed?.guarantees.backpressure !== BACKPRESSURE.coalesce) return false;
     const unsent = this.#unsent.get(client) ?? new Map<string, Copy>();
-    const older = unsent.get(topic);
-    const freedBytes = older === undefined ? 0 : unsentBytes(older);
+    const previous = unsent.get(topic);
+    const freedBytes = previous === undefined ? 0 : unsentBytes(previous);
     if (!client.buffer.tryReserve(unsentBytes(copy) - freedBytes)) return false;
-    if (older !== undefined) this.#dropped++;
+    if (previous !== undefined) this.#dropped++;
     // `set` preserves the topic's position. Moving it to the back would starve a busy topic.
     this.#unsent.set(client, unsent.set(topic, copy));
     return true;
@@ -242,7 +245,7 @@ export class Publisher {
    * Sends the unsent messages that a subscriber can take now. Drops them if the publisher is closed
    * or the subscriber has left.
    */
-  #sendUnsent(client: Client): void {
+  #flushUnsent(client: Client): void {
     const isGone = this.#isClosed || !client.paths.has(this.#path);
     for (const [topic, copy] of this.#unsent.get(client) ?? []) {
       if (!isGone && !client.session.link.canOpen) break;

@@ -51,7 +51,10 @@ interface ReportHost {
 export class Reports {
   readonly #host: ReportHost;
   /** The open reports that this side has requested, by id. */
-  readonly #open = new Map<Uint, { readonly options: ReportOptions; readonly cursor: Cursor }>();
+  readonly #openReports = new Map<
+    Uint,
+    { readonly options: ReportOptions; readonly cursor: Cursor }
+  >();
   #lastId = 0;
   /** On a client: its subscription to wrapped reports. */
   #subscribing: Promise<void> | undefined;
@@ -77,7 +80,7 @@ export class Reports {
   request(options: ReportOptions): ReportFields {
     const report = [...new Set(options.levels)].sort((a, b) => (a < b ? -1 : 1));
     this.#lastId++;
-    this.#open.set(this.#lastId, { options, cursor: new Cursor(report) });
+    this.#openReports.set(this.#lastId, { options, cursor: new Cursor(report) });
     return { reportId: this.#lastId, report };
   }
 
@@ -96,23 +99,23 @@ export class Reports {
         options.onEnd?.(error);
       },
     });
-    const giveUp = (): void => this.end(fields.reportId, new WeidaError('timeout'));
+    const onTimeout = (): void => this.end(fields.reportId, new WeidaError('timeout'));
     stream.onClose(() => {
       const { idleTimeoutMs } = this.#host.link.settings;
-      if (!isEnded) cancelTimer = after(backgroundTimers, idleTimeoutMs, giveUp);
+      if (!isEnded) cancelTimer = after(backgroundTimers, idleTimeoutMs, onTimeout);
     });
     return fields;
   }
 
   /** Ends a requested report, unless it has already ended. */
   end(reportId: Uint, error?: WeidaError): void {
-    const report = this.#open.get(reportId);
-    this.#open.delete(reportId);
+    const report = this.#openReports.get(reportId);
+    this.#openReports.delete(reportId);
     report?.options.onEnd?.(error);
   }
 
   endAll(error: WeidaError): void {
-    for (const reportId of this.#open.keys()) this.end(reportId, error);
+    for (const reportId of this.#openReports.keys()) this.end(reportId, error);
   }
 
   /** Returns the DATA head that wraps a report, if this link needs one. */
@@ -128,10 +131,10 @@ export class Reports {
 
   /** Handles a frame if it subscribes to wrapped reports. Returns whether it did. */
   takeSubscription(frame: Frame): boolean {
-    const isOurs =
+    const isReportSubscription =
       this.#host.link.wrapsReports && frame.kind === 'SUBSCRIBE' && frame.filter === REPORT_TOPIC;
-    this.#isSubscribed ||= isOurs;
-    return isOurs;
+    this.#isSubscribed ||= isReportSubscription;
+    return isReportSubscription;
   }
 
   /**
@@ -143,7 +146,7 @@ export class Reports {
     reportId: Uint,
     { reader, events }: { reader: FrameReader; events: readonly FrameEvent[] },
   ): Promise<void> {
-    const cursor = this.#open.get(reportId)?.cursor;
+    const cursor = this.#openReports.get(reportId)?.cursor;
     if (cursor === undefined) {
       stream.stop(APPLICATION_CODE.canceled);
       return;
@@ -152,7 +155,7 @@ export class Reports {
       for (;;) {
         for (const event of events) {
           if (event.type === 'record' && cursor.advance(event.record)) {
-            this.#open.get(reportId)?.options.onRecord(event.record);
+            this.#openReports.get(reportId)?.options.onRecord(event.record);
           }
         }
         // No timeout, because processing the message can take arbitrarily long.

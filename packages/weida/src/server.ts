@@ -28,8 +28,8 @@ export async function serve(
   const settings = resolveSettings(options, {
     offered: toGuarantees(options, options.coalesce ? 'detect' : 'reassemble'),
   });
-  const wanted = [addresses].flat();
-  if (wanted.length === 0) {
+  const addressList = [addresses].flat();
+  if (addressList.length === 0) {
     throw new WeidaError('invalid-argument', 'serve() needs at least one address');
   }
   const endpoints = new Endpoints(settings);
@@ -46,7 +46,7 @@ export async function serve(
     });
   };
   try {
-    for (const address of wanted) listeners.push(await listenAt(address, settings, onLink));
+    for (const address of addressList) listeners.push(await listenAt(address, settings, onLink));
   } catch (error) {
     await server.close();
     throw error;

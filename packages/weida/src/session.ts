@@ -24,15 +24,8 @@ import {
   type SubscriptionFrame,
 } from '@aepkit/weida-codec';
 
-import {
-  asIndeterminate,
-  fromWire,
-  ignoreError,
-  toError,
-  toWeidaError,
-  WeidaError,
-} from './errors.js';
-import { type Released, ReorderBuffer, SequenceCounter, sequenceScope } from './ordering.js';
+import { asIndeterminate, fromWire, noop, toError, toWeidaError, WeidaError } from './errors.js';
+import { type ReleasedMessage, ReorderBuffer, SequenceCounter, sequenceScope } from './ordering.js';
 import { encodeHead } from './payload.js';
 import { Reports } from './reports.js';
 import type { Link } from './transport/link.js';
@@ -92,7 +85,7 @@ export class Session {
     const { settings } = link;
     this.#ourHello = hello({ ...settings.guarantees, maxHeaderBytes: settings.maxHeaderBytes });
     this.link = link;
-    this.ready.catch(ignoreError);
+    this.ready.catch(noop);
     this.#handler = handler;
     this.#headerSlots = new Semaphore(settings.maxHeaderStreams);
     this.#cancelHelloTimer = after(systemTimers, settings.helloTimeoutMs, () => {
@@ -242,7 +235,7 @@ export class Session {
 
   /** HELLO bypasses `maxHeaderStreams`, so allow only one. */
   #readHello(stream: Stream): Promise<Head> {
-    if (this.#hasHello) throw secondHello();
+    if (this.#hasHello) throw duplicateHelloError();
     this.#hasHello = true;
     return this.#readHead(stream);
   }
@@ -252,7 +245,7 @@ export class Session {
       stream: role,
       maxHeaderBytes: this.link.settings.maxHeaderBytes,
     });
-    const tooSlow = (): WeidaError =>
+    const timeoutError = (): WeidaError =>
       new WeidaError(
         'timeout',
         'the other side did not complete a header in time. Check its load, or raise headerTimeoutMs',
@@ -261,7 +254,7 @@ export class Session {
     const cancelTimer =
       stream.isReadEnded || stream.role === 'control'
         ? undefined
-        : stream.abortAfter(this.link.settings.headerTimeoutMs, tooSlow);
+        : stream.abortAfter(this.link.settings.headerTimeoutMs, timeoutError);
     for (;;) {
       const chunk = stream.readNow() ?? (await stream.read(Infinity));
       // Without a complete header, `end` throws.
@@ -274,9 +267,9 @@ export class Session {
     }
   }
 
-  #negotiate(theirs: HelloFrame): void {
-    if (this.agreed !== undefined) throw secondHello();
-    const outcome = negotiate(this.#ourHello, theirs);
+  #negotiate(peerHello: HelloFrame): void {
+    if (this.agreed !== undefined) throw duplicateHelloError();
+    const outcome = negotiate(this.#ourHello, peerHello);
     this.#cancelHelloTimer();
     if (outcome.ok) {
       this.agreed = outcome;
@@ -304,7 +297,7 @@ export class Session {
     if (this.link.endReason !== undefined) this.#release(this.#reorder.flush());
   }
 
-  #release(released: readonly Released<Transfer>[]): void {
+  #release(released: readonly ReleasedMessage<Transfer>[]): void {
     for (const { value, missed } of released) {
       this.#handler.onTransfer({ ...value, missed });
     }
@@ -328,7 +321,7 @@ export class Session {
   }
 }
 
-const secondHello = (): WeidaError =>
+const duplicateHelloError = (): WeidaError =>
   new WeidaError('protocol-violation', 'the other side sent a second HELLO');
 
 /**

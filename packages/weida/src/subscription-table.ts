@@ -72,7 +72,7 @@ const subscriptionKey = (endpoint: string, filter: string): string =>
  * (NOTE-17).
  */
 export class SubscriptionTable {
-  readonly #max: number;
+  readonly #maxSubscriptions: number;
   readonly #index = new TopicFilterIndex<StoredSubscription>();
   readonly #entries = new Map<string, TopicFilterEntry<StoredSubscription>>();
   /**
@@ -82,7 +82,7 @@ export class SubscriptionTable {
   readonly #earlyCredit = new Map<string, Uint>();
 
   constructor(maxSubscriptions: number) {
-    this.#max = maxSubscriptions;
+    this.#maxSubscriptions = maxSubscriptions;
   }
 
   /** Number of filters on all paths. */
@@ -97,7 +97,7 @@ export class SubscriptionTable {
   subscribe(endpoint: string, filter: string): 'added' | 'unchanged' | 'limit-exceeded' {
     const key = subscriptionKey(endpoint, filter);
     if (this.#entries.has(key)) return 'unchanged';
-    if (this.size >= this.#max) return 'limit-exceeded';
+    if (this.size >= this.#maxSubscriptions) return 'limit-exceeded';
     const subscription = { endpoint, filter: TopicFilter.parse(filter), credit: new Credit() };
     subscription.credit.grant(this.#earlyCredit.get(key) ?? 0);
     this.#earlyCredit.delete(key);
@@ -126,7 +126,7 @@ export class SubscriptionTable {
     if (entry !== undefined) return entry.value.credit.grant(limit);
     if (limit > (this.#earlyCredit.get(key) ?? 0)) this.#earlyCredit.set(key, limit);
     const [oldest] = this.#earlyCredit.keys();
-    if (this.#earlyCredit.size > this.#max && oldest !== undefined) {
+    if (this.#earlyCredit.size > this.#maxSubscriptions && oldest !== undefined) {
       this.#earlyCredit.delete(oldest);
     }
     return false;
@@ -142,7 +142,7 @@ export class SubscriptionTable {
 
   /** Returns all subscriptions at a path. */
   at(endpoint: string): StoredSubscription[] {
-    const all = Array.from(this.#entries.values(), ({ value }) => value);
-    return all.filter((each) => each.endpoint === endpoint);
+    const subscriptions = Array.from(this.#entries.values(), ({ value }) => value);
+    return subscriptions.filter((each) => each.endpoint === endpoint);
   }
 }

@@ -1,5 +1,5 @@
 import { Dialer } from './dialer.js';
-import { ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { noop, toWeidaError, WeidaError } from './errors.js';
 import { Inbox, type Messages } from './inbox.js';
 import type { Message } from './message.js';
 import { encodeHead } from './payload.js';
@@ -50,7 +50,7 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
     for (const filter of filters) encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter });
     super(settings, options.toMessage, () => void this.dialer.drain(settings.shutdownTimeoutMs));
     this.dialer = new Dialer(connector, path, (transfer) => this.add(transfer));
-    this.ready.catch(ignoreError);
+    this.ready.catch(noop);
     const stopListening = onAbort(options.signal, () => this.close());
     this.finished = this.#keepSubscribed(options).finally(stopListening);
   }

@@ -4,15 +4,15 @@ import { WeidaError } from './errors.js';
 
 /** A counting semaphore that serves waiters in FIFO order. */
 export class Semaphore {
-  readonly #waiting = new Set<() => void>();
-  #free: number;
+  readonly #waiters = new Set<() => void>();
+  #freeSlots: number;
 
   constructor(size: number) {
-    this.#free = size;
+    this.#freeSlots = size;
   }
 
   get isFree(): boolean {
-    return this.#free > 0;
+    return this.#freeSlots > 0;
   }
 
   /**
@@ -21,8 +21,8 @@ export class Semaphore {
    */
   acquire(callback: () => void): () => void {
     if (this.tryAcquire()) callback();
-    else this.#waiting.add(callback);
-    return () => this.#waiting.delete(callback);
+    else this.#waiters.add(callback);
+    return () => this.#waiters.delete(callback);
   }
 
   /** Resolves with a slot held, or rejects if the call is canceled first. */
@@ -38,16 +38,16 @@ export class Semaphore {
 
   tryAcquire(): boolean {
     if (!this.isFree) return false;
-    this.#free--;
+    this.#freeSlots--;
     return true;
   }
 
   /** Passes a slot to the first waiting caller, or frees it. */
   release(): void {
-    const [next] = this.#waiting;
-    if (next === undefined) this.#free++;
+    const [next] = this.#waiters;
+    if (next === undefined) this.#freeSlots++;
     else {
-      this.#waiting.delete(next);
+      this.#waiters.delete(next);
       next();
     }
   }

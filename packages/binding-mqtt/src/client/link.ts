@@ -22,7 +22,7 @@ export class Link {
   readonly messages: PassThrough = new PassThrough({ objectMode: true, highWaterMark: 1 });
   readonly #client: MqttClient;
   readonly #ready: Promise<unknown>;
-  readonly #closing: Disposable;
+  readonly #abortListener: Disposable;
   #request: PromiseWithResolvers<EndpointResponse | undefined> | undefined;
   /** The endpoint publishes the reason for a rejection before it acknowledges or hangs up. */
   #rejection: EndpointResponse | undefined;
@@ -36,7 +36,7 @@ export class Link {
       this.#receive(topic, Buffer.from(payload), () => next());
     };
     this.#ready = this.#client.subscribeAsync(STATUS_TOPIC).catch(() => undefined);
-    this.#closing = addAbortListener(signal, () => this.#end());
+    this.#abortListener = addAbortListener(signal, () => this.#end());
   }
 
   get isOpen(): boolean {
@@ -93,7 +93,7 @@ export class Link {
     if (this.#rejection === undefined) this.#request?.reject(error);
     else this.#request?.resolve(this.#rejection);
     if (!this.isOpen) return;
-    this.#closing[Symbol.dispose]();
+    this.#abortListener[Symbol.dispose]();
     this.messages.end();
     this.#client.end(true);
   }

@@ -71,13 +71,13 @@ export async function openLink(
     createId: () => id ?? createId(),
   });
   const opened = Promise.withResolvers<SocketStatus>();
-  const isOwn = (await context.local?.findOwner(endpoint.url)) !== undefined;
+  const isLocalCollector = (await context.local?.findOwner(endpoint.url)) !== undefined;
   const client = connect(endpoint.url, {
     token: endpoint.token,
     role: 'consumer',
     onStatus(status) {
       opened.resolve(status);
-      if (isOwn && status.type === 'closed') closeIfStopped().catch(() => undefined);
+      if (isLocalCollector && status.type === 'closed') closeIfStopped().catch(() => undefined);
     },
     onRejected: (frame) => {
       dispatcher.refused(frame);
@@ -87,15 +87,15 @@ export async function openLink(
   const subscription = client.subscribe({ filter, resume: 'all' });
 
   function observe(wire: WireEvent): void {
-    const meaning = dispatcher.observe(wire.event);
-    onEvent?.(wire, meaning?.type === 'outcome');
+    const observation = dispatcher.observe(wire.event);
+    onEvent?.(wire, observation?.type === 'outcome');
   }
 
   async function listen(): Promise<void> {
     for await (const item of subscription.items()) if (item.type === 'event') observe(item);
   }
 
-  const overSocket: Deliver = async ({ wire }) => {
+  const deliverOverSocket: Deliver = async ({ wire }) => {
     const receipt = await client.command(wire);
     return receipt.type === 'rejected' ? receipt : undefined;
   };
@@ -107,23 +107,23 @@ export async function openLink(
   async function send(
     session: string,
     create: CreateCommand,
-    deliver: Deliver = overSocket,
+    deliver: Deliver = deliverOverSocket,
   ): Promise<{ id: string; outcome: CommandOutcome }> {
     // A retried command may already have been acknowledged.
-    const earlier =
+    const earlierEvents =
       id === undefined ? [] : await Array.fromAsync(storedEvents(context, endpoint, { session }));
-    const ackWindowMs = ackWindow ?? (await findAckWindow(client, session));
+    const ackWindowMs = ackWindow ?? (await fetchAckWindow(client, session));
     let sent = create(dispatcher, defined({ ackWindowMs }));
     // Must come after `create`, because the dispatcher ignores Events for unknown commands.
-    earlier.forEach(observe);
+    earlierEvents.forEach(observe);
 
-    for (let left = retries; ; left -= 1) {
+    for (let retriesLeft = retries; ; retriesLeft -= 1) {
       const refusal = await deliver(sent);
       if (refusal !== undefined) {
         dispatcher.refused({ cause: sent.id, code: refusal.code, detail: refusal.detail });
       }
       const outcome = await sent.outcome;
-      if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };
+      if (outcome.type !== 'timeout' || retriesLeft <= 0) return { id: sent.id, outcome };
       sent = dispatcher.retry(sent.id);
     }
   }
@@ -175,7 +175,7 @@ function rejectedError(
 }
 
 /** Returns the session's declared ack window in milliseconds, if exactly one agent claims it. */
-async function findAckWindow(client: SocketClient, session: string): Promise<number | undefined> {
+async function fetchAckWindow(client: SocketClient, session: string): Promise<number | undefined> {
   const roster = await client.roster().catch(() => []);
   const claims = roster.filter((entry) => entry.session === session);
   return claims.length === 1 ? parseAckWindow(claims[0]?.control) : undefined;

@@ -27,12 +27,12 @@ export function rosterCommand(context: Context) {
         if (context.stdout.isTTY) {
           await context.print(paint.dim('session  agent  instance  accepts'));
         }
-        await context.print(entries.map(entryLine));
+        await context.print(entries.map(formatEntry));
       }
     });
 }
 
-function entryLine({ session, agent, instance, control }: RosterEntry): string {
+function formatEntry({ session, agent, instance, control }: RosterEntry): string {
   const accepts = elementsOf(own(control, 'accepts'))
     .filter((type) => typeof type === 'string')
     .map((type) => type.replace(/^control\./, ''));

@@ -14,20 +14,22 @@ export async function* inBatches<T>(
 ): AsyncGenerator<T[]> {
   const source = items[Symbol.asyncIterator]();
   /** A pending read, carried over to the next batch. */
-  let waiting: Promise<IteratorResult<T>> | undefined;
+  let pendingRead: Promise<IteratorResult<T>> | undefined;
 
   /** Returns false once the source is exhausted. */
   async function fill(batch: T[]): Promise<boolean> {
-    let lingered: Promise<undefined> | undefined;
+    let lingerTimeout: Promise<undefined> | undefined;
     for (let size = 0; size < batchSize;) {
-      waiting ??= source.next();
-      const next = await (lingered === undefined ? waiting : Promise.race([waiting, lingered]));
+      pendingRead ??= source.next();
+      const next = await (lingerTimeout === undefined
+        ? pendingRead
+        : Promise.race([pendingRead, lingerTimeout]));
       if (next === undefined) break;
-      waiting = undefined;
+      pendingRead = undefined;
       if (next.done === true) return false;
       batch.push(next.value);
       size += measure(next.value);
-      lingered ??= delay(systemTimers, LINGER_MS).then(() => undefined);
+      lingerTimeout ??= delay(systemTimers, LINGER_MS).then(() => undefined);
     }
     return true;
   }
@@ -42,8 +44,8 @@ export async function* inBatches<T>(
       }
     }
   } finally {
-    const ended = source.return?.();
+    const cleanup = source.return?.();
     // `return` queues behind a pending read, so awaiting it could hang.
-    if (waiting === undefined) await ended;
+    if (pendingRead === undefined) await cleanup;
   }
 }

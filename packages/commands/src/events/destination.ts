@@ -47,25 +47,26 @@ export class Destination {
     items: readonly Item[],
     onRejected: (item: Item, reason: string) => void,
   ): Promise<void> {
-    const before = this.accepted;
+    const acceptedBefore = this.accepted;
     try {
-      await this.#sendAll(items);
+      await this.#sendWithRetry(items);
     } catch (error) {
       if (!(error instanceof ClientError) || error.index === undefined) throw error;
       const [first] = items;
       if (first !== undefined && items.length === 1) {
-        onRejected(first, this.#explain(error));
+        onRejected(first, this.#formatError(error));
         return;
       }
       // One bad Event fails the whole request, and there may be several, so resend them one by one.
-      for (const item of items.slice(this.accepted - before)) await this.send([item], onRejected);
+      for (const item of items.slice(this.accepted - acceptedBefore))
+        await this.send([item], onRejected);
     }
   }
 
   /** Converts an error for the user, noting how many Events were accepted before it. */
   toError(error: unknown): CliError {
     const { message, exitCode } =
-      error instanceof ClientError ? new CliError(this.#explain(error)) : toCliError(error);
+      error instanceof ClientError ? new CliError(this.#formatError(error)) : toCliError(error);
     if (this.accepted === 0) return new CliError(message, exitCode);
     const count = formatCount(this.accepted, 'Event');
     return new CliError(`${message}. ${count} accepted before the error`, exitCode);
@@ -84,15 +85,15 @@ export class Destination {
     return connect(url, { ...options, token });
   }
 
-  #explain(error: ClientError): string {
+  #formatError(error: ClientError): string {
     return sendErrorText(this.#context, this.#endpoint, error);
   }
 
-  async #sendAll(events: readonly WireEvent[]): Promise<void> {
+  async #sendWithRetry(events: readonly WireEvent[]): Promise<void> {
     const deadline = performance.now() + RESTART_TIMEOUT_MS;
-    const before = this.accepted;
+    const acceptedBefore = this.accepted;
     for (;;) {
-      const rest = events.slice(this.accepted - before);
+      const rest = events.slice(this.accepted - acceptedBefore);
       try {
         this.#client ??= await this.#connect();
         await this.#client.send(rest);
@@ -114,12 +115,14 @@ export class Destination {
     await this.close();
     // Until the collector is back, another user may have its port.
     while (performance.now() < deadline) {
-      const found = await findEventsEndpoint(this.#context, this.#flags).catch((error: unknown) => {
-        if (!(error instanceof NoCollectorError)) throw error;
-      });
-      if (found !== undefined) {
+      const endpoint = await findEventsEndpoint(this.#context, this.#flags).catch(
+        (error: unknown) => {
+          if (!(error instanceof NoCollectorError)) throw error;
+        },
+      );
+      if (endpoint !== undefined) {
         // Without a token, the rest of the session would be attributed to a different sender.
-        if (found.token !== undefined) this.#endpoint = found;
+        if (endpoint.token !== undefined) this.#endpoint = endpoint;
         return;
       }
       await delay(systemTimers, RETRY_INTERVAL_MS);

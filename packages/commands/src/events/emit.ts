@@ -72,7 +72,7 @@ async function emit(context: Context, file: string | undefined, flags: EmitFlags
 
 function emitOne(context: Context, event: WireEvent, flags: EmitFlags): Promise<void> {
   if (flags.dryRun === true) return context.print(event.json);
-  return sendWith(context, flags, (destination) =>
+  return withDestination(context, flags, (destination) =>
     destination.send([event], (_, reason) => {
       throw new CliError(reason);
     }),
@@ -101,7 +101,7 @@ async function printLines(context: Context, input: EventLines): Promise<void> {
 }
 
 function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promise<void> {
-  return sendWith(context, flags, async (destination) => {
+  return withDestination(context, flags, async (destination) => {
     for await (const lines of input.batches()) {
       await destination.send(lines, (line, reason) => input.skip(line, reason));
     }
@@ -109,7 +109,7 @@ function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promi
 }
 
 /** Runs `send` and reports how many Events were accepted, even on failure. */
-async function sendWith(
+async function withDestination(
   context: Context,
   flags: EmitFlags,
   send: (destination: Destination) => Promise<void>,
@@ -159,12 +159,12 @@ function createEvent(
     capture: flags.capture,
     data,
   };
-  const wire = checkEvent(withCapture(defined(members)));
+  const wire = toValidEvent(withCapture(defined(members)));
 
-  const unknown = unknownMembers(wire.event).map(
+  const unknownMemberWarnings = unknownMembers(wire.event).map(
     (path) => `unknown-member at ${path}: the schema of ${type} does not list it`,
   );
-  const problems = [...eventIssues(wire.event).map(issueText), ...unknown];
+  const problems = [...eventIssues(wire.event).map(issueText), ...unknownMemberWarnings];
   if (problems.length > 0 && flags.strict === true) {
     throw new CliError(`${problems.join('; ')}. Nothing was sent`);
   }
@@ -179,16 +179,16 @@ function withCapture(event: AepEvent): AepEvent {
 }
 
 /** Validates an Event, blaming the flag with the same name as the invalid attribute. */
-function checkEvent(event: AepEvent): WireEvent {
-  const invalid = ({ path, message }: { path: string; message: string }) =>
+function toValidEvent(event: AepEvent): WireEvent {
+  const toUsageError = ({ path, message }: { path: string; message: string }) =>
     new CliError(`${message}. Check --${/\w+/.exec(path)?.[0] ?? 'data'}`, EXIT.usage);
   try {
     const wire = wireEvent(event);
     for (const issue of checkEmission(wire.event)) {
-      if (issue.severity === 'error') throw invalid(issue);
+      if (issue.severity === 'error') throw toUsageError(issue);
     }
     return wire;
   } catch (error) {
-    throw error instanceof EnvelopeError ? invalid(error) : error;
+    throw error instanceof EnvelopeError ? toUsageError(error) : error;
   }
 }

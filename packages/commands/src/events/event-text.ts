@@ -66,8 +66,8 @@ export function issueText({
 }
 
 /** The part of a JSON schema that lists members. */
-interface Members {
-  readonly properties?: Readonly<Record<string, Members>>;
+interface ObjectSchema {
+  readonly properties?: Readonly<Record<string, ObjectSchema>>;
 }
 
 /**
@@ -76,15 +76,19 @@ interface Members {
  * reader sees them.
  */
 export function unknownMembers({ type, data }: AepEvent): string[] {
-  const schema = new Map<string, Members>(Object.entries(payloadSchemas)).get(type);
-  return data === undefined || schema === undefined ? [] : unknownBelow(data, schema, '$.data');
+  const schema = new Map<string, ObjectSchema>(Object.entries(payloadSchemas)).get(type);
+  return data === undefined || schema === undefined
+    ? []
+    : collectUnknownPaths(data, schema, '$.data');
 }
 
-function unknownBelow(value: unknown, { properties }: Members, path: string): string[] {
+function collectUnknownPaths(value: unknown, { properties }: ObjectSchema, path: string): string[] {
   if (properties === undefined || !isObject(value)) return [];
   return Object.entries(value).flatMap(([name, member]) => {
-    const at = memberPath(name, path);
-    const known = Object.hasOwn(properties, name) ? properties[name] : undefined;
-    return known === undefined ? [at] : unknownBelow(member, known, at);
+    const childPath = memberPath(name, path);
+    const childSchema = Object.hasOwn(properties, name) ? properties[name] : undefined;
+    return childSchema === undefined
+      ? [childPath]
+      : collectUnknownPaths(member, childSchema, childPath);
   });
 }

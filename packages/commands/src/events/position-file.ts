@@ -30,16 +30,16 @@ export function defaultPositionFile(
 }
 
 /** Stores per-session positions when tailing a collector. */
-export async function sessionPositions({ path, isResumed }: PositionFile): Promise<PositionStore> {
-  const saved = isResumed ? await readPositions(path, 'positions', isSessionPositions) : [];
-  const positions = new Map(saved.map((position) => [identify(position), position]));
-  const isCursor = (value: unknown) => value === undefined || typeof value === 'string';
-  let logCursor = isResumed ? await readPositions(path, 'logCursor', isCursor) : undefined;
+export async function openSessionStore({ path, isResumed }: PositionFile): Promise<PositionStore> {
+  const saved = isResumed ? await readField(path, 'positions', isSessionPositions) : [];
+  const positions = new Map(saved.map((position) => [sessionKey(position), position]));
+  const isOptionalString = (value: unknown) => value === undefined || typeof value === 'string';
+  let logCursor = isResumed ? await readField(path, 'logCursor', isOptionalString) : undefined;
   const write = () => writePositions(path, { positions: [...positions.values()], logCursor });
   return {
     load: () => Promise.resolve(saved),
     save(changed) {
-      for (const position of changed) positions.set(identify(position), position);
+      for (const position of changed) positions.set(sessionKey(position), position);
       return write();
     },
     loadCursor: () => logCursor,
@@ -51,20 +51,20 @@ export async function sessionPositions({ path, isResumed }: PositionFile): Promi
 }
 
 /** Stores the cursor when tailing with the subscription model. */
-export async function cursorStore({ path, isResumed }: PositionFile): Promise<CursorStore> {
-  const saved = isResumed ? await readPositions(path, 'cursor', isNonEmptyString) : undefined;
+export async function openCursorStore({ path, isResumed }: PositionFile): Promise<CursorStore> {
+  const saved = isResumed ? await readField(path, 'cursor', isNonEmptyString) : undefined;
   return { load: () => saved, save: (cursor) => writePositions(path, { cursor }) };
 }
 
 /** Stores file positions when tailing logs. */
-export function logPositions({ path, isResumed }: PositionFile): LogPositionStore {
+export function createLogStore({ path, isResumed }: PositionFile): LogPositionStore {
   return {
-    load: async () => (isResumed ? await readPositions(path, 'logs', isLogPositions) : {}),
+    load: async () => (isResumed ? await readField(path, 'logs', isLogPositions) : {}),
     save: (logs) => writePositions(path, { logs }),
   };
 }
 
-function identify({ source, session }: SavedPosition): string {
+function sessionKey({ source, session }: SavedPosition): string {
   return JSON.stringify([source, session]);
 }
 
@@ -82,7 +82,7 @@ function isSessionPosition(value: unknown): boolean {
   );
 }
 
-async function readPositions<T>(
+async function readField<T>(
   path: string,
   member: string,
   isValid: (value: unknown) => value is T,

@@ -8,7 +8,7 @@ import { defined, formatCount } from '@aepkit/utils';
 import { CliError, EXIT } from '../command.js';
 import type { Endpoint } from '../endpoint.js';
 import { createMatcher } from './log-input.js';
-import { cursorStore, type PositionFile, sessionPositions } from './position-file.js';
+import { openCursorStore, type PositionFile, openSessionStore } from './position-file.js';
 import { connectWeida, isWeida } from './weida-endpoint.js';
 
 export interface TailRequest {
@@ -36,7 +36,7 @@ export async function* subscribe(
     return;
   }
   const { url, token } = endpoint;
-  const positions = positionFile && (await sessionPositions(positionFile));
+  const positions = positionFile && (await openSessionStore(positionFile));
   const from = live === true ? undefined : 'all';
   const client = isWeida(url) ? await connectWeida(url, key) : connect(url, { token });
   const options = defined({ filter, capture, positions, from } as const);
@@ -56,7 +56,7 @@ async function* subscribeByModel(
       capture,
       delivery,
       from: live === true ? undefined : 'all',
-      cursorStore: positionFile && (await cursorStore(positionFile)),
+      cursorStore: positionFile && (await openCursorStore(positionFile)),
     } as const),
     live: follow,
     signal,
@@ -66,14 +66,14 @@ async function* subscribeByModel(
   for await (const item of subscription.items()) {
     // Node 22 responds with 400 to an upgrade at an unknown path.
     if (item.type === 'rejected' && (item.status === 404 || item.code === 'invalid-request')) {
-      throw notServed(url);
+      throw notServedError(url);
     }
     if (item.type !== 'message') {
       yield item;
       continue;
     }
     const event = decodeEventMessage(item.text);
-    if (event === undefined) throw notServed(url);
+    if (event === undefined) throw notServedError(url);
     if (matches(event)) yield { type: 'event', ...event, replaces: false };
     if (item.message.delivery?.mode !== 'best_effort') acknowledged += 1;
   }
@@ -82,7 +82,7 @@ async function* subscribeByModel(
   }
 }
 
-function notServed(url: string): CliError {
+function notServedError(url: string): CliError {
   const remedy = 'Start it with --subscriptions, or leave out --delivery';
   return new CliError(`${url} does not serve the subscription model. ${remedy}`, EXIT.usage);
 }

@@ -44,8 +44,8 @@ async function inspect(
   for await (const part of inspectStreams(countBytes(), { stream, maxHeaderBytes })) {
     await context.print(
       json === true
-        ? partJson(part)
-        : escapeText(`${String(part.at).padStart(8)}  ${describePart(part)}`),
+        ? formatPartAsJson(part)
+        : escapeText(`${String(part.at).padStart(8)}  ${formatPart(part)}`),
     );
     if (part.type === 'frame') frames += 1;
     if (part.type === 'error') {
@@ -56,12 +56,12 @@ async function inspect(
   context.say(`${formatCount(frames, 'frame')}, ${formatCount(bytes, 'byte')}${ending}`);
 }
 
-function describePart(part: InspectedPart): string {
+function formatPart(part: InspectedPart): string {
   switch (part.type) {
     case 'frame': {
       const { kind, ...fields } = part.frame;
       const header = `header of ${formatCount(part.headerLength, 'byte')} at ${part.headerAt}`;
-      return `${kind}, ${header}: ${JSON.stringify(fields, wireValue)}`;
+      return `${kind}, ${header}: ${JSON.stringify(fields, jsonReplacer)}`;
     }
     case 'record':
       return `record: level ${part.level}, offset ${part.offset}`;
@@ -76,14 +76,14 @@ function describePart(part: InspectedPart): string {
   }
 }
 
-function partJson(part: InspectedPart): string {
-  if (part.type !== 'error') return JSON.stringify(part, wireValue);
+function formatPartAsJson(part: InspectedPart): string {
+  if (part.type !== 'error') return JSON.stringify(part, jsonReplacer);
   const { code, clause, scope, detail } = part.error;
   return JSON.stringify({ type: 'error', at: part.at, code, clause, scope, message: detail });
 }
 
 /** A JSON replacer that writes bigints as strings and bytes as hex. */
-function wireValue(_name: string, value: unknown): unknown {
+function jsonReplacer(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return value.toString();
   return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
 }
@@ -105,7 +105,7 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
   const source: AsyncIterable<Buffer> = input === '-' ? context.stdin : createReadStream(input);
   let isHex: boolean | undefined;
   /** First digit of a byte whose second digit is in the next chunk. */
-  let odd = '';
+  let pendingDigit = '';
   for await (const chunk of source) {
     // A raw stream starts with "W" (0x57), so it can't be mistaken for hex.
     isHex ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
@@ -113,12 +113,13 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
       yield chunk;
       continue;
     }
-    const digits = odd + chunk.toString('latin1').replaceAll(/\s/g, '');
+    const digits = pendingDigit + chunk.toString('latin1').replaceAll(/\s/g, '');
     if (!/^[0-9a-f]*$/i.test(digits)) {
       throw new CliError('the input has characters other than hex digits. Remove them');
     }
-    odd = digits.length % 2 === 0 ? '' : digits.slice(-1);
-    yield Buffer.from(digits.slice(0, digits.length - odd.length), 'hex');
+    pendingDigit = digits.length % 2 === 0 ? '' : digits.slice(-1);
+    yield Buffer.from(digits.slice(0, digits.length - pendingDigit.length), 'hex');
   }
-  if (odd !== '') throw new CliError('the number of hex digits is odd. Each byte needs two');
+  if (pendingDigit !== '')
+    throw new CliError('the number of hex digits is odd. Each byte needs two');
 }

@@ -34,7 +34,7 @@ const ADDRESS = [
 ] as const;
 const PATH = ['<path>', 'Path on the server, such as /jobs'] as const;
 const JSON_FLAG = ['--json', 'Print each message as a JSON object'] as const;
-const WEIDA_KEY_FLAG = [
+const CLIENT_KEY_FLAG = [
   '--key <file>',
   'Client key for a weida:// server (default: none)',
 ] as const;
@@ -57,7 +57,7 @@ function sendCommand(name: string) {
     .argument('[data]', 'Payload, or - for standard input (default: empty)')
     .option('--topic <topic>', 'Topic of the message, for a queue')
     .option('--content-type <type>', 'Media type of the payload')
-    .option(...WEIDA_KEY_FLAG)
+    .option(...CLIENT_KEY_FLAG)
     .option('--timeout <seconds>', 'Give up after this many seconds', positive, 30);
 }
 
@@ -92,7 +92,7 @@ function subCommand() {
     .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
     .option('--queue', 'The path is a queue. Removes each message after printing it')
     .option('--count <n>', 'Stop after N messages', positive)
-    .option(...WEIDA_KEY_FLAG)
+    .option(...CLIENT_KEY_FLAG)
     .option(...JSON_FLAG);
 }
 
@@ -167,7 +167,7 @@ function loadKey(file: string, options?: { readonly create: boolean }): Promise<
   });
 }
 
-async function findKey({ key }: { readonly key?: string }): Promise<Identity | undefined> {
+async function loadOptionalKey({ key }: { readonly key?: string }): Promise<Identity | undefined> {
   return key === undefined ? undefined : loadKey(key);
 }
 
@@ -177,12 +177,12 @@ async function printFingerprint(context: Context, file: string): Promise<void> {
 }
 
 function parseClients(words: readonly string[] | undefined): ServeOptions['clients'] {
-  const only = words?.length === 1 ? words[0] : undefined;
-  return only === 'any-key' || only === 'anyone' ? only : words;
+  const keyword = words?.length === 1 ? words[0] : undefined;
+  return keyword === 'any-key' || keyword === 'anyone' ? keyword : words;
 }
 
 /** Connects for one message. */
-async function send(
+async function withPeer(
   context: Context,
   address: string,
   flags: SendFlags,
@@ -192,7 +192,7 @@ async function send(
   // The server can reject a pushed message after `push` has returned.
   const lateErrors: Error[] = [];
   await using peer = connect(address, {
-    identity: await findKey(flags),
+    identity: await loadOptionalKey(flags),
     reconnect: false,
     idleTimeoutMs: timeoutMs,
     onError: (error) => lateErrors.push(error),
@@ -208,7 +208,7 @@ function request(
   data: string | undefined,
   flags: SendFlags,
 ): Promise<void> {
-  return send(context, address, flags, async (peer, timeoutMs) => {
+  return withPeer(context, address, flags, async (peer, timeoutMs) => {
     const reply = await peer.request(path, data === '-' ? context.stdin : data, {
       ...flags,
       timeoutMs,
@@ -240,7 +240,7 @@ function push(
   data: string | undefined,
   flags: SendFlags,
 ): Promise<void> {
-  return send(context, address, flags, async (peer, timeoutMs) => {
+  return withPeer(context, address, flags, async (peer, timeoutMs) => {
     await peer.push(path, data === '-' ? context.stdin : (data ?? ''), { ...flags, timeoutMs });
     if (!(await peer.drain(timeoutMs))) {
       throw new CliError(
@@ -259,18 +259,18 @@ async function subscribe(
   flags: FlagsOf<typeof subCommand>,
 ): Promise<void> {
   // Start as `connected`, so that a successful first attempt prints nothing.
-  let last: Status['type'] = 'connected';
+  let lastStatus: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
-    if (status.type !== last) {
+    if (status.type !== lastStatus) {
       context.say(
         status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`,
       );
     }
-    last = status.type;
+    lastStatus = status.type;
   };
   const signal = context.interruptSignal();
   await using peer = connect(address, {
-    identity: await findKey(flags),
+    identity: await loadOptionalKey(flags),
     onStatus,
     onError: (error) => warn(context, error),
   });
@@ -299,7 +299,7 @@ async function runServer(
   const signal = context.interruptSignal();
   const stopped = once(signal, 'abort');
   await using server = await serve(address, {
-    identity: (await findKey(flags)) ?? createIdentity(),
+    identity: (await loadOptionalKey(flags)) ?? createIdentity(),
     clients: parseClients(flags.clients),
     onError: (error) => warn(context, error),
   });

@@ -7,8 +7,8 @@ import { expect, it } from 'vitest';
 import { Context } from '../../src/context.js';
 import {
   defaultPositionFile,
-  logPositions,
-  sessionPositions,
+  createLogStore,
+  openSessionStore,
 } from '../../src/events/position-file.js';
 import { createTestHost } from '../../src/testing.js';
 
@@ -18,10 +18,10 @@ it('a position file keeps the latest position of each session of each source acr
   needs('file modes');
   await using dir = await tempDir();
   const path = dir.file('deep', 'positions.json');
-  const first = await sessionPositions({ path, isResumed: false });
+  const first = await openSessionStore({ path, isResumed: false });
   await first.save([position, { ...position, source: 'other' }]);
   await first.save([{ ...position, seq: 9 }]);
-  expect(await (await sessionPositions({ path, isResumed: true })).load()).toEqual([
+  expect(await (await openSessionStore({ path, isResumed: true })).load()).toEqual([
     { ...position, seq: 9 },
     { ...position, source: 'other' },
   ]);
@@ -40,8 +40,8 @@ it.each([
   await using dir = await tempDir();
   await writeFile(dir.file('p'), text);
   const file = { path: dir.file('p'), isResumed: true };
-  await expect(sessionPositions(file)).rejects.toMatchObject({ exitCode: 2 });
-  await expect(logPositions(file).load()).rejects.toMatchObject({ exitCode: 2 });
+  await expect(openSessionStore(file)).rejects.toMatchObject({ exitCode: 2 });
+  await expect(createLogStore(file).load()).rejects.toMatchObject({ exitCode: 2 });
 });
 
 it('a position file that cannot be written is an error, and leaves no draft', async () => {
@@ -52,7 +52,7 @@ it('a position file that cannot be written is an error, and leaves no draft', as
     ...(process.platform === 'linux' ? ['/proc/aepkit/positions.json'] : []),
   ]) {
     await expect(
-      (await sessionPositions({ path, isResumed: false })).save([position]),
+      (await openSessionStore({ path, isResumed: false })).save([position]),
     ).rejects.toMatchObject({ exitCode: 1 });
   }
   expect(await readdir(dir.path)).toEqual(['p']);

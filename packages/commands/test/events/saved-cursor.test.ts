@@ -1,11 +1,11 @@
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { sessionPositions } from '../../src/events/position-file.js';
+import { openSessionStore } from '../../src/events/position-file.js';
 
 it('aep tail keeps its cursor beside its positions, and drops both when it starts over', async () => {
   await using dir = await tempDir();
-  const open = (isResumed: boolean) => sessionPositions({ path: dir.file('state'), isResumed });
+  const open = (isResumed: boolean) => openSessionStore({ path: dir.file('state'), isResumed });
   const position = { source: 'aep://test', session: 's1', epoch: 0, seq: 1 };
   const first = await open(false);
   await first.saveCursor!('log:1');

@@ -52,6 +52,6 @@ async function parseExact(text: string, log: LogCursors): Promise<LogPosition | 
   const { offset, knownUpTo = 0, logCursor } = CURSOR.exec(text)?.groups ?? {};
   if (logCursor === undefined) return undefined;
   const position = { offset: Number(offset), knownUpTo: Number(knownUpTo) };
-  const vouchedUpTo = (await log.resolveCursor(logCursor)) ?? -1;
-  return Math.max(position.offset, position.knownUpTo) <= vouchedUpTo ? position : undefined;
+  const maxValidOffset = (await log.resolveCursor(logCursor)) ?? -1;
+  return Math.max(position.offset, position.knownUpTo) <= maxValidOffset ? position : undefined;
 }

@@ -40,7 +40,7 @@ export interface LogStreamOptions {
   readonly onError: (error: unknown) => void;
 }
 
-interface Logged {
+interface LoggedEvent {
   readonly wire: WireEvent;
   readonly offset: number;
   /** Whether a replay returns it. */
@@ -99,14 +99,14 @@ export class LogStream implements EventStream {
     const length = batch.events.reduce((sum, { json }) => sum + json.length, 0);
     this.#pendingLength += length;
     this.#logCursor = cursors.cursor();
-    this.#inOrder(() => this.#announce(batch))
+    this.#inOrder(() => this.#notifyListeners(batch))
       .catch(onError)
       .finally(() => {
         this.#pendingLength -= length;
       });
   }
 
-  async #announce(batch: CommittedBatch): Promise<void> {
+  async #notifyListeners(batch: CommittedBatch): Promise<void> {
     for (const slice of sliceCommit(batch, this.#head, this.#options.view.senders)) {
       if (this.#listeners.size === 0) break;
       const entries = await this.#toEntries(slice, 0);
@@ -138,7 +138,7 @@ export class LogStream implements EventStream {
         // loop.
         await setImmediate();
         const { value } = await chunks.next();
-        return value && (await this.#toEntries(value.flatMap(toLogged), from.knownUpTo));
+        return value && (await this.#toEntries(value.flatMap(toLoggedEvents), from.knownUpTo));
       },
       close: () => void chunks.return(undefined).catch(() => undefined),
     };
@@ -161,7 +161,7 @@ export class LogStream implements EventStream {
     }
   }
 
-  async #toEntries(events: readonly Logged[], knownUpTo: number): Promise<StreamEntry[]> {
+  async #toEntries(events: readonly LoggedEvent[], knownUpTo: number): Promise<StreamEntry[]> {
     const { view } = this.#options;
     const visible = events.filter(({ wire }) => view.isVisible(wire.event));
     const lowered = await view.lower(visible.map(({ wire }) => wire));
@@ -195,16 +195,16 @@ export class LogStream implements EventStream {
 function* sliceCommit(
   { events, admissions, offsets, senders }: CommittedBatch,
   after: number,
-  wanted: LogView['senders'],
-): Generator<readonly Logged[]> {
-  const slice: Logged[] = [];
+  allowedSenders: LogView['senders'],
+): Generator<readonly LoggedEvent[]> {
+  const slice: LoggedEvent[] = [];
   let offset = after;
   let length = 0;
   for (const [index, wire] of events.entries()) {
     if (admissions[index] === 'duplicate') continue;
     const stored = admissions[index] === 'admitted';
     offset = offsets?.[index] ?? offset + Number(stored);
-    if (wanted?.includes(senders?.[index] ?? '') === false) continue;
+    if (allowedSenders?.includes(senders?.[index] ?? '') === false) continue;
     slice.push({ wire, offset, stored });
     length += wire.json.length;
     if (length < SLICE_LENGTH) continue;
@@ -214,7 +214,7 @@ function* sliceCommit(
   if (slice.length > 0) yield slice;
 }
 
-function toLogged(step: Replayed): Logged[] {
+function toLoggedEvents(step: Replayed): LoggedEvent[] {
   if (step.type !== 'event') return [];
   if (step.offset === undefined) throw new TypeError('the log replayed no offset for an Event');
   return [{ wire: step.wire, offset: step.offset, stored: true }];

@@ -35,7 +35,7 @@ const IN_MEMORY = {
 } as const;
 
 /** An authenticated caller and the ceiling it requested. */
-interface Admitted {
+interface Admission {
   readonly caller: Principal;
   readonly capture: Capture | undefined;
 }
@@ -61,16 +61,16 @@ export class SubscriptionServer {
     // Without a listener, a connection reset would crash the process.
     socket.on('error', () => socket.destroy());
     try {
-      const admitted = this.#admit(request);
-      const ending = new AbortController();
-      const connection = this.#register(admitted.caller, ending);
+      const admission = this.#admit(request);
+      const shutdown = new AbortController();
+      const connection = this.#register(admission.caller, shutdown);
       this.#sockets.add(socket);
       socket.once('close', () => {
         connection.close();
         this.#sockets.delete(socket);
         this.#socketClosed.wake();
       });
-      this.#accept(request, socket, head, (duplex) => this.#serve(duplex, admitted, ending));
+      this.#accept(request, socket, head, (duplex) => this.#serve(duplex, admission, shutdown));
     } catch (thrown) {
       const error = streamRejection(thrown);
       this.#host.reportRejection('subscriptions', error.describe(thrown));
@@ -83,7 +83,7 @@ export class SubscriptionServer {
     while (this.#sockets.size > 0) await this.#socketClosed.wait();
   }
 
-  #admit(request: IncomingMessage): Admitted {
+  #admit(request: IncomingMessage): Admission {
     const query = queryParameters(
       request.url ?? '',
       ['access_token', 'capture'],
@@ -107,10 +107,10 @@ export class SubscriptionServer {
    * Registers an idle hub connection, so that the socket counts toward the caller's limit and is
    * closed on shutdown or token revocation.
    */
-  #register(principal: Principal, ending: AbortController): Connection {
+  #register(principal: Principal, shutdown: AbortController): Connection {
     const sink = {
       ...callbackSink(() => undefined),
-      close: (reason: string) => ending.abort(reason),
+      close: (reason: string) => shutdown.abort(reason),
     };
     try {
       return this.#host.hub.connect({ sink, principal, positions: false });
@@ -121,25 +121,25 @@ export class SubscriptionServer {
     }
   }
 
-  /** `ending`'s abort reason is sent in `session.closed`. */
-  #serve(duplex: TextDuplex, admitted: Admitted, ending: AbortController): void {
-    const onFailure = (): void => ending.abort('unavailable');
-    const { stream, leave } = this.#streams.join({ ...admitted, onFailure });
-    const producer = this.#createProducer(stream, admitted.caller, ending);
-    ending.signal.addEventListener('abort', () => {
-      producer.close(ending.signal.reason as string);
+  /** `shutdown`'s abort reason is sent in `session.closed`. */
+  #serve(duplex: TextDuplex, admission: Admission, shutdown: AbortController): void {
+    const onFailure = (): void => shutdown.abort('unavailable');
+    const { stream, leave } = this.#streams.join({ ...admission, onFailure });
+    const producer = this.#createProducer(stream, admission.caller, shutdown);
+    shutdown.signal.addEventListener('abort', () => {
+      producer.close(shutdown.signal.reason as string);
       duplex.close();
       leave();
     });
     runProducer(producer, duplex, { transport: 'websocket' })
       .catch((error: unknown) => this.#host.log.error({ err: error }, 'a WebSocket failed'))
-      .finally(() => ending.abort('disconnected'));
+      .finally(() => shutdown.abort('disconnected'));
   }
 
   #createProducer(
     stream: EventStream,
     caller: Principal,
-    ending: AbortController,
+    shutdown: AbortController,
   ): SubscriptionProducer {
     const { id, log, store } = this.#host;
     return new SubscriptionProducer({
@@ -154,7 +154,7 @@ export class SubscriptionServer {
         // Dead-lettering would lose the Event, so end the session and let the consumer resume from
         // its cursor.
         if (incident.type === 'dead-letter' && incident.cause === 'timeout') {
-          ending.abort('slow-consumer');
+          shutdown.abort('slow-consumer');
         }
         if (incident.type === 'stream-failed' || incident.type === 'connection-failed') {
           log.error({ err: incident.error }, 'a consumer could not be served');

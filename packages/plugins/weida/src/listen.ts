@@ -16,7 +16,7 @@ import {
   unixAddress,
 } from '@aepkit/weida';
 
-import { findServerKeyFile, isQuic, type WeidaValues } from './settings.js';
+import { serverKeyPath, isQuic, type WeidaValues } from './settings.js';
 
 /**
  * Concurrent requests per connection. Each uses memory before it's authorized, and our clients only
@@ -41,9 +41,9 @@ export async function* describeServerKey(values: WeidaValues): AsyncGenerator<Fi
 
 export async function listen(host: Host, values: WeidaValues): Promise<Server> {
   const { hub, access, log } = host;
-  const keyFile = findServerKeyFile(values);
+  const keyFile = serverKeyPath(values);
   const server = await serve(toAddresses(values), {
-    identity: keyFile === undefined ? undefined : await openKey(keyFile),
+    identity: keyFile === undefined ? undefined : await loadOrCreateKey(keyFile),
     // An unknown key fails in the handshake, so that it cannot occupy a connection.
     clients: (fingerprint) => access.findPeer({ fingerprint }) !== undefined,
     // As on the TCP port, anyone can connect and the access rules decide what they may do.
@@ -62,12 +62,14 @@ export async function listen(host: Host, values: WeidaValues): Promise<Server> {
     onRejection: (rejection, caller) => host.reportRejection('weida', rejection, caller),
   });
 
-  const reachable = server.addresses.find((address) => isQuic(address) && !ANY_HOST.test(address));
-  if (reachable !== undefined) host.advertise('weida', reachable);
+  const publicAddress = server.addresses.find(
+    (address) => isQuic(address) && !ANY_HOST.test(address),
+  );
+  if (publicAddress !== undefined) host.advertise('weida', publicAddress);
   return server;
 }
 
-async function openKey(file: string): Promise<Identity> {
+async function loadOrCreateKey(file: string): Promise<Identity> {
   await mkdir(dirname(file), { recursive: true, mode: 0o700 });
   return await loadIdentity(file, { create: true });
 }
@@ -78,7 +80,7 @@ function toAddresses({ weida }: WeidaValues): string[] {
 
 /** Throws if other users can read the key, because they could then pose as this server. */
 async function readKey(values: WeidaValues): Promise<Identity | undefined> {
-  const file = findServerKeyFile(values);
+  const file = serverKeyPath(values);
   if (file === undefined || !existsSync(file)) return undefined;
   return createIdentity(await readPrivateFile(file));
 }

@@ -22,11 +22,7 @@ export const settings: WeidaSettings = {
 export const isQuic = (address: string): boolean => address.startsWith('weida://');
 
 /** Returns the server's key file, or `undefined` if no address needs one. */
-export function findServerKeyFile({
-  weida,
-  'weida-key': file,
-  data,
-}: WeidaValues): string | undefined {
+export function serverKeyPath({ weida, 'weida-key': file, data }: WeidaValues): string | undefined {
   if (!weida.some(isQuic)) return undefined;
   if (file !== undefined) return file;
   if (data !== undefined) return join(data, 'weida-key.pem');

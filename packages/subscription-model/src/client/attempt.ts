@@ -34,16 +34,16 @@ export type AttemptSettings = ClientOptions &
  * Why a connection has ended. `lost`: the producer no longer has all events after the cursor.
  * `no-replay`: it doesn't support cursors at all.
  */
-export type Ending =
+export type AttemptResult =
   | (Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined })
   | Rejected
   | { readonly type: 'lost' }
   | { readonly type: 'no-replay' };
 
-const COMPLETE: Ending = { type: 'closed', reason: 'complete' };
+const COMPLETE: AttemptResult = { type: 'closed', reason: 'complete' };
 
 /** The state that carries over between attempts. */
-interface Progress {
+interface ResumeState {
   readonly cursor: SavedCursor;
   /** The cursor to ask for, if the producer can replay. */
   readonly from: string | undefined;
@@ -80,8 +80,8 @@ class Watchdog {
  */
 export async function* attempt(
   settings: AttemptSettings,
-  progress: Progress,
-): AsyncGenerator<ClientItem, Ending> {
+  resumeState: ResumeState,
+): AsyncGenerator<ClientItem, AttemptResult> {
   const { url, connectTimeoutMs, signal } = settings;
   let duplex: TextDuplex;
   try {
@@ -89,7 +89,7 @@ export async function* attempt(
       openWebSocket(url, { ...settings, signal: deadline }),
     );
   } catch (error) {
-    return describeFailure(error, progress);
+    return resultFromError(error, resumeState);
   }
 
   const close = (): void => duplex.close();
@@ -98,7 +98,7 @@ export async function* attempt(
   try {
     watchdog.start();
     if (signal.aborted) close();
-    return yield* consume(duplex, settings, progress, watchdog);
+    return yield* consume(duplex, settings, resumeState, watchdog);
   } finally {
     watchdog.cancel();
     signal.removeEventListener('abort', close);
@@ -109,9 +109,9 @@ export async function* attempt(
 async function* consume(
   duplex: TextDuplex,
   { request, live, maxMessageBytes }: AttemptSettings,
-  progress: Progress,
+  resumeState: ResumeState,
   watchdog: Watchdog,
-): AsyncGenerator<ClientItem, Ending> {
+): AsyncGenerator<ClientItem, AttemptResult> {
   const items: ConsumerItem[] = [];
   const consumer = new SubscriptionConsumer({
     source: 'agent:aepkit',
@@ -119,36 +119,36 @@ async function* consume(
     send: (text) => duplex.send(text),
     onItem: (item) => items.push(item),
   });
-  const { from, cursor } = progress;
+  const { from, cursor } = resumeState;
   const subscription = consumer.subscribe({ ...request, ...defined({ from_cursor: from }) });
   // Without a replay, there is nothing that `live: false` could wait for.
-  const last = from === undefined ? 'created' : 'replayed';
+  const finalItemType = from === undefined ? 'created' : 'replayed';
   // `event.replayed` is optional (C4). Unless a producer promises it, silence ends the replay too.
-  let endsInSilence = !live;
+  let endsWhenIdle = !live;
   consumer.open();
 
   for await (const input of duplex.incoming) {
     consumer.receive(input);
     for (const item of items.splice(0)) {
-      const ending = findEnding(item, subscription.state === 'waiting');
-      if (ending !== undefined) return ending;
-      if (item.type === 'ready') endsInSilence &&= !reportsReplays(item.capabilities);
+      const result = resultFromItem(item, subscription.state === 'waiting');
+      if (result !== undefined) return result;
+      if (item.type === 'ready') endsWhenIdle &&= !reportsReplays(item.capabilities);
       if (item.type === 'created' || item.type === 'event') {
         watchdog.cancel();
-        yield* announce(item, progress);
-        if (endsInSilence) watchdog.start();
+        yield* toClientItems(item, resumeState);
+        if (endsWhenIdle) watchdog.start();
       }
       if (item.type === 'event') consumer.processed(item);
       cursor.move(subscription.cursor);
-      if (!live && item.type === last) return COMPLETE;
+      if (!live && item.type === finalItemType) return COMPLETE;
     }
     // Don't let acknowledgements pile up if the producer isn't reading.
     await duplex.drained();
   }
-  return describeClose(subscription.state === 'active', endsInSilence && watchdog.hasFired);
+  return resultFromClose(subscription.state === 'active', endsWhenIdle && watchdog.hasFired);
 }
 
-function describeClose(wasActive: boolean, isReplayOver: boolean): Ending {
+function resultFromClose(wasActive: boolean, isReplayOver: boolean): AttemptResult {
   if (!wasActive) return { type: 'closed', reason: 'no-response' };
   return isReplayOver ? COMPLETE : { type: 'closed', reason: 'cut' };
 }
@@ -157,9 +157,9 @@ function reportsReplays(capabilities: unknown): boolean {
   return elementsOf(own(capabilities, 'features')).includes(REPLAY_REPORT);
 }
 
-function* announce(
+function* toClientItems(
   item: Extract<ConsumerItem, { type: 'created' | 'event' }>,
-  { from, wasOpen, onOpen }: Progress,
+  { from, wasOpen, onOpen }: ResumeState,
 ): Generator<ClientItem, void> {
   if (item.type === 'event') {
     yield { type: 'message', message: item.message, text: item.text };
@@ -171,18 +171,18 @@ function* announce(
 }
 
 /** `isOpening`: the session isn't ready yet, so an error refuses the session itself. */
-function findEnding(item: ConsumerItem, isOpening: boolean): Ending | undefined {
+function resultFromItem(item: ConsumerItem, isOpening: boolean): AttemptResult | undefined {
   switch (item.type) {
     case 'rejected':
-      return describeRejection(item.error);
+      return resultFromRejection(item.error);
     case 'message-rejected':
-      return isOpening ? describeRejection(item.error) : undefined;
+      return isOpening ? resultFromRejection(item.error) : undefined;
     case 'expired':
-      return ended(item.reason);
+      return endedResult(item.reason);
     case 'session-ended':
       return isOpening && item.error !== undefined
-        ? describeRejection(item.error)
-        : ended(item.reason ?? item.error?.code);
+        ? resultFromRejection(item.error)
+        : endedResult(item.reason ?? item.error?.code);
     case 'bad':
       // It may have been an event, which the cursor must not skip.
       return { type: 'rejected', code: 'invalid-message', detail: item.detail };
@@ -191,11 +191,11 @@ function findEnding(item: ConsumerItem, isOpening: boolean): Ending | undefined 
   }
 }
 
-function ended(detail: string | undefined): Ending {
+function endedResult(detail: string | undefined): AttemptResult {
   return defined({ type: 'closed', reason: 'ended', detail });
 }
 
-function describeRejection({ code, message, retryable, details }: WireError): Ending {
+function resultFromRejection({ code, message, retryable, details }: WireError): AttemptResult {
   if (ownString(details, 'reason') === 'cursor not available') return { type: 'lost' };
   // §5 fixes these words, but not where they go (S-O19).
   if (JSON.stringify([message, details]).includes('replay not supported')) {
@@ -207,7 +207,7 @@ function describeRejection({ code, message, retryable, details }: WireError): En
 }
 
 /** Omits network error messages, which can contain the URL and any secrets in its query. */
-function describeFailure(error: unknown, { wasOpen }: Progress): Ending {
+function resultFromError(error: unknown, { wasOpen }: ResumeState): AttemptResult {
   if (!(error instanceof RouteError)) {
     const detail = ownString(error, 'code') ?? 'no connection';
     return { type: 'closed', reason: 'no-response', detail };

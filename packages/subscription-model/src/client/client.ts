@@ -25,12 +25,12 @@ export class SubscriptionClient implements AsyncDisposable {
    * @throws FilterError if the filter is invalid
    */
   subscribe(options: SubscribeOptions = {}): ClientSubscription {
-    const closed = [this.#stop.signal, this.#options.signal];
-    if (closed.some((signal) => signal?.aborted)) throw closedError();
+    const closeSignals = [this.#stop.signal, this.#options.signal];
+    if (closeSignals.some((signal) => signal?.aborted)) throw closedError();
     const url = new URL(this.#url);
     if (options.capture !== undefined) url.searchParams.set('capture', options.capture);
     const signal = AbortSignal.any(
-      [...closed, options.signal].filter((each) => each !== undefined),
+      [...closeSignals, options.signal].filter((each) => each !== undefined),
     );
     return new ClientSubscription({ ...this.#options, ...options, url, signal });
   }
@@ -59,8 +59,8 @@ export function connect(url: string | URL, options: ClientOptions = {}): Subscri
   return new SubscriptionClient(url, options);
 }
 
-function toSocketUrl(given: string | URL): URL {
-  const url = endpointUrl(given, ['http', 'https', 'ws', 'wss']);
+function toSocketUrl(address: string | URL): URL {
+  const url = endpointUrl(address, ['http', 'https', 'ws', 'wss']);
   if (url.protocol.startsWith('http')) {
     url.pathname = url.pathname.replace(/(?:\/subscriptions)?\/?$/, '/subscriptions');
   }

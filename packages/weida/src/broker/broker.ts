@@ -123,14 +123,14 @@ class Queue implements Endpoint {
   readonly #path: string;
   readonly #budget: ByteBudget;
   /** Messages that are still arriving have a second budget of the same size. */
-  readonly #arriving: ByteBudget;
+  readonly #uploadBudget: ByteBudget;
   readonly #redeliveryDelayMs: number;
   readonly #maxAttempts: number;
-  readonly #findDeadLetters: () => Queue | undefined;
-  readonly #waiting = new Set<Entry>();
+  readonly #getDeadLetterQueue: () => Queue | undefined;
+  readonly #readyEntries = new Set<Entry>();
   /** One timer cancellation per pending redelivery. */
-  readonly #delayed = new Set<() => void>();
-  #unsettled = 0;
+  readonly #redeliveryTimers = new Set<() => void>();
+  #unsettledCount = 0;
   #nextConsumer = 0;
 
   constructor(
@@ -144,16 +144,17 @@ class Queue implements Endpoint {
     this.#endpoints = endpoints;
     this.#path = path;
     this.#budget = new ByteBudget(checkLimit('queueBytes', queueBytes));
-    this.#arriving = new ByteBudget(queueBytes);
+    this.#uploadBudget = new ByteBudget(queueBytes);
     this.#redeliveryDelayMs = checkInteger('redeliveryDelayMs', redeliveryDelayMs, 0, MAX_TIMER_MS);
     this.#maxAttempts = checkLimit('maxAttempts', maxAttempts);
-    this.#findDeadLetters = () => (deadLetters === undefined ? undefined : findQueue(deadLetters));
+    this.#getDeadLetterQueue = () =>
+      deadLetters === undefined ? undefined : findQueue(deadLetters);
   }
 
   get stats(): QueueStats {
     return {
-      waiting: this.#waiting.size + this.#delayed.size,
-      unsettled: this.#unsettled,
+      waiting: this.#readyEntries.size + this.#redeliveryTimers.size,
+      unsettled: this.#unsettledCount,
       bytes: this.#budget.usedBytes,
     };
   }
@@ -164,7 +165,7 @@ class Queue implements Endpoint {
 
   onChange(client: Client): void {
     const subscriptions = client.subscriptions.at(this.#path);
-    for (const entry of this.#waiting) {
+    for (const entry of this.#readyEntries) {
       if (!client.session.link.canOpen || !subscriptions.some(({ credit }) => credit.available)) {
         return;
       }
@@ -173,7 +174,7 @@ class Queue implements Endpoint {
   }
 
   onClose(): void {
-    for (const cancelTimer of this.#delayed) cancelTimer();
+    for (const cancelTimer of this.#redeliveryTimers) cancelTimer();
   }
 
   async #accept(transfer: Transfer): Promise<void> {
@@ -210,20 +211,27 @@ class Queue implements Endpoint {
 
   /** Returns a copy of the payload, so that it doesn't retain a larger buffer. */
   async #read(upload: Message): Promise<Uint8Array> {
-    let counted = 0;
-    const count = (length: number): void => {
-      if (!this.#arriving.tryReserve(length - counted)) throw new WeidaError('rejected', NO_SPACE);
-      counted = length;
+    let reservedBytes = 0;
+    const reserve = (length: number): void => {
+      if (!this.#uploadBudget.tryReserve(length - reservedBytes))
+        throw new WeidaError('rejected', NO_SPACE);
+      reservedBytes = length;
     };
-    const body = await upload.collect(count).finally(() => this.#arriving.release(counted));
+    const body = await upload
+      .collect(reserve)
+      .finally(() => this.#uploadBudget.release(reservedBytes));
     return new Uint8Array(body);
   }
 
   /** Queues a message and offers it to the consumers round-robin. */
   #enqueue(entry: Entry): void {
-    this.#waiting.add(entry);
+    this.#readyEntries.add(entry);
     const clients = [...this.#endpoints.subscribersOf(this.#path)];
-    for (let left = clients.length; left > 0 && this.#waiting.has(entry); left--) {
+    for (
+      let remaining = clients.length;
+      remaining > 0 && this.#readyEntries.has(entry);
+      remaining--
+    ) {
       const client = clients[this.#nextConsumer % clients.length];
       this.#nextConsumer++;
       if (client !== undefined) this.#deliver(entry, client);
@@ -240,8 +248,8 @@ class Queue implements Endpoint {
     if (stream === undefined) return;
 
     credit.deliver();
-    this.#waiting.delete(entry);
-    this.#unsettled++;
+    this.#readyEntries.delete(entry);
+    this.#unsettledCount++;
     entry.attempts++;
 
     let isProcessed = false;
@@ -254,7 +262,7 @@ class Queue implements Endpoint {
       },
       onEnd: () => {
         credit.settle();
-        this.#unsettled--;
+        this.#unsettledCount--;
         // If the consumer has not read the payload, the open stream would keep it in memory, even
         // after its bytes are released from the budget.
         stream.cancel();
@@ -287,7 +295,8 @@ class Queue implements Endpoint {
 
   /** Removes, dead-letters or requeues a delivered message. */
   #settle(entry: Entry, client: Client, isProcessed: boolean): void {
-    const deadLetters = entry.attempts >= this.#maxAttempts ? this.#findDeadLetters() : undefined;
+    const deadLetters =
+      entry.attempts >= this.#maxAttempts ? this.#getDeadLetterQueue() : undefined;
     if (isProcessed) {
       entry.budget.release(entry.bytes);
       void entry.reporter?.end();
@@ -296,22 +305,22 @@ class Queue implements Endpoint {
       const header = { ...entry.header, endpoint: deadLetters.#path };
       deadLetters.#enqueue({ ...entry, header, reporter: undefined });
     } else if (this.#redeliveryDelayMs > 0) {
-      this.#delay(entry);
+      this.#scheduleRedelivery(entry);
     } else {
       // Requeue at the back, so that a poison message doesn't block the queue.
-      this.#waiting.add(entry);
+      this.#readyEntries.add(entry);
     }
     this.onChange(client);
     // If this consumer has not taken it again, offer it to the others.
-    if (this.#waiting.has(entry)) this.#enqueue(entry);
+    if (this.#readyEntries.has(entry)) this.#enqueue(entry);
   }
 
-  #delay(entry: Entry): void {
+  #scheduleRedelivery(entry: Entry): void {
     const cancelTimer = after(backgroundTimers, this.#redeliveryDelayMs, () => {
-      this.#delayed.delete(cancelTimer);
+      this.#redeliveryTimers.delete(cancelTimer);
       this.#enqueue(entry);
     });
-    this.#delayed.add(cancelTimer);
+    this.#redeliveryTimers.add(cancelTimer);
   }
 }
 

@@ -1,4 +1,4 @@
-import { fromWire, ignoreError, toApplicationCode, WeidaError } from '../errors.js';
+import { fromWire, noop, toApplicationCode, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import type { Cancellation } from '../waiting.js';
 import { Link, type LinkHandler, type StopListening } from './link.js';
@@ -71,7 +71,7 @@ class MemoryLink extends Link {
   start(handler: LinkHandler, hello: Uint8Array): void {
     this.handler = handler;
     // Each side reads its own `#control`, so write our HELLO into the peer's.
-    this.other.#control.createOpposite(Infinity).write([hello], 'fin').catch(ignoreError);
+    this.other.#control.createOpposite(Infinity).write([hello], 'fin').catch(noop);
     if (this.endReason === undefined) handler.onStream(this.#control);
     else handler.onEnd(this.endReason);
   }
@@ -98,11 +98,11 @@ class MemoryLink extends Link {
 
   /** Creates a stream, hands one end to the peer and returns the other. */
   #createPair(): Stream {
-    const theirs = new MemoryStream('transfer', this.other.settings.idleTimeoutMs);
-    const ours = theirs.createOpposite(this.settings.idleTimeoutMs);
-    ours.onClose(() => queueMicrotask(() => this.handler?.onCapacity()));
-    this.other.handler?.onStream(this.other.track(theirs));
-    return ours;
+    const remoteEnd = new MemoryStream('transfer', this.other.settings.idleTimeoutMs);
+    const localEnd = remoteEnd.createOpposite(this.settings.idleTimeoutMs);
+    localEnd.onClose(() => queueMicrotask(() => this.handler?.onCapacity()));
+    this.other.handler?.onStream(this.other.track(remoteEnd));
+    return localEnd;
   }
 }
 

@@ -3,7 +3,7 @@ import type { Cancellation } from '../waiting.js';
 import type { Stream } from './stream.js';
 
 /** Bounds memory if a peer requests reports but never allows streams for them. */
-const MAX_WAITING = 16_384;
+const MAX_WAITERS = 16_384;
 
 interface Waiter {
   readonly resolve: (stream: Stream) => void;
@@ -13,21 +13,21 @@ interface Waiter {
 
 /** A FIFO queue of callers waiting for the peer to allow another stream. */
 export class OpenQueue {
-  readonly #waiting = new Set<Waiter>();
+  readonly #waiters = new Set<Waiter>();
   #error: WeidaError | undefined;
 
   /** Resolves to the first stream that `tryOpen` returns. */
   async open(tryOpen: () => Stream | undefined, cancellation?: Cancellation): Promise<Stream> {
     if (this.#error !== undefined) throw this.#error;
-    if (this.#waiting.size >= MAX_WAITING) throw new WeidaError('limit-exceeded');
-    const stream = this.#waiting.size === 0 ? tryOpen() : undefined;
+    if (this.#waiters.size >= MAX_WAITERS) throw new WeidaError('limit-exceeded');
+    const stream = this.#waiters.size === 0 ? tryOpen() : undefined;
     if (stream !== undefined) return stream;
 
     return new Promise((resolve, reject) => {
       const waiter = { resolve, reject, tryOpen };
-      this.#waiting.add(waiter);
+      this.#waiters.add(waiter);
       cancellation?.onCancel((error) => {
-        this.#waiting.delete(waiter);
+        this.#waiters.delete(waiter);
         reject(error);
       });
     });
@@ -35,10 +35,10 @@ export class OpenQueue {
 
   /** Call this when a stream may be free. */
   retry(): void {
-    for (const waiter of this.#waiting) {
+    for (const waiter of this.#waiters) {
       const stream = waiter.tryOpen();
       if (stream === undefined) return;
-      this.#waiting.delete(waiter);
+      this.#waiters.delete(waiter);
       waiter.resolve(stream);
     }
   }
@@ -46,7 +46,7 @@ export class OpenQueue {
   /** Rejects the waiting callers, and all later ones. */
   fail(error: WeidaError): void {
     this.#error = error;
-    for (const { reject } of this.#waiting) reject(error);
-    this.#waiting.clear();
+    for (const { reject } of this.#waiters) reject(error);
+    this.#waiters.clear();
   }
 }

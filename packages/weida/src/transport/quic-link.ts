@@ -3,13 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { QuicConnection, QuicError, QuicErrorCode, QuicStream } from '@aepkit/quic';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
-import {
-  fromWire,
-  ignoreError,
-  toApplicationCode,
-  WeidaError,
-  type WeidaErrorCode,
-} from '../errors.js';
+import { fromWire, noop, toApplicationCode, WeidaError, type WeidaErrorCode } from '../errors.js';
 import type { Settings } from '../options.js';
 import type { Cancellation } from '../waiting.js';
 import { CONTROL_FRAME, Link, type LinkHandler, type StreamKind, type StreamUse } from './link.js';
@@ -47,7 +41,7 @@ export class QuicLink extends Link {
   readonly #connection: QuicConnection;
   readonly #context: StreamContext;
   readonly #window = new SendWindow(this.settings, () => this.#scheduleUpdate());
-  readonly #waiting = { uni: new OpenQueue(), bidi: new OpenQueue() };
+  readonly #openQueues = { uni: new OpenQueue(), bidi: new OpenQueue() };
   readonly #maxStreams = {
     uni: this.settings.maxConcurrentUniStreams,
     bidi: this.settings.maxConcurrentBidiStreams,
@@ -56,9 +50,9 @@ export class QuicLink extends Link {
    * Open incoming streams. QUIC's own limit isn't enough: it frees a slot as soon as we've read a
    * stream, which can be long before the application has.
    */
-  readonly #accepted = { uni: 0, bidi: 0 };
+  readonly #incomingCounts = { uni: 0, bidi: 0 };
   /** Open outgoing streams, bounded because a peer could allow any number and acknowledge none. */
-  readonly #opened = { uni: 0, bidi: 0 };
+  readonly #outgoingCounts = { uni: 0, bidi: 0 };
   #closeError: WeidaError | undefined;
   #isUpdateScheduled = false;
 
@@ -82,13 +76,13 @@ export class QuicLink extends Link {
       handler.onEnd(this.endReason);
       return;
     }
-    this.#sendHello(hello).catch(ignoreError);
+    this.#sendHello(hello).catch(noop);
     this.#connection.onChange = () => this.#update();
     this.#update();
   }
 
   open(cancellation?: Cancellation, use: StreamUse = CONTROL_FRAME): Promise<Stream> {
-    return this.#waiting[use.kind].open(() => this.#tryOpen(use), cancellation);
+    return this.#openQueues[use.kind].open(() => this.#tryOpen(use), cancellation);
   }
 
   override tryOpen(payloadBytes: number): Stream | undefined {
@@ -107,8 +101,8 @@ export class QuicLink extends Link {
 
   protected disconnect(reason: WeidaError): void {
     this.#connection.close(toApplicationCode(reason));
-    this.#waiting.uni.fail(reason);
-    this.#waiting.bidi.fail(reason);
+    this.#openQueues.uni.fail(reason);
+    this.#openQueues.bidi.fail(reason);
   }
 
   /** A failure surfaces as the link ending, or as the peer's HELLO timeout. */
@@ -125,7 +119,7 @@ export class QuicLink extends Link {
   }
 
   #canOpenStream(kind: StreamKind): boolean {
-    return this.#opened[kind] < this.#maxStreams[kind] && this.#connection.canOpen(kind);
+    return this.#outgoingCounts[kind] < this.#maxStreams[kind] && this.#connection.canOpen(kind);
   }
 
   #tryOpen({ kind, payloadBytes }: StreamUse): Stream | undefined {
@@ -134,9 +128,9 @@ export class QuicLink extends Link {
     const quic = canOpen ? this.#connection.tryOpen(kind) : undefined;
     if (quic === undefined) return undefined;
     const reservation = needsWindow ? this.#window.add(payloadBytes) : undefined;
-    return this.#count(
+    return this.#trackCounted(
       new QuicLinkStream(quic, 'reply', this.#context, reservation),
-      this.#opened,
+      this.#outgoingCounts,
       kind,
     );
   }
@@ -152,7 +146,7 @@ export class QuicLink extends Link {
     }
     for (const kind of ['uni', 'bidi'] as const) {
       this.#accept(kind, this.#maxStreams[kind]);
-      this.#waiting[kind].retry();
+      this.#openQueues[kind].retry();
     }
     this.handler?.onCapacity();
   }
@@ -168,7 +162,7 @@ export class QuicLink extends Link {
   }
 
   #accept(kind: StreamKind, maxStreams: number): void {
-    while (this.#accepted[kind] < maxStreams) {
+    while (this.#incomingCounts[kind] < maxStreams) {
       const quic = this.#connection.tryAccept(kind);
       if (quic === undefined) return;
       if (kind === 'bidi' && this.isRefusingRequests) {
@@ -176,11 +170,11 @@ export class QuicLink extends Link {
         continue;
       }
       const stream = new QuicLinkStream(quic, kind === 'uni' ? 'uni' : 'initiating', this.#context);
-      this.handler?.onStream(this.#count(stream, this.#accepted, kind));
+      this.handler?.onStream(this.#trackCounted(stream, this.#incomingCounts, kind));
     }
   }
 
-  #count(stream: Stream, counts: Record<StreamKind, number>, kind: StreamKind): Stream {
+  #trackCounted(stream: Stream, counts: Record<StreamKind, number>, kind: StreamKind): Stream {
     counts[kind]++;
     stream.onClose(() => {
       counts[kind]--;

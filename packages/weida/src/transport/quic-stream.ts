@@ -8,7 +8,7 @@ import { type Next, Stream, WINDOW_BYTES } from './stream.js';
 /** Size of the first read from an incoming stream, which is enough for most headers. */
 const FIRST_READ_BYTES = 2048;
 
-const STALLED =
+const STALLED_MESSAGE =
   'the transfer made no progress. Check the other side, or raise idleTimeoutMs. If many large payloads are unread, raise connectionReceiveWindowBytes or lower streamReceiveWindowBytes';
 
 /** The state that the streams of one link share. */
@@ -58,7 +58,7 @@ export class QuicLinkStream extends Stream {
   }
 
   override abort(failure: Failure): void {
-    super.abort(failure === 'timeout' ? new WeidaError('timeout', STALLED) : failure);
+    super.abort(failure === 'timeout' ? new WeidaError('timeout', STALLED_MESSAGE) : failure);
   }
 
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
@@ -134,9 +134,9 @@ export class QuicLinkStream extends Stream {
   #writeUnsent(): boolean {
     const unsent = this.#unsent;
     if (unsent === undefined) return false;
-    const taken = this.#quic.tryWrite(unsent.bytes, unsent.next === 'fin');
-    unsent.bytes = unsent.bytes.subarray(taken);
-    this.#reservation?.onWrite(taken, unsent.bytes.length > 0);
+    const written = this.#quic.tryWrite(unsent.bytes, unsent.next === 'fin');
+    unsent.bytes = unsent.bytes.subarray(written);
+    this.#reservation?.onWrite(written, unsent.bytes.length > 0);
     if (unsent.bytes.length > 0) return false;
 
     this.#unsent = undefined;

@@ -58,8 +58,8 @@ const toQuicLimits = (settings: Settings): Limits => ({
 /** Returns a host's IP addresses in resolver order. */
 async function resolveHost(host: string, code: 'unreachable' | 'unavailable'): Promise<string[]> {
   try {
-    const found = await dns.promises.lookup(host, { all: true, order: 'verbatim' });
-    return found.map(({ address }) => address);
+    const records = await dns.promises.lookup(host, { all: true, order: 'verbatim' });
+    return records.map(({ address }) => address);
   } catch (cause) {
     throw new WeidaError(code, `cannot find the host ${host}. Check its name`, { cause });
   }
@@ -102,7 +102,7 @@ export function quicConnector(address: string, settings: Settings): Connector {
 }
 
 /** Returns the check for client keys, or `undefined` if clients don't need a key. */
-function toTrust(
+function createClientVerifier(
   clients: Settings['options']['clients'],
   ip: string,
 ): ((fingerprint: string) => boolean) | undefined {
@@ -142,7 +142,7 @@ export async function listenQuic(
     port,
     alpn: ALPN,
     identity,
-    isTrusted: toTrust(clients, ip),
+    isTrusted: createClientVerifier(clients, ip),
     onConnection: (connection) => links.add(connection),
     onError: (cause) => onError?.(new WeidaError('internal', cause.message, { cause })),
   }).catch((error: unknown) => {
@@ -195,7 +195,9 @@ class AcceptedLinks {
   #isFull(fingerprint: string | undefined): boolean {
     if (this.#links.size >= this.#settings.maxConnections) return true;
     if (fingerprint === undefined) return false;
-    const own = [...this.#links].filter(({ identity }) => identity?.fingerprint === fingerprint);
-    return own.length >= this.#settings.maxConnectionsPerPeer;
+    const peerLinks = [...this.#links].filter(
+      ({ identity }) => identity?.fingerprint === fingerprint,
+    );
+    return peerLinks.length >= this.#settings.maxConnectionsPerPeer;
   }
 }

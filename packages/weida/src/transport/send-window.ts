@@ -63,12 +63,12 @@ export class SendWindow {
     this.#bytes += bytes;
     let writtenBytes = 0;
     return {
-      onWrite: (taken, isBlocked) => {
-        writtenBytes += taken;
+      onWrite: (acceptedBytes, isBlocked) => {
+        writtenBytes += acceptedBytes;
         if (isBlocked) entry.blockedAt = Infinity;
         else if (entry.blockedAt === Infinity) entry.blockedAt = performance.now();
         // Sending two full windows proves that the receiving application is reading this message.
-        if (writtenBytes > 2 * this.#streamWindowBytes) this.#discount(entry);
+        if (writtenBytes > 2 * this.#streamWindowBytes) this.#releaseBytes(entry);
       },
       onWritten: () => {
         entry.isWritten = true;
@@ -95,10 +95,10 @@ export class SendWindow {
 
   #remove(entry: Entry): void {
     this.#entries.delete(entry);
-    this.#discount(entry);
+    this.#releaseBytes(entry);
   }
 
-  #discount(entry: Entry): void {
+  #releaseBytes(entry: Entry): void {
     const wasFull = this.#bytes >= this.#maxBytes;
     this.#bytes -= entry.bytes;
     entry.bytes = 0;

@@ -26,23 +26,23 @@ export async function bindSocketFile(
 ): Promise<() => void> {
   // Bind in a private folder first, so that nobody can connect before the mode is set.
   const folder = join(dirname(path), `.${randomBytes(4).toString('base64url')}`);
-  const hidden = join(folder, 's');
-  // `hidden` must fit the limit too. Check its parent against a reduced limit, so that the error
+  const tempPath = join(folder, 's');
+  // `tempPath` must fit the limit too. Check its parent against a reduced limit, so that the error
   // names a path the caller recognizes.
-  checkSocketPath(dirname(path), MAX_PATH_BYTES - (hidden.length - dirname(path).length));
+  checkSocketPath(dirname(path), MAX_PATH_BYTES - (tempPath.length - dirname(path).length));
   try {
     await removeStale(path);
     mkdirSync(folder, 0o700);
     try {
-      await once(server.listen({ path: hidden, backlog: BACKLOG, exclusive: true }), 'listening');
-      chmodSync(hidden, mode);
+      await once(server.listen({ path: tempPath, backlog: BACKLOG, exclusive: true }), 'listening');
+      chmodSync(tempPath, mode);
       // Unlike a rename, this fails if another server won the race.
-      linkSync(hidden, path);
+      linkSync(tempPath, path);
     } finally {
       rmSync(folder, { recursive: true });
     }
-    const ours = lstatSync(path);
-    return () => removeIfSame(path, ours);
+    const socketStats = lstatSync(path);
+    return () => removeIfSame(path, socketStats);
   } catch (cause) {
     server.close();
     if (cause instanceof WeidaError) throw cause;
@@ -57,9 +57,9 @@ export async function bindSocketFile(
 
 /** Removes a dead server's socket, and throws if anything else is at the path. */
 async function removeStale(path: string): Promise<void> {
-  const found = lstatSync(path, { throwIfNoEntry: false });
-  if (found === undefined) return;
-  if (!found.isSocket()) {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return;
+  if (!stats.isSocket()) {
     throw new WeidaError('unavailable', `${path} exists and is not a socket. Choose another path`);
   }
   const probe = createConnection(path);
@@ -81,13 +81,13 @@ async function removeStale(path: string): Promise<void> {
       `a server is already listening at ${path}. Stop it, or choose another path`,
     );
   }
-  removeIfSame(path, found);
+  removeIfSame(path, stats);
 }
 
 /** Removes a file, unless another server has replaced it in the meantime. */
 function removeIfSame(path: string, expected: Stats): void {
-  const found = lstatSync(path, { throwIfNoEntry: false });
-  if (found?.ino === expected.ino && found.birthtimeMs === expected.birthtimeMs) {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats?.ino === expected.ino && stats.birthtimeMs === expected.birthtimeMs) {
     rmSync(path, { force: true });
   }
 }

@@ -12,7 +12,7 @@ import { backgroundTimers, delay } from '@aepkit/utils';
 import type { StreamRole } from '@aepkit/weida-codec';
 import { encodeLocalPreamble, GROUP_TOKEN_BYTES } from '@aepkit/weida-codec/local';
 
-import { ignoreError, toWeidaError, WeidaError } from '../errors.js';
+import { noop, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Cancellation, Semaphore } from '../waiting.js';
 import { Link, type LinkHandler, type UnixPeer } from './link.js';
@@ -58,7 +58,7 @@ function openSocket(
       onread: { buffer: readBuffer, callback },
     });
     socket.on('error', (cause) => reject(connectError(path, cause)));
-    const check = (identity: UnixPeer | undefined): void => {
+    const verifyPeer = (identity: UnixPeer | undefined): void => {
       if (identity !== undefined && (uid === undefined || identity.uid === uid)) {
         connection = { socket, identity };
         resolve(connection);
@@ -73,9 +73,9 @@ function openSocket(
       }
     };
     // A Unix socket usually connects immediately, and only then does the kernel know its peer.
-    const known = identify(socket);
-    if (known === undefined) socket.on('connect', () => check(identify(socket)));
-    else check(known);
+    const peer = identify(socket);
+    if (peer === undefined) socket.on('connect', () => verifyPeer(identify(socket)));
+    else verifyPeer(peer);
   });
 }
 
@@ -249,7 +249,7 @@ class ClientLink extends Link {
       for (const each of semaphores) if (!each.tryAcquire()) await each.wait();
       // Retry on any error. If the server is gone, the control connection reports it and ends this
       // loop.
-      const connection = await this.#openSocket().catch(ignoreError);
+      const connection = await this.#openSocket().catch(noop);
       if (connection !== undefined) {
         onParked();
         // A used connection releases its slots when its stream closes.

@@ -26,8 +26,8 @@ import type { Stream } from './stream.js';
 import { type Identify, loadIdentify } from './system-calls.js';
 
 /** How many sockets may be waiting for their preamble or a slot, per allowed connection. */
-const WAITING_PER_CONNECTION = 4;
-const MIN_WAITING = 256;
+const PENDING_PER_CONNECTION = 4;
+const MIN_PENDING = 256;
 
 /** Listens at a Unix socket, and groups its connections into one link per peer (weida §2.1). */
 export async function listenUnix(
@@ -82,7 +82,7 @@ class Acceptor {
   readonly #links = new Map<number, ServerLink>();
   /** Oldest first. */
   readonly #pendingSockets = new Set<PendingSocket>();
-  #accepted = 0;
+  #acceptedCount = 0;
 
   constructor(identify: Identify, settings: Settings, onLink: (link: Link) => void) {
     this.#identify = identify;
@@ -92,7 +92,7 @@ class Acceptor {
   }
 
   accept(socket: Socket): void {
-    this.#accepted++;
+    this.#acceptedCount++;
     this.#makeRoom();
 
     const pending: PendingSocket = {
@@ -124,8 +124,8 @@ class Acceptor {
    */
   async finish(): Promise<void> {
     // This terminates because the socket file is gone, so no new connections can arrive.
-    for (let seen = -1; seen !== this.#accepted;) {
-      seen = this.#accepted;
+    for (let lastCount = -1; lastCount !== this.#acceptedCount;) {
+      lastCount = this.#acceptedCount;
       // One tick accepts a connection, and the next one reads it.
       await setImmediate();
       await setImmediate();
@@ -135,7 +135,7 @@ class Acceptor {
 
   /** Evicts the oldest pending socket, so that idle ones can't lock out a responsive peer. */
   #makeRoom(): void {
-    const max = Math.max(MIN_WAITING, this.#settings.maxConnections * WAITING_PER_CONNECTION);
+    const max = Math.max(MIN_PENDING, this.#settings.maxConnections * PENDING_PER_CONNECTION);
     if (this.#pendingSockets.size < max) return;
 
     const [oldest] = this.#pendingSockets;
@@ -235,7 +235,7 @@ class Acceptor {
 }
 
 /** Passes all bytes after the preamble to a stream. */
-function feed(stream: SocketStream, { socket, rest }: PendingSocket): void {
+function pipeToStream(stream: SocketStream, { socket, rest }: PendingSocket): void {
   socket.on('data', (bytes: Buffer) => stream.push(bytes)).resume();
   stream.push(rest);
   if (socket.readableEnded) stream.pushEnd();
@@ -248,7 +248,7 @@ class ServerLink extends Link implements LocalGroup {
   readonly #control: PendingSocket;
   readonly #helloStream: SocketStream;
   readonly #parked = new Set<Socket>();
-  readonly #waiting = new OpenQueue();
+  readonly #openQueue = new OpenQueue();
   /**
    * Whether a used reverse socket is being kept open until the burst ends. Closing is slow, but
    * each deferred close holds a file descriptor, so we allow only one.
@@ -258,7 +258,7 @@ class ServerLink extends Link implements LocalGroup {
    * After the client's first transfer, a half-close means a disconnect rather than the end of
    * HELLO.
    */
-  #isUsed = false;
+  #hasTransfers = false;
 
   constructor(control: PendingSocket, settings: Settings, identity: UnixPeer) {
     super(settings, identity);
@@ -284,19 +284,19 @@ class ServerLink extends Link implements LocalGroup {
     socket.write(this.token);
     // Our HELLO must match the client's framing, so wait for its first bytes.
     this.#helloStream.onFirstBytes = (framing) => socket.write(toWire(framing, [hello], 'fin'));
-    feed(this.#helloStream, this.#control);
+    pipeToStream(this.#helloStream, this.#control);
     handler.onStream(this.#helloStream);
-    onPeerGone(socket, () => this.#helloStream.framing === 'plain' && !this.#isUsed, onGone);
+    onPeerGone(socket, () => this.#helloStream.framing === 'plain' && !this.#hasTransfers, onGone);
   }
 
   /** Adopts a transfer connection that already holds a slot. */
   add(pending: PendingSocket): void {
-    this.#isUsed = true;
+    this.#hasTransfers = true;
     const stream = this.releaseSlotOnClose(
       new SocketStream(pending.socket, 'transfer', this.settings),
     );
     if (this.live) {
-      feed(stream, pending);
+      pipeToStream(stream, pending);
       this.handler?.onStream(this.track(stream));
     } else {
       stream.cancel();
@@ -317,7 +317,7 @@ class ServerLink extends Link implements LocalGroup {
     });
     socket.resume();
     if (socket.readableEnded) socket.write(EMPTY);
-    this.#waiting.retry();
+    this.#openQueue.retry();
     if (this.live) this.handler?.onCapacity();
     else socket.destroy();
   }
@@ -341,11 +341,11 @@ class ServerLink extends Link implements LocalGroup {
   }
 
   open(cancellation?: Cancellation): Promise<Stream> {
-    return this.#waiting.open(() => this.tryOpen(), cancellation);
+    return this.#openQueue.open(() => this.tryOpen(), cancellation);
   }
 
   protected disconnect(reason: WeidaError): void {
     this.#helloStream.disconnect(this.#parked, reason);
-    this.#waiting.fail(reason);
+    this.#openQueue.fail(reason);
   }
 }
