@@ -19,6 +19,7 @@ const MAX_DETAIL_CHARS = 2000;
  * @throws {@link ConformanceError} `not-advertised` if discovery doesn't list the binding
  * @throws TypeError if `skip` names an unknown check
  * @example
+ * ```ts
  * const results = checkBinding({
  *   name: 'mqtt',
  *   start: ({ data, ...settings }, port) =>
@@ -27,11 +28,12 @@ const MAX_DETAIL_CHARS = 2000;
  *   skip: { 'own-sessions': 'a relay needs PostgreSQL to look up sessions by sender' },
  * });
  * for await (const { name, result, detail } of results) console.log(name, result, detail ?? '');
+ * ```
  */
 export async function* checkBinding(binding: Binding): AsyncGenerator<CheckResult> {
   const skip = new Map(Object.entries(binding.skip ?? {}));
   const unknownName = [...skip.keys()].find((name) => !CHECKS.some((check) => check.name === name));
-  if (unknownName !== undefined) throw new TypeError(`skip: there is no check ${unknownName}`);
+  if (unknownName !== undefined) throw new TypeError(`skip: unknown check ${unknownName}`);
 
   const testbed = await Testbed.open(binding);
   try {

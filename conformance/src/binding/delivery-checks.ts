@@ -3,7 +3,7 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
-import { REPLAY_BUFFER, MAX_EVENT_BYTES } from './testbed.js';
+import { MAX_EVENT_BYTES, REPLAY_BUFFER } from './testbed.js';
 import type { BindingCheck, BindingTrial } from './trial.js';
 
 /** Returns an Event whose text wouldn't survive being reserialized or split at U+2028. */

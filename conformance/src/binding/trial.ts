@@ -92,7 +92,9 @@ export class BindingTrial {
     const query = new URLSearchParams({ from: 'all', live: '0', filter: JSON.stringify(filter) });
     const url = `${this.testbed.url}/stream?${query.toString()}`;
     const lines = (await (await fetch(url, { headers: this.#headers })).text()).split('\n');
-    const stored = lines.filter((line) => line.startsWith('data: ')).map((line) => line.slice(6));
+    const stored = lines
+      .filter((line) => line.startsWith('data: '))
+      .map((line) => line.slice('data: '.length));
     expectEqual(
       'stored Events',
       stored,

@@ -53,7 +53,7 @@ function selectChecks(only: readonly string[] | undefined): readonly Check[] {
   const names = CHECKS.map(({ name }) => name);
   const unknownName = only?.find((name) => !names.includes(name));
   if (unknownName !== undefined) {
-    const message = `there is no check ${unknownName}. Choose from: ${names.join(', ')}`;
+    const message = `unknown check ${unknownName}. Choose from: ${names.join(', ')}`;
     throw new ConformanceError('unknown-check', message);
   }
   return CHECKS.filter(({ name }) => only?.includes(name) ?? true);

@@ -1,7 +1,7 @@
 import { createId } from '@aepkit/envelope';
 import { delay, elementsOf, own, systemTimers } from '@aepkit/utils';
 
-import { Skipped, Warning } from './errors.js';
+import { Warning } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
 import { AGENT, type Check, type Probe } from './probe.js';
 import type { Socket } from './reader.js';
@@ -61,7 +61,7 @@ function createCommand(probe: Probe, members: Message = {}): Message {
 
 function requireRouting(probe: Probe): void {
   probe.requireAdvertised('capabilities', 'control');
-  if (probe.target.token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
+  probe.requireToken();
 }
 
 /** Sends a command, and waits for its refusal. Returns undefined if an emitter gets it first. */

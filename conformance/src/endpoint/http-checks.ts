@@ -1,6 +1,6 @@
 import { own } from '@aepkit/utils';
 
-import { Skipped, Warning } from './errors.js';
+import { Warning } from './errors.js';
 import { expectEqual, expectRefusal, expectVersions, type Message } from './expect.js';
 import type { Check, Credentials, Probe } from './probe.js';
 
@@ -171,13 +171,8 @@ async function probeSendAccess(probe: Probe, credentials: Credentials): Promise<
 const filterBindings = (admissions: Admissions, isAdmitted: boolean): string[] =>
   Object.keys(admissions).filter((name) => admissions[name] === isAdmitted);
 
-function requireToken({ target }: Probe): string {
-  if (target.token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
-  return target.token;
-}
-
 async function checkWrongTokens(probe: Probe): Promise<void> {
-  const token = requireToken(probe);
+  const token = probe.requireToken();
   const wrongToken = `wrong-${probe.session}`;
   const { status } = await probe.post([probe.event()], { credentials: { header: wrongToken } });
   if (status !== 403) expectEqual('status of a POST with a wrong token', status, 401);
@@ -201,7 +196,7 @@ async function checkWrongTokens(probe: Probe): Promise<void> {
 
 /** A token is optional on localhost, but it's useless unless every binding requires it. */
 async function checkAnonymous(probe: Probe): Promise<void> {
-  requireToken(probe);
+  probe.requireToken();
   const rights = { read: await probeReadAccess(probe, {}), send: await probeSendAccess(probe, {}) };
   const allowed: string[] = [];
   for (const [verb, admissions] of Object.entries(rights)) {

@@ -14,6 +14,7 @@ const HEADERS_TIMEOUT_MS = 500;
 const WAKE_INTERVAL_MS = 25;
 /** Attempts per batch while the endpoint is busy. */
 const MAX_ATTEMPTS = 5;
+const DEFAULT_RETRY_MS = 1000;
 
 /** A target whose URL ends in a slash. */
 export type ResolvedTarget = Target & { readonly timeoutMs: number };
@@ -103,6 +104,13 @@ export class Probe {
     return value;
   }
 
+  /** Returns the target's token, or skips the check if there is none. */
+  requireToken(): string {
+    const { token } = this.target;
+    if (token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
+    return token;
+  }
+
   /** Returns whether the endpoint has a binding. Each one is optional (AEP-0003 §1). */
   has(route: 'stream' | 'socket'): boolean {
     return this.advertised('endpoints', route) !== undefined;
@@ -140,7 +148,9 @@ export class Probe {
     const url = new URL(isRelative ? address.replace(/^\/(?!\/)/, '') : address, this.target.url);
     // Never send the token to an origin that the user didn't specify.
     if (url.origin !== new URL(this.target.url).origin) {
-      throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
+      throw new Error(
+        `endpoints.${route} is at another address. Run the checks against ${url.origin}`,
+      );
     }
     for (const [key, value] of Object.entries(parameters)) {
       if (value === undefined) continue;
@@ -178,7 +188,10 @@ export class Probe {
   async emit(...events: readonly (Message | string)[]): Promise<void> {
     let response = await this.post(events);
     for (let attempt = 1; attempt < MAX_ATTEMPTS && isBusy(response); attempt += 1) {
-      await delay(systemTimers, Math.min(response.retryAfterMs ?? 1000, this.target.timeoutMs));
+      await delay(
+        systemTimers,
+        Math.min(response.retryAfterMs ?? DEFAULT_RETRY_MS, this.target.timeoutMs),
+      );
       response = await this.post(events);
     }
     const { status } = response;

@@ -13,9 +13,11 @@ type Outcome = Pick<CheckResult, 'result' | 'detail'>;
  * member, such as `cursor` or `sync`, are skipped for a log without it.
  *
  * @example
+ * ```ts
  * for await (const { name, result, detail } of checkLog({ open: () => openMyLog(url) })) {
  *   console.log(name, result, detail ?? '');
  * }
+ * ```
  */
 export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = target;

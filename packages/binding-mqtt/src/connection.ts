@@ -260,7 +260,10 @@ class MqttConnection {
       throw new RouteError(404, 'not-found', detail);
     }
     if (this.#stream !== undefined) {
-      throw new HubError('limit-exceeded', 'a connection has one stream. Open another connection');
+      throw new HubError(
+        'limit-exceeded',
+        'only one stream is allowed per connection. Open another connection',
+      );
     }
     if (this.#socket.destroyed) return;
 

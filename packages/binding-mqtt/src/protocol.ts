@@ -37,10 +37,10 @@ export type Status =
   /** The endpoint is closing the connection, with one of the hub's `CloseReason`s. */
   | { readonly type: 'closing'; readonly reason: string };
 
+const STREAM_PARAMETERS = ['filter', 'from', 'capture', 'live', 'cursor'] as const;
+
 /** The same parameters as for `GET /stream` (AEP-0003 §3.3). */
-export type StreamQuery = Readonly<
-  Partial<Record<'filter' | 'from' | 'capture' | 'live' | 'cursor', string>>
->;
+export type StreamQuery = Readonly<Partial<Record<(typeof STREAM_PARAMETERS)[number], string>>>;
 
 /** Percent-encoding keeps `/`, `+` and `#` out of the query. */
 export function toStreamTopic(query: StreamQuery): string {
@@ -58,8 +58,6 @@ export function parseStreamTopic(topic: string): StreamQuery | undefined {
   if (text === undefined) return undefined;
   const parameters = new URLSearchParams(text);
   const query = Object.fromEntries(parameters);
-  const validNames = ['filter', 'from', 'capture', 'live', 'cursor'].filter((name) =>
-    parameters.has(name),
-  );
+  const validNames = STREAM_PARAMETERS.filter((name) => parameters.has(name));
   return validNames.length === parameters.size ? query : undefined;
 }

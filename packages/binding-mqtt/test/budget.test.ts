@@ -11,7 +11,7 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import { connectAsync, type MqttClient } from 'mqtt';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
-import { serveSocket, type ServerContext } from '../src/connection.js';
+import { type ServerContext, serveSocket } from '../src/connection.js';
 
 const SHARE_BYTES = 300_000;
 

@@ -31,7 +31,9 @@ export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
  *
  * @throws RangeError if a limit is invalid
  * @example
+ * ```ts
  * weidaBinding(await serve(unixAddress('/run/aep.sock')), { hub, access });
+ * ```
  */
 export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindingOptions): void {
   const { hub, access, sync, onRejection } = options;
@@ -79,5 +81,5 @@ function toProvedPeer(peer: PeerIdentity | undefined): ProvedPeer {
   if (peer === undefined) return { uid: process.getuid?.() ?? -1 };
   if (peer.uid !== undefined) return { uid: peer.uid };
   if (peer.fingerprint !== undefined) return { fingerprint: peer.fingerprint };
-  throw new AccessError('missing-token', 'a key is needed. Connect with one');
+  throw new AccessError('missing-token', 'a client key is required. Connect with an identity');
 }

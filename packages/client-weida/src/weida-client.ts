@@ -42,8 +42,10 @@ export class WeidaClient extends RequestClient<WeidaSubscription> {
  * @throws TypeError if the address is invalid, or needs an `identity`
  * @throws RangeError if an option is out of range
  * @example
+ * ```ts
  * await using client = connect('/run/aep.sock');
  * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);
+ * ```
  */
 export function connect(address: string, options: WeidaClientOptions = {}): WeidaClient {
   return new WeidaClient(address, options);

@@ -101,7 +101,8 @@ export class WeidaSubscription extends StreamSubscription {
     const text = size > maxBytes ? undefined : ignoreErrors(() => decodeUtf8(bytes));
     if (text === undefined) {
       const code = size > maxBytes ? 'too-large' : 'invalid-utf8';
-      this.push({ type: 'invalid', code, detail: 'cannot read a line' });
+      const problem = size > maxBytes ? `exceeds ${maxBytes} bytes` : 'is not valid UTF-8';
+      this.push({ type: 'invalid', code, detail: `the line ${problem}` });
     } else if (text.startsWith('[')) {
       this.#readNotice(elementsOf(tryParseJson(text)));
     } else {

@@ -61,15 +61,15 @@ export const SINCE_FLAG = [
 ] as const;
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
-const integerParser =
-  (min: number) =>
-  (text: string): number => {
+/** Returns a parser for a flag whose value is an integer from `min` to `max`. */
+export function integerParser(min: number, max = Infinity): (text: string) => number {
+  const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;
+  return (text) => {
     const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-    if (!(value >= min && Number.isSafeInteger(value))) {
-      throw new InvalidArgumentError(`Use a whole number of at least ${min}.`);
-    }
-    return value;
+    if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Use a whole number ${range}.`);
   };
+}
 
 /** Parses a flag value as an integer of at least 1. */
 export const positive = integerParser(1);

@@ -7,13 +7,18 @@ import {
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from './command.js';
+import { CliError, EXIT, type FlagsOf, integerParser, TOKEN_FLAG } from './command.js';
 import type { Context } from './context.js';
 import { describeCause, findEndpoint, notReached, resolveEndpoint } from './endpoint.js';
 import { clip, escapeText, paint } from './terminal.js';
 
 const MAX_TIMEOUT_S = 3600;
 const MAX_DETAIL_COLUMNS = 700;
+const LABEL_COLUMNS = 4;
+const NAME_COLUMNS = 14;
+const GAP = '  ';
+/** Aligns a detail with the rule above it. */
+const DETAIL_INDENT = ' '.repeat(LABEL_COLUMNS + NAME_COLUMNS + 2 * GAP.length);
 
 const AFTER_HELP = `
 The checks store Events from the agent aep-conformance, so use a disposable endpoint if you can.
@@ -36,7 +41,7 @@ export function conformanceCommand(context: Context) {
     .option(
       '--timeout <seconds>',
       `Timeout for each response, at most ${MAX_TIMEOUT_S}`,
-      positive,
+      integerParser(1, MAX_TIMEOUT_S),
       10,
     )
     .option('--json', 'Print the report as a JSON object')
@@ -57,7 +62,7 @@ async function conformance(
     token === undefined
       ? await findEndpoint(context, { ...flags, url })
       : { ...resolveEndpoint(context, url), token };
-  const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
+  const timeoutMs = timeout * 1000;
 
   const checks: CheckResult[] = [];
   const counts = { passed: 0, warning: 0, failed: 0, skipped: 0 };
@@ -98,7 +103,8 @@ function formatResult({ name, rule, section, result, detail }: CheckResult): str
     failed: paint.red('FAIL'),
     skipped: paint.dim('skip'),
   };
-  const heading = `${labels[result]}  ${name.padEnd(14)}  ${rule} ${paint.dim(`(${section})`)}`;
+  const description = `${rule} ${paint.dim(`(${section})`)}`;
+  const heading = [labels[result], name.padEnd(NAME_COLUMNS), description].join(GAP);
   if (detail === undefined) return [heading];
-  return [heading, ' '.repeat(22) + clip(escapeText(detail), MAX_DETAIL_COLUMNS)];
+  return [heading, DETAIL_INDENT + clip(escapeText(detail), MAX_DETAIL_COLUMNS)];
 }

@@ -30,11 +30,11 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, ErrorHint>>>> = {
         'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
     },
     'invalid-url': {
-      message: 'public-url takes absolute http or https URLs, such as https://aep.example',
+      message: 'public-url must be an absolute http or https URL, such as https://aep.example',
     },
     'invalid-origin': {
       message:
-        'allowed-origin takes origins, such as https://dash.example, with scheme, host and port only',
+        'allowed-origin must be an origin (scheme, host and port only), such as https://dash.example',
     },
   },
   ConformanceError: {
@@ -47,9 +47,9 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, ErrorHint>>>> = {
   JsonlLogsError: {
     missing: usage('To wait for it, leave out --no-follow'),
     unreadable: usage('Check the path and its permissions'),
-    'not-followable': usage('Name a log file that you can read'),
+    'not-followable': usage('Specify a readable log file'),
     'not-empty': usage('--force replaces an earlier export'),
-    'not-replaceable': usage('Name a new folder'),
+    'not-replaceable': usage('Choose a new folder'),
   },
   ServiceError: {
     'no-manager': { advice: 'Let your agents start aepkit instead: aep setup' },

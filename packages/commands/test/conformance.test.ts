@@ -34,3 +34,10 @@ it('aep conformance says what to do about a missing token or server', async () =
     stderr: expect.stringContaining('Is the endpoint running?'),
   });
 });
+
+it('aep conformance rejects a --timeout above its maximum', async () => {
+  expect(await check('http://127.0.0.1:1', '--timeout', '3601')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('from 1 to 3600'),
+  });
+});

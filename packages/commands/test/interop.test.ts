@@ -30,7 +30,9 @@ it('tail --no-follow says what to do about an endpoint without replay-all', asyn
   await run(toy.url, ['emit', '-'], EVENTS.join(''));
   expect(await run(toy.url, ['tail', '--no-follow'])).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('cannot replay all its Events. Name a session with --session'),
+    stderr: expect.stringContaining(
+      'cannot replay all its Events. Select a session with --session',
+    ),
   });
   expect(await run(toy.url, ['tail', '--no-follow', '--json', '--session', 's1'])).toMatchObject({
     stdout: EVENTS.slice(1).join(''),

@@ -16,7 +16,7 @@ export interface ConnectionHost {
   /** Schedules `dispatch`, followed by `flush`. */
   wake(connection: QuicConnection): void;
   onClosed(connection: QuicConnection): void;
-  /** The handle may now be reused. */
+  /** Called once the module has freed the handle for reuse. */
   onForgotten(handle: number): void;
 }
 

@@ -15,7 +15,7 @@ const MESSAGES = {
   'protocol-error': 'QUIC or TLS protocol error. Check the peer implementation',
   internal: 'the QUIC module crashed and was restarted. Connect again',
   reset: 'the sender reset the stream',
-  stopped: 'the receiver does not want the rest of the stream',
+  stopped: 'the receiver stopped reading the stream',
 };
 
 /** Thrown when a QUIC operation fails, and also used to say why a connection or stream ended. */

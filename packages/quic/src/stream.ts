@@ -10,9 +10,9 @@ export type StreamKind = 'uni' | 'bidi';
 export interface StreamHost {
   readonly quinn: Quinn;
   call(name: ExportName, id: number, a?: number, b?: number): number;
-  /** There may be something to send. */
+  /** Schedules a flush. */
   wake(): void;
-  /** Both directions have ended. */
+  /** Called once both directions have ended. */
   onEnded(id: number): void;
 }
 

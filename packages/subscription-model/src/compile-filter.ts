@@ -22,7 +22,7 @@ import {
 import { isDeliveryMode, MAX_DEPTH, type Routable } from './message.js';
 import { compilePattern, patternIssue, type TypePattern } from './type-pattern.js';
 
-/** Each limit is a positive integer or `Infinity`. */
+/** Size limits for a filter. Each is a positive integer or `Infinity`. */
 export interface FilterLimits {
   /**
    * Maximum size as JSON text in bytes, including ignored fields.
@@ -66,8 +66,10 @@ export interface CompileOptions extends FilterLimits {
  * @throws {@link FilterError} if the filter is invalid
  * @throws RangeError if a limit is invalid
  * @example
+ * ```ts
  * const filter = compileFilter({ types: ['memory.*'], target: 'agent:researcher' });
  * filter.matches(message);
+ * ```
  */
 export function compileFilter(value: unknown, options: CompileOptions = {}): Filter {
   // Serializing would drop inherited fields, making the filter broader than intended.
@@ -178,7 +180,7 @@ function compileClause(
       throw new FilterError(
         'invalid-value',
         path,
-        `${field} takes a string or an array of strings`,
+        `${field} must be a string or an array of strings`,
       );
     }
     if (field === 'types' && lenient && patternIssue(item) !== undefined) continue;
@@ -195,7 +197,7 @@ function optionalString(
 ): string | undefined {
   const value = own(source, name);
   if (value !== undefined && typeof value !== 'string') {
-    throw new FilterError('invalid-value', `$.${name}`, `${name} takes a string`);
+    throw new FilterError('invalid-value', `$.${name}`, `${name} must be a string`);
   }
   return value;
 }

@@ -6,7 +6,7 @@ import type { MessageError, WireError } from './errors.js';
 import { DEFAULT_MAX_DELIVERY_BYTES, type DeliveryMode, type Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
-/** Limits are positive integers or `Infinity`. */
+/** Options for `SubscriptionConsumer`. Each limit is a positive integer or `Infinity`. */
 export interface ConsumerOptions extends PeerOptions {
   /** The `target` to set on outgoing messages, such as `memory:main`. */
   readonly target?: string;
@@ -38,16 +38,13 @@ export function resolveConsumerOptions(options: ConsumerOptions): ConsumerSettin
   };
 }
 
-/** An event to process. In modes above `best_effort`, call `processed` afterwards. */
+/** An event to process. Unless its mode is `best_effort`, call `processed` afterwards. */
 export interface EventItem {
   readonly type: 'event';
   readonly message: Message;
-  /**
-   * The message as received. Contains exact numbers above 2^53: use `parseJson` from
-   * `@aepkit/envelope` to read them.
-   */
+  /** The raw JSON. Unlike `message`, it preserves integers above 2^53. */
   readonly text: string;
-  /** The active subscriptions that match the event. The message does not name them (S-O25). */
+  /** The active subscriptions whose filters match, computed locally (S-O25). */
   readonly subscriptions: readonly ConsumerSubscription[];
   /** Delivery mode of this event (§4). */
   readonly mode: DeliveryMode;
@@ -91,7 +88,10 @@ export type ConsumerItem =
    * automatically.
    */
   | { readonly type: 'late'; readonly message: Message }
-  /** An event above `maxPending`. It is not acknowledged, so the producer sends it again. */
+  /**
+   * An event that arrived while `maxPending` others were unprocessed. It isn't acknowledged, so the
+   * producer will redeliver it.
+   */
   | { readonly type: 'postponed'; readonly message: Message }
   /** The replay is complete (C4). */
   | {
@@ -124,5 +124,5 @@ export type ConsumerItem =
     }
   /** A control message that isn't valid for this session or its current state. */
   | { readonly type: 'ignored'; readonly message: Message }
-  /** The received data is not a message. */
+  /** The producer sent data that isn't a valid message. */
   | { readonly type: 'bad'; readonly error: MessageError | undefined; readonly detail: string };

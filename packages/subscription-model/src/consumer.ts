@@ -35,10 +35,10 @@ import {
   isFinal,
   type Outgoing,
   parseIncoming,
+  peerHeartbeatMs,
   rejectionMessage,
   type SessionState,
   startHeartbeat,
-  peerHeartbeatMs,
 } from './peer.js';
 
 /** Sent until we know the producer's version, since it ignores the field it doesn't know (C8). */
@@ -57,6 +57,7 @@ type Outcome = ConsumerItem | 'handled' | undefined;
  * @throws TypeError if `source` is empty
  * @throws RangeError if a limit is invalid
  * @example
+ * ```ts
  * const send = (text: string) => socket.send(text);
  * const consumer = new SubscriptionConsumer({ source: 'agent:researcher', send, onItem });
  * consumer.open();
@@ -64,6 +65,7 @@ type Outcome = ConsumerItem | 'handled' | undefined;
  * function onItem(item: ConsumerItem) {
  *   if (item.type === 'event') store(item.message).then(() => consumer.processed(item));
  * }
+ * ```
  */
 export class SubscriptionConsumer {
   readonly #settings: ConsumerSettings;

@@ -24,7 +24,9 @@ export interface TextDuplex {
  * then rethrown.
  *
  * @example
+ * ```ts
  * await runProducer(producer, pipeDuplex(process.stdin, process.stdout), { transport: 'stdio' });
+ * ```
  */
 export async function runProducer<I>(
   producer: SubscriptionProducer<I>,
@@ -70,10 +72,12 @@ export async function runProducer<I>(
  * and is then rethrown.
  *
  * @example
+ * ```ts
  * for (;;) {
  *   duplex = await connect();
  *   await runConsumer(consumer, duplex);
  * }
+ * ```
  */
 export async function runConsumer(
   consumer: SubscriptionConsumer,

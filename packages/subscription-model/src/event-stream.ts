@@ -103,8 +103,10 @@ export interface MemoryStreamOptions {
  *
  * @throws RangeError if a limit is invalid
  * @example
+ * ```ts
  * const stream = memoryStream({ maxEvents: 100 });
  * const producer = new SubscriptionProducer({ source: 'memory:main', stream });
+ * ```
  */
 export function memoryStream(
   options: MemoryStreamOptions = {},

@@ -45,12 +45,15 @@ export type Version = Pick<Message, 'aep_version' | 'spec_version'>;
 /** Assumed until a peer states its version. */
 export const DEFAULT_VERSION: Version = { aep_version: MESSAGE_VERSION };
 
-/** The values we accept in whichever version field the peer uses. */
+/** Returns the values that we accept for the version field that the peer uses. */
 export function supportedVersions({ spec_version }: Version): readonly string[] {
   return spec_version === undefined ? [MESSAGE_VERSION] : [MESSAGE_VERSION, SPEC_VERSION];
 }
 
-/** Picks the version to respond with, even for an invalid message, unless it states none. */
+/**
+ * Returns the version to use when responding to a possibly invalid message, or `undefined` if it
+ * has no version field.
+ */
 export function versionOf(message: object): Version | undefined {
   if (own(message, 'aep_version') !== undefined) return DEFAULT_VERSION;
   const specVersion = own(message, 'spec_version');
@@ -74,7 +77,7 @@ export interface Delivery {
 
 /** A subscription model message (C1), which is distinct from an `@aepkit/envelope` Event. */
 export interface Message {
-  /** A message has this member or `spec_version`. If it has both, this one wins. */
+  /** Either this or `spec_version` is required. This takes precedence if both are set. */
   readonly aep_version?: typeof MESSAGE_VERSION;
   readonly spec_version?: typeof MESSAGE_VERSION | typeof SPEC_VERSION;
   readonly id: string;
@@ -251,7 +254,7 @@ export function checkMessage(value: unknown): Message {
 const isString = (value: unknown): value is string => typeof value === 'string';
 const isExpiry = (value: unknown): boolean =>
   value === null || (isString(value) && isRfc3339(value));
-// Unlike `isCount` in utils, accepts integers above 2^53, because `sequence` is unbounded.
+// `sequence` is unbounded, so this accepts integers above 2^53.
 const isSequenceNumber = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Salvages the fields needed to respond to a possibly invalid message. */

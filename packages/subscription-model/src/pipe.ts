@@ -25,7 +25,9 @@ export interface PipeOptions {
  *
  * @throws RangeError if the limit is invalid
  * @example
+ * ```ts
  * await runProducer(producer, pipeDuplex(child.stdout, child.stdin), { transport: 'stdio' });
+ * ```
  */
 export function pipeDuplex(
   input: Readable,

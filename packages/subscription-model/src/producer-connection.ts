@@ -73,7 +73,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   #isFull = false;
   /** Number of control messages since the transport became full. */
   #controlBacklog = 0;
-  /** The session that `drained` served first last time. */
+  /** Index of the session that the last `drained` call started with. */
   #roundRobinIndex = -1;
 
   constructor(core: ProducerCore, options: ConnectOptions, onClose: () => void) {

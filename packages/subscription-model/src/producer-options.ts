@@ -65,7 +65,7 @@ const DEFAULT_LIMITS = {
   maxControlBacklog: 1_024,
 };
 
-/** Limits are positive integers or `Infinity`. */
+/** Options for `SubscriptionProducer`. Each limit is a positive integer or `Infinity`. */
 export interface ProducerOptions<I = unknown>
   extends PeerOptions, FilterLimits, Readonly<Partial<typeof DEFAULT_LIMITS>> {
   /**

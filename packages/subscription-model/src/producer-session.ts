@@ -13,9 +13,9 @@ import {
   SPEC_VERSION,
 } from './message.js';
 import {
-  negotiateHeartbeatMs,
   answeredId,
   type Heartbeat,
+  negotiateHeartbeatMs,
   type Outgoing,
   schedule,
   startHeartbeat,
@@ -47,10 +47,7 @@ export class ProducerSession implements Session {
   readonly delivery: SessionDelivery;
   /** The peer's `source`, used as the `target` of our messages. */
   readonly #peerSource: string;
-  /**
-   * No other state is needed: a producer answers `session.opened` immediately, so the session is
-   * ready until it ends.
-   */
+  /** A producer answers `session.opened` immediately, so a session is either ready or ended. */
   ended = false;
   /** Number of subscriptions so far, including ended ones. */
   #issuedCount = 0;
@@ -163,7 +160,7 @@ export class ProducerSession implements Session {
       default:
         this.link.reject(
           message,
-          wireError('protocol_error', `${message.type} is not for a producer`),
+          wireError('protocol_error', `${message.type} cannot be sent to a producer`),
         );
     }
   }
@@ -265,7 +262,7 @@ export class ProducerSession implements Session {
     if (isFull) {
       return wireError(
         'subscription_rejected',
-        'too many subscriptions, or their filters are too large together',
+        'too many subscriptions, or their combined filters are too large',
         { reason: 'limit' },
       );
     }

@@ -35,11 +35,13 @@ export interface ProducerStats {
  * @throws TypeError if `source` is empty
  * @throws RangeError if a limit or `modes` is invalid
  * @example
+ * ```ts
  * const producer = new SubscriptionProducer({ source: 'memory:main' });
  * // `send` returns false if the socket is full.
  * const connection = producer.connect({ transport: 'websocket', send });
  * socket.on('message', (text) => connection.receive(text));
  * producer.publish({ type: 'memory.fact.added', payload: { fact: 'x' } });
+ * ```
  */
 export class SubscriptionProducer<I = unknown> {
   readonly #core: ProducerCore;
@@ -103,7 +105,7 @@ export class SubscriptionProducer<I = unknown> {
     if (settings.stream.append === undefined) {
       throw new StreamError(
         'not-appendable',
-        'the stream reads from an event log, so publish there',
+        'the stream is read-only. Append to its event log instead',
       );
     }
     return settings.stream.append(

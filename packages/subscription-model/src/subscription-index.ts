@@ -57,10 +57,12 @@ interface Entry<T> extends IndexEntry<T> {
  * under its most selective field. The results are the same as those of {@link Filter.matches}.
  *
  * @example
+ * ```ts
  * const index = new SubscriptionIndex<Subscriber>();
  * const entry = index.add(compileFilter({ types: 'task.*' }), subscriber);
  * for (const subscriber of index.match(message)) subscriber.deliver(message);
  * index.delete(entry);
+ * ```
  */
 export class SubscriptionIndex<T> {
   readonly #root = createNode<T>('', undefined);

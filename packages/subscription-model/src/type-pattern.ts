@@ -36,7 +36,9 @@ interface PatternOptions {
  * @throws {@link FilterError} if a segment is empty or mixes `*` with other characters (S-O3), or
  * there are more than `maxSegments`
  * @example
+ * ```ts
  * compilePattern('tool.*.progress').matches('tool.call.progress') // true
+ * ```
  */
 export function compilePattern(text: string, options: PatternOptions = {}): TypePattern {
   const { maxSegments = Infinity, path = '$' } = options;

@@ -61,12 +61,14 @@ export type AcceptWebSocket = (
  * first.
  * @throws RangeError for an invalid limit
  * @example
+ * ```ts
  * const accept = webSocketAcceptor();
  * server.on('upgrade', (request, socket, head) => {
  *   accept(request, socket, head, (duplex) => {
  *     void runProducer(producer, duplex, { transport: 'websocket' });
  *   });
  * });
+ * ```
  */
 export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSocket {
   const { maxMessageBytes, idleTimeoutMs } = resolveLimits(options, LIMITS);
@@ -94,7 +96,9 @@ export function webSocketAcceptor(options: WebSocketOptions = {}): AcceptWebSock
  *
  * @throws RouteError from `@aepkit/utils/http` if the server responds with an HTTP error
  * @example
+ * ```ts
  * await runConsumer(consumer, await openWebSocket('ws://127.0.0.1:8787/subscriptions', { token }));
+ * ```
  */
 export async function openWebSocket(
   url: string | URL,

@@ -24,6 +24,10 @@ const MAJOR = {
   simple: 0xe0,
 } as const;
 const INFO_BITS = 0x1f;
+/** Arguments below this are stored in the info itself. */
+const INLINE_LIMIT = 24;
+/** Infos of the major type `simple`. */
+const SIMPLE = { false: 20, extended: 24, halfFloat: 25 } as const;
 /** The highest info that stands for an argument. */
 const MAX_INFO = 27;
 /** The info of an item that has an end marker in place of a length. */
@@ -69,7 +73,8 @@ export class CborReader {
   /** Reads the head of the outermost map, and returns its number of entries. */
   headerMap(): number {
     const info = this.#peek() - MAJOR.map;
-    if (info >= 0 && info <= MAX_INFO) return info < 24 ? this.#readShortHead(info) : this.map();
+    if (info >= 0 && info <= MAX_INFO)
+      return info < INLINE_LIMIT ? this.#readShortHead(info) : this.map();
     if (info === INDEFINITE) {
       this.failAt(this.#position, 'indefinite-length', 'W-149', 'a map has indefinite length');
     }
@@ -93,7 +98,7 @@ export class CborReader {
     const info = this.#peek();
     if (info > MAX_INFO)
       this.#failUnexpected('key-type', 'W-124', 'a key is not an unsigned integer');
-    const key = info < 24 ? this.#readShortHead(info) : this.#readArgument(info);
+    const key = info < INLINE_LIMIT ? this.#readShortHead(info) : this.#readArgument(info);
     if (key > previous) return key;
     // Keys must ascend, so comparing with the previous key finds all duplicates (weida §5 D5).
     if (key === previous) this.failAt(at, 'duplicate-key', 'W-123', `key ${key} twice`);
@@ -221,7 +226,7 @@ export class CborReader {
   /** Reads the head of an item of one major type, and returns its value or length. */
   #readHead(major: number, expected: string): Uint {
     const info = this.#peek() - major;
-    if (info >= 0 && info < 24) return this.#readShortHead(info);
+    if (info >= 0 && info < INLINE_LIMIT) return this.#readShortHead(info);
     return info >= 0 && info <= MAX_INFO
       ? this.#readArgument(info)
       : this.#failUnexpected('wrong-type', 'W-125', `the value must be ${expected}`);
@@ -250,9 +255,9 @@ export class CborReader {
   /** Moves past a head with this info, and returns its argument. */
   #readArgument(info: number): Uint {
     const at = this.#position++;
-    if (info < 24) return info;
+    if (info < INLINE_LIMIT) return info;
     return info < MAX_INFO
-      ? this.#readBigEndian(at, 1 << (info - 24))
+      ? this.#readBigEndian(at, 1 << (info - INLINE_LIMIT))
       : joinUint(this.#readBigEndian(at, 4), this.#readBigEndian(at, 4));
   }
 
@@ -286,10 +291,10 @@ export class CborReader {
     if (info > MAX_INFO) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');
     // For `simple`, the allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27
     // (floats of 32 and 64 bits).
-    if (major === MAJOR.simple && info === 25) {
+    if (major === MAJOR.simple && info === SIMPLE.halfFloat) {
       this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
     }
-    if (major === MAJOR.simple && (info < 20 || info === 24)) {
+    if (major === MAJOR.simple && (info < SIMPLE.false || info === SIMPLE.extended)) {
       this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
     }
   }

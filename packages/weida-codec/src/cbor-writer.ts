@@ -11,6 +11,8 @@ import { MAX_LIST_ITEMS, MAX_TEXT_BYTES } from './limits.js';
 const BUFFER_BYTES = 4096;
 /** Leaves room for the preamble: `MAGIC`, the frame kind and a length of up to two bytes. */
 const HEADER_START = 4;
+/** Arguments below this fit in a head's first byte. */
+const INLINE_LIMIT = 24;
 /** Duplicates the reader's table of major types, because an imported one is slower. */
 const MAJOR = { uint: 0x00, bytes: 0x40, text: 0x60, array: 0x80, map: 0xa0 } as const;
 
@@ -128,7 +130,7 @@ export class CborWriter {
     const { length } = value;
     const bytes = this.#bytes;
     // Leave space for the key, the first byte of the head, and the length.
-    const start = this.#position + 2 + (length < 24 ? 0 : argumentBytes(length));
+    const start = this.#position + 2 + (length < INLINE_LIMIT ? 0 : argumentBytes(length));
     for (let i = 0; i < length; i++) {
       const unit = value.charCodeAt(i);
       if (unit > 0x7f) return false;
@@ -149,12 +151,12 @@ export class CborWriter {
 
   /** Writes the head of an item in its shortest form. */
   #writeHead(major: number, argument: Uint): void {
-    if (argument < 24) {
+    if (argument < INLINE_LIMIT) {
       this.#bytes[this.#position++] = major | Number(argument);
       return;
     }
     const size = argumentBytes(argument);
-    this.#bytes[this.#position++] = major | (24 + Math.log2(size));
+    this.#bytes[this.#position++] = major | (INLINE_LIMIT + Math.log2(size));
     if (size === 8) this.#view.setBigUint64(this.#position, BigInt(argument));
     else {
       for (let i = 0; i < size; i++) {

@@ -176,7 +176,7 @@ function writeData(frame: DataFrame): void {
 
 function checkProducer(producer: DataFrame['producer']): void {
   if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) {
-    throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
+    throw invalidField('producer', 'W-200', 'the value must be 32 bytes long');
   }
 }
 
@@ -199,8 +199,10 @@ function checkDeliveryAttempt(deliveryAttempt: Uint): void {
 }
 
 function writeReport({ reportId, report }: DataFrame): void {
-  if (report === undefined) throw forbiddenCombination('reportId', 'W-234', 'set report too');
-  if (reportId === undefined) throw forbiddenCombination('report', 'W-233', 'set reportId too');
+  if (report === undefined)
+    throw forbiddenCombination('reportId', 'W-234', 'must be used together with report');
+  if (reportId === undefined)
+    throw forbiddenCombination('report', 'W-233', 'must be used together with reportId');
   writeReportId(9, reportId);
   const levels = writer.uints(10, 'report', report, MAX_REPORT_LEVELS, 'W-236');
   if (levels.length === 0) throw invalidField('report', 'NOTE-4', 'at least one level is required');

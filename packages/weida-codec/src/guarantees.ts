@@ -132,7 +132,7 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
     const value: unknown = set[name];
     if (value === undefined) continue;
     if (!isUint(value) || value > max) {
-      return { dimension: name, clause, isCombination: false, detail: 'the value is not defined' };
+      return { dimension: name, clause, isCombination: false, detail: 'the value is out of range' };
     }
   }
   const normalized = withoutDefaults(set);

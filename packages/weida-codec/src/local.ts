@@ -83,6 +83,8 @@ export type PipeEvent =
  * code of eight, both little-endian.
  */
 const CHUNK = { payload: 0, fin: 1, reset: 2 };
+const PAYLOAD_HEAD_BYTES = 5;
+const RESET_CHUNK_BYTES = 9;
 
 /**
  * Encodes a complete chunk. FIN and RESET may only be sent between payload chunks.
@@ -93,7 +95,7 @@ const CHUNK = { payload: 0, fin: 1, reset: 2 };
 export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   if (chunk.type === 'fin') return Uint8Array.of(CHUNK.fin);
   if (chunk.type === 'reset') {
-    const bytes = new Uint8Array(9);
+    const bytes = new Uint8Array(RESET_CHUNK_BYTES);
     const code = BigInt(chunk.code);
     if (code < 0n || code > MAX_UINT) {
       throw new RangeError('the code must be an unsigned 64-bit integer');
@@ -106,9 +108,9 @@ export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   const { length } = chunk.bytes;
   if (length > 0xffff_ffff) throw new RangeError('a chunk must be shorter than 2^32 bytes');
   // The first byte stays 0, which is `CHUNK.payload`.
-  const bytes = new Uint8Array(5 + length);
+  const bytes = new Uint8Array(PAYLOAD_HEAD_BYTES + length);
   new DataView(bytes.buffer).setUint32(1, length, true);
-  bytes.set(chunk.bytes, 5);
+  bytes.set(chunk.bytes, PAYLOAD_HEAD_BYTES);
   return bytes;
 }
 
@@ -161,10 +163,10 @@ export class PipeReader {
       throw this.#failure;
     }
     if (kind === CHUNK.fin) return { type: 'fin' };
-    if (kind === CHUNK.reset && length === 1 + 8) {
+    if (kind === CHUNK.reset && length === RESET_CHUNK_BYTES) {
       return { type: 'reset', code: joinUint(this.#uint32At(5), this.#uint32At(1)) };
     }
-    if (kind === CHUNK.payload && length === 1 + 4) {
+    if (kind === CHUNK.payload && length === PAYLOAD_HEAD_BYTES) {
       this.#remainingBytes = this.#uint32At(1);
       this.#head = [];
     }

@@ -15,11 +15,11 @@ const QUIC_KINDS: Partial<Record<StreamRole, TransferKind>> = { uni: 'uni', init
 /** The handler for one server path: a replier, puller, publisher or queue. */
 export interface Endpoint {
   readonly pattern: NonNullable<Registration>;
-  /** A message for this path has started to arrive. */
+  /** Called when a message's header has arrived. */
   onTransfer?(transfer: Transfer): void;
-  /** A client may be able to take more messages, or has left. */
+  /** Called when a client disconnects, or may have room for more messages. */
   onChange?(client: Client): void;
-  /** The server has closed. */
+  /** Called when the server closes. */
   onClose?(): void;
 }
 

@@ -7,14 +7,12 @@ import {
   WeidaEncodeError,
 } from '@aepkit/weida-codec';
 
-/**
- * Why an operation failed. The README explains each code, and the first eleven come from the
- * protocol (weida §6.3, §7).
- */
+/** Why an operation failed. The README explains each code. */
 export type WeidaErrorCode = keyof typeof MESSAGES;
 
 /** The default message of each code. */
 const MESSAGES = {
+  // Defined by the protocol (weida §6.3, §7).
   internal: 'the peer had an internal error. Check its log',
   'protocol-violation': 'protocol violation. Check that both sides speak weida 0',
   canceled: 'the transfer was canceled',
@@ -27,6 +25,8 @@ const MESSAGES = {
     'this path serves another pattern. Check whether it takes requests, pushes or subscribers',
   restarting: 'the server is restarting. Try again',
   'no-reply': 'the server accepted the request but sent no reply. Check its handler',
+
+  // Local errors, which have no wire code.
   'connection-lost': 'the connection ended early. Check that the peer is still running',
   unreachable: 'no server is listening at this address. Start it, or check the address',
   untrusted: "one side does not trust the other's key. Check the fingerprints",
@@ -125,5 +125,5 @@ export function asIndeterminate(error: unknown): WeidaError {
   return new WeidaError(code, message, { cause, wireCode, indeterminate: true });
 }
 
-/** For rejections that are reported elsewhere. */
+/** A `catch` handler for errors that are reported elsewhere. */
 export const noop = (): undefined => undefined;

@@ -111,7 +111,7 @@ const ORDERINGS = {
   reassemble: ORDERING.perProducerReassemble,
 };
 
-/** For calls and `drain`. */
+/** The default timeout for calls and `drain`. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
 /** Applies defaults, and throws a `RangeError` if a limit is invalid. */

@@ -1,6 +1,7 @@
 import { checkDuration, MAX_TIMER_MS } from '@aepkit/utils';
 import type { DataFrame } from '@aepkit/weida-codec';
 
+import { CallTimer } from './call-timer.js';
 import { Dialer } from './dialer.js';
 import { asIndeterminate, noop, toError, toWeidaError, WeidaError } from './errors.js';
 import { Message } from './message.js';
@@ -219,15 +220,9 @@ export class Peer implements AsyncDisposable {
     }
 
     const cancellation = new Cancellation();
-    // The default timeout is suspended during a streamed upload, and restarts afterwards.
-    let isTimerPaused = false;
-    const onTimeout = (): void => {
-      if (isTimerPaused || timeoutMs === Infinity) return;
-      cancellation.cancel(timeoutError(path, timeoutMs, dialer.lastError));
-    };
-    // Even without a timeout, the timer keeps the process alive during the call.
-    const timer = setTimeout(onTimeout, Math.min(timeoutMs, MAX_TIMER_MS));
-
+    const timer = new CallTimer(timeoutMs, () =>
+      cancellation.cancel(timeoutError(path, timeoutMs, dialer.lastError)),
+    );
     const stopListening = onAbort(options.signal, (error) => cancellation.cancel(error));
     const cleanup = (): void => {
       stopListening();
@@ -245,18 +240,16 @@ export class Peer implements AsyncDisposable {
       openedStream = stream;
       cancellation.onCancel((error) => stream.cancel(error));
       const upload = async (head: Uint8Array): Promise<void> => {
-        isTimerPaused = isStreamed(body) && options.timeoutMs === undefined;
-        await writeTransfer(stream, head, body).finally(() => {
-          if (isTimerPaused) timer.refresh();
-          isTimerPaused = false;
-        });
+        // The default timeout doesn't apply while a streamed payload is uploading.
+        if (isStreamed(body) && options.timeoutMs === undefined) timer.suspend();
+        await writeTransfer(stream, head, body).finally(() => timer.restartIfSuspended());
       };
       return await run({ session, stream, header, cancellation, upload });
     } catch (cause) {
       openedStream?.cancel();
       throw toWeidaError(cause);
     } finally {
-      clearTimeout(timer);
+      timer.clear();
       // The call counts until its stream closes, because the caller may still read the reply.
       if (openedStream === undefined) cleanup();
       else openedStream.onClose(cleanup);

@@ -133,10 +133,10 @@ describe('usage', () => {
       ).stderr,
     ).toContain('tls-proxy');
     expect((await aep.run(['collector', '--public-url', 'x'])).stderr).toContain(
-      'public-url takes',
+      'public-url must be',
     );
     expect((await aep.run(['collector', '--allowed-origin', 'x'])).stderr).toContain(
-      'allowed-origin takes',
+      'allowed-origin must be',
     );
   });
 

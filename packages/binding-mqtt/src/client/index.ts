@@ -54,8 +54,10 @@ class MqttClient extends RequestClient<MqttSubscription> {
  * @throws TypeError if the URL is invalid
  * @throws RangeError if an option is out of range
  * @example
+ * ```ts
  * await using client = connect('mqtt://127.0.0.1:1883', { token });
  * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);
+ * ```
  */
 export function connect(
   address: string | URL,

@@ -16,6 +16,7 @@ import {
 /** How long to wait for a collector to come back, once it has accepted Events. */
 const RESTART_TIMEOUT_MS = 60_000;
 const RETRY_INTERVAL_MS = 250;
+const MAX_ATTEMPTS = 4;
 /** Errors expected during a restart, which also rotates the owner token. */
 const RESTART_CODES: ReadonlySet<string> = new Set(['network', 'unavailable', 'unauthorized']);
 
@@ -72,7 +73,7 @@ export class Destination {
     return new CliError(`${message}. ${count} accepted before the error`, exitCode);
   }
 
-  /** An open connection could keep the process alive. */
+  /** Closes the connection, which could otherwise keep the process alive. */
   async close(): Promise<void> {
     await this.#client?.close();
     this.#client = undefined;
@@ -80,7 +81,7 @@ export class Destination {
 
   async #connect(): Promise<Client> {
     const { url, token } = this.#endpoint;
-    const options = { maxAttempts: 4 };
+    const options = { maxAttempts: MAX_ATTEMPTS };
     if (isWeida(url)) return await connectWeida(url, this.#flags.key, options);
     return connect(url, { ...options, token });
   }

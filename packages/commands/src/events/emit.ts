@@ -63,7 +63,7 @@ type EmitFlags = FlagsOf<typeof emitCommand>;
 
 async function emit(context: Context, file: string | undefined, flags: EmitFlags): Promise<void> {
   if ((file === undefined) === (flags.type === undefined)) {
-    throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
+    throw new CliError('specify either a file of Events, or --type to send one Event', EXIT.usage);
   }
   await (file === undefined
     ? emitOne(context, createEvent(context, flags), flags)

@@ -10,6 +10,8 @@ import { isObject, memberPath } from '@aepkit/utils';
 import { clip, escapeText, paint } from '../terminal.js';
 
 const MAX_SUMMARY_COLUMNS = 160;
+/** Enough to tell UUIDv7 and timestamp ids apart. */
+const SESSION_ID_CHARS = 13;
 const COLORS = {
   debug: String,
   info: String,
@@ -25,11 +27,10 @@ export function eventLine(event: AepEvent): string {
   // An Event can have a leap second, which `Date` rejects.
   const time = Number.isNaN(date.getTime())
     ? escapeText(event.time)
-    : date.toTimeString().slice(0, 8);
-  // UUIDv7 and timestamp session ids need 13 characters to be told apart.
+    : date.toTimeString().slice(0, 'HH:MM:SS'.length);
   const parts = [
     paint.dim(time),
-    paint.cyan(escapeText(event.session?.slice(0, 13) ?? event.agent)),
+    paint.cyan(escapeText(event.session?.slice(0, SESSION_ID_CHARS) ?? event.agent)),
     COLORS[severityOf(event)](event.type),
   ];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));

@@ -8,7 +8,7 @@ import { defined, formatCount } from '@aepkit/utils';
 import { CliError, EXIT } from '../command.js';
 import type { Endpoint } from '../endpoint.js';
 import { createMatcher } from './log-input.js';
-import { openCursorStore, type PositionFile, openSessionStore } from './position-file.js';
+import { openCursorStore, openSessionStore, type PositionFile } from './position-file.js';
 import { connectWeida, isWeida } from './weida-endpoint.js';
 
 export interface TailRequest {

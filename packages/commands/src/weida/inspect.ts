@@ -94,7 +94,7 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
     const digits = input.replaceAll(/[\s:]/g, '');
     if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) {
       throw new CliError(
-        `${input} does not exist. Name a file, or give pairs of hex digits`,
+        `${input} does not exist. Pass a file, or pairs of hex digits`,
         EXIT.usage,
       );
     }

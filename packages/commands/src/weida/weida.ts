@@ -23,7 +23,7 @@ import { Broker, consume, type Delivery } from '@aepkit/weida/broker';
 import { LEVEL } from '@aepkit/weida-codec';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
+import { CliError, EXIT, type FlagsOf, integerParser, positive } from '../command.js';
 import type { Context } from '../context.js';
 import { escapeText } from '../terminal.js';
 import { inspectCommand } from './inspect.js';
@@ -40,6 +40,7 @@ const CLIENT_KEY_FLAG = [
 ] as const;
 /** The largest message that a publisher or queue sends by default. */
 const MAX_PRINTED_BYTES = 8_388_608;
+const MAX_TIMEOUT_S = Math.floor(MAX_TIMER_MS / 1000);
 
 const EXIT_CODES: Partial<Record<WeidaErrorCode, number>> = {
   'invalid-argument': EXIT.usage,
@@ -58,7 +59,12 @@ function sendCommand(name: string) {
     .option('--topic <topic>', 'Topic of the message, for a queue')
     .option('--content-type <type>', 'Media type of the payload')
     .option(...CLIENT_KEY_FLAG)
-    .option('--timeout <seconds>', 'Give up after this many seconds', positive, 30);
+    .option(
+      '--timeout <seconds>',
+      'Give up after this many seconds',
+      integerParser(1, MAX_TIMEOUT_S),
+      30,
+    );
 }
 
 type SendFlags = FlagsOf<typeof sendCommand>;
@@ -188,7 +194,7 @@ async function withPeer(
   flags: SendFlags,
   run: (peer: Peer, timeoutMs: number) => Promise<void>,
 ): Promise<void> {
-  const timeoutMs = Math.min(flags.timeout * 1000, MAX_TIMER_MS);
+  const timeoutMs = flags.timeout * 1000;
   // The server can reject a pushed message after `push` has returned.
   const lateErrors: Error[] = [];
   await using peer = connect(address, {
@@ -244,7 +250,7 @@ function push(
     await peer.push(path, data === '-' ? context.stdin : (data ?? ''), { ...flags, timeoutMs });
     if (!(await peer.drain(timeoutMs))) {
       throw new CliError(
-        'the server did not take the message in time. Check that it reads this path',
+        'the server did not accept the message in time. Check that it reads this path',
         EXIT.timeout,
       );
     }

@@ -6,8 +6,8 @@ import { expect, it } from 'vitest';
 
 import { Context } from '../../src/context.js';
 import {
-  defaultPositionFile,
   createLogStore,
+  defaultPositionFile,
   openSessionStore,
 } from '../../src/events/position-file.js';
 import { createTestHost } from '../../src/testing.js';

@@ -107,6 +107,6 @@ it('tail asks for a URL if the program has no local collector', async () => {
   expect(await aepIn(home.path).run(['tail'])).toEqual({
     code: 2,
     stdout: '',
-    stderr: 'aep: name an endpoint with --url or AEP_URL\n',
+    stderr: 'aep: specify an endpoint with --url or AEP_URL\n',
   });
 });

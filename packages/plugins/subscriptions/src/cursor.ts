@@ -40,8 +40,9 @@ export function formatCursor({ offset, knownUpTo }: LogPosition, logCursor: stri
 }
 
 /**
- * Returns undefined unless the log vouches for the cursor. `earliest` stands for everything that is
- * still stored, and `earliest:CURSOR` for the part of it after a cursor. Both are always valid.
+ * Parses a cursor, or returns `undefined` if the log can't resolve it. `earliest` means everything
+ * that's still stored, and `earliest:CURSOR` whatever is stored after that cursor. Both are always
+ * valid.
  */
 export async function parseCursor(text: string, log: LogCursors): Promise<LogPosition | undefined> {
   const position = await parseExact(text.replace(EARLIEST, ''), log);

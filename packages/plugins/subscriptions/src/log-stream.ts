@@ -16,7 +16,7 @@ import {
 } from '@aepkit/subscription-model';
 import { addListener, ownString, serial } from '@aepkit/utils';
 
-import { formatCursor, type LogCursors, parseCursor, type LogPosition } from './cursor.js';
+import { formatCursor, type LogCursors, type LogPosition, parseCursor } from './cursor.js';
 
 /** Sockets get a chance to drain after this much text, in UTF-16 units. */
 const SLICE_LENGTH = 65_536;
@@ -93,7 +93,7 @@ export class LogStream implements EventStream {
   #enqueue(batch: CommittedBatch): void {
     const { cursors, onError } = this.#options;
     if (this.#pendingLength > MAX_PENDING_LENGTH) {
-      onError(new Error('Events arrive faster than they can be passed on'));
+      onError(new Error('Events are arriving faster than they can be delivered'));
       return;
     }
     const length = batch.events.reduce((sum, { json }) => sum + json.length, 0);
@@ -189,8 +189,7 @@ export class LogStream implements EventStream {
 }
 
 /**
- * Yields a commit's new Events from the `wanted` senders, in slices. `after` is the preceding
- * offset.
+ * Yields a commit's new Events from `allowedSenders`, in slices. `after` is the preceding offset.
  */
 function* sliceCommit(
   { events, admissions, offsets, senders }: CommittedBatch,

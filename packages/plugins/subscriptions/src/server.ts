@@ -164,7 +164,10 @@ export class SubscriptionServer {
   }
 }
 
-/** The stream hides other sessions anyway. This tells a caller why it would get nothing. */
+/**
+ * Rejects a filter that can't match any session the caller may read. This is only a courtesy, since
+ * the stream enforces the restriction.
+ */
 function authorize({ source }: Filter, { only }: Principal): true | string {
   const allowed = only?.session;
   if (allowed === undefined || source.session_id === undefined) return true;

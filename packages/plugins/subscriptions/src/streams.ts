@@ -36,7 +36,7 @@ export class Streams {
   /** Returns a reader's stream. Call `leave` exactly once when it disconnects. */
   join(reader: Reader): { readonly stream: EventStream; readonly leave: () => void } {
     const { caller, capture } = reader;
-    // CAPTURES ascends, so this is the lower of the two.
+    // `CAPTURES` is sorted ascending, so this finds the lower of the two levels.
     const ceiling = CAPTURES.find((level) => level === capture || level === caller.ceiling);
     // Redaction counts against its caller, so two senders never share a stream.
     const key = JSON.stringify([senderOf(caller), ceiling, caller.only]);

@@ -16,7 +16,7 @@ import {
   unixAddress,
 } from '@aepkit/weida';
 
-import { serverKeyPath, isQuic, type WeidaValues } from './settings.js';
+import { isQuic, serverKeyPath, type WeidaValues } from './settings.js';
 
 /**
  * Concurrent requests per connection. Each uses memory before it's authorized, and our clients only

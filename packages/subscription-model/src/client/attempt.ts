@@ -55,7 +55,7 @@ interface ResumeState {
 /** Closes the connection unless it is restarted or canceled within `connectTimeoutMs`. */
 class Watchdog {
   hasFired = false;
-  cancel: () => void = () => undefined;
+  #cancelTimer: (() => void) | undefined;
   readonly #timeoutMs: number;
   readonly #duplex: TextDuplex;
 
@@ -64,10 +64,14 @@ class Watchdog {
     this.#duplex = duplex;
   }
 
+  cancel(): void {
+    this.#cancelTimer?.();
+  }
+
   start(): void {
     this.cancel();
     this.hasFired = false;
-    this.cancel = after(systemTimers, this.#timeoutMs, () => {
+    this.#cancelTimer = after(systemTimers, this.#timeoutMs, () => {
       this.hasFired = true;
       this.#duplex.close();
     });
@@ -170,7 +174,10 @@ function* toClientItems(
   if (wasOpen && from === undefined) yield { type: 'gap', reason: 'not-stored' };
 }
 
-/** `isOpening`: the session isn't ready yet, so an error refuses the session itself. */
+/**
+ * Returns the attempt's result if this item ends it.
+ * @param isOpening whether the session is still opening, in which case any error rejects it
+ */
 function resultFromItem(item: ConsumerItem, isOpening: boolean): AttemptResult | undefined {
   switch (item.type) {
     case 'rejected':
@@ -197,7 +204,7 @@ function endedResult(detail: string | undefined): AttemptResult {
 
 function resultFromRejection({ code, message, retryable, details }: WireError): AttemptResult {
   if (ownString(details, 'reason') === 'cursor not available') return { type: 'lost' };
-  // §5 fixes these words, but not where they go (S-O19).
+  // §5 prescribes this phrase, but not which field it appears in (S-O19).
   if (JSON.stringify([message, details]).includes('replay not supported')) {
     return { type: 'no-replay' };
   }

@@ -52,8 +52,10 @@ export class SubscriptionClient implements AsyncDisposable {
  * @throws TypeError if the URL or token is invalid
  * @throws RangeError if a limit is invalid
  * @example
+ * ```ts
  * const client = connect('http://127.0.0.1:8787', { token });
  * for await (const message of client.subscribe({ filter: { types: 'tool.*' } })) store(message);
+ * ```
  */
 export function connect(url: string | URL, options: ClientOptions = {}): SubscriptionClient {
   return new SubscriptionClient(url, options);

@@ -2,7 +2,7 @@ import { WeidaError } from '../errors.js';
 import type { Cancellation } from '../waiting.js';
 import type { Stream } from './stream.js';
 
-/** Bounds memory if a peer requests reports but never allows streams for them. */
+/** Bounds memory if a peer keeps requesting reports without granting streams for them. */
 const MAX_WAITERS = 16_384;
 
 interface Waiter {

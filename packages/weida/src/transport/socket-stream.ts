@@ -4,7 +4,7 @@ import { after, backgroundTimers } from '@aepkit/utils';
 import type { StreamRole } from '@aepkit/weida-codec';
 import { encodePipeChunk, PipeReader } from '@aepkit/weida-codec/local';
 
-import { fromWire, toWeidaError, type WeidaError } from '../errors.js';
+import { fromWire, toWeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Next, Stream } from './stream.js';
 import { writeNow } from './system-calls.js';
@@ -16,6 +16,8 @@ import { writeNow } from './system-calls.js';
 export type Framing = 'chunks' | 'plain';
 
 export const EMPTY: Uint8Array = new Uint8Array(0);
+/** A payload chunk starts with a zero byte and a four-byte length. */
+const CHUNK_HEAD_BYTES = 5;
 const FIN = encodePipeChunk({ type: 'fin' });
 
 /** Chunks start with 0, 1 or 2, and a plain stream with 0x57. */
@@ -48,9 +50,8 @@ export function toWire(
   prefix: Uint8Array = EMPTY,
 ): Buffer {
   if (framing === 'plain') return Buffer.concat([prefix, ...parts]);
-  // A payload chunk starts with the byte 0, and its length in four bytes.
   const length = parts.reduce((sum, part) => sum + part.length, 0);
-  const head = Buffer.alloc(5);
+  const head = Buffer.alloc(CHUNK_HEAD_BYTES);
   head.writeUInt32LE(length, 1);
   return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : EMPTY]);
 }
@@ -118,12 +119,6 @@ export class SocketStream extends Stream {
     // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
-  }
-
-  /** Destroys this control stream's socket, along with the link's parked sockets. */
-  disconnect(parked: Iterable<Socket>, reason: WeidaError): void {
-    for (const socket of [this.#socket, ...parked]) socket.destroy();
-    this.abort(reason);
   }
 
   protected send(parts: readonly Uint8Array[], next: Next): boolean {

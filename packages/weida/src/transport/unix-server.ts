@@ -345,7 +345,8 @@ class ServerLink extends Link implements LocalGroup {
   }
 
   protected disconnect(reason: WeidaError): void {
-    this.#helloStream.disconnect(this.#parked, reason);
+    for (const socket of [this.#control.socket, ...this.#parked]) socket.destroy();
+    this.#helloStream.abort(reason);
     this.#openQueue.fail(reason);
   }
 }
