@@ -2,10 +2,17 @@ import { LogError } from '@aepkit/hub/durable';
 import { ownString } from '@aepkit/utils';
 
 /**
- * Why a {@link HistoryError} was thrown. The README explains each code.
+ * Why a {@link HistoryError} was thrown.
  *
- * `locked`, `newer-schema`, `older-schema`, `not-a-history` and `migration-failed` come only from
- * opening, copying or replacing a file.
+ * - `locked`: another writer has the file open.
+ * - `newer-schema`, `older-schema`: this version can't use the file's schema.
+ * - `not-a-history`: the file is empty or belongs to another program.
+ * - `migration-failed`: an upgrade failed and was rolled back.
+ * - `corrupt`: the file is damaged.
+ * - `replaced`: the file was replaced or removed while open.
+ * - `unavailable`: a failure that may be temporary, such as a full disk.
+ * - `replay-evicted`: Events that a replay needs have been deleted.
+ * - `closed`: the history has been closed.
  */
 export type HistoryErrorCode =
   | 'locked'

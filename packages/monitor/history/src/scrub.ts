@@ -77,8 +77,8 @@ function hasKnownLayout(db: Database): boolean {
 }
 
 /**
- * Runs `work` with the write lock and an empty write-ahead log, so that no checkpoint of any
- * process can write to the file meanwhile. `work` gets the numbers of the pages that the log had.
+ * Runs `work` under the write lock with an empty WAL, so no process can checkpoint into the file
+ * meanwhile. `work` receives the page numbers that were in the WAL.
  */
 function* withEmptyWal(
   db: Database,

@@ -137,7 +137,7 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
   return line + describeDecision(request);
 }
 
-/** A command speaks for itself. `mcp__aepkit__search_history` is "aepkit: search history". */
+/** Commands omit the tool name. `mcp__aepkit__search_history` becomes "aepkit: search history". */
 function nameCall({ tool, text }: Call, { code, plain }: LineStyle): string {
   const name = plain(nameTool(tool));
   if (text === null) return name;

@@ -1,5 +1,4 @@
-// The audit log's files. The collector and `aep` both
-// append to them, because some commands work without a collector.
+// Both the collector and `aep` append to the audit log, since some commands work on their own.
 import { appendFile, constants, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 

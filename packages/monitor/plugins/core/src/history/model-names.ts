@@ -8,7 +8,7 @@ export const VENDORS = ['anthropic', 'openai', 'google', 'x-ai', 'moonshotai', '
 const SERIES = /(?:claude|gpt|gemini|grok|kimi|deepseek|glm)-.*/;
 /** Series whose makers sell them at the same price in most places. */
 const SAME_PRICE_SERIES = /(?:claude|gpt|gemini)-.*/;
-/** Words that say how long the model thinks, how fast it is, or which context it has. */
+/** Name suffixes for reasoning effort, speed and context size. */
 const VARIANTS = 'thinking|minimal|low|medium|high|xhigh|max|fast|1m';
 const VARIANT_SUFFIX = new RegExp(String.raw`(?:-(?:${VARIANTS})|:\w+|@\w+)+$`);
 /** Words that don't change the family: dates, release stages and variants. */

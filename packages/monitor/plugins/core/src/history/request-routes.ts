@@ -139,7 +139,7 @@ async function viewSessionRequest(
   };
 }
 
-/** After its deadline, a request is asked again in the terminal. The agent has waited all along. */
+/** An expired request is reissued in the terminal, so its wait counts from the original one. */
 async function findFirstAsked(history: History, stored: WireEvent | undefined): Promise<number> {
   const request = stored?.event;
   const replaced = ownString(request?.data, 'replaces');

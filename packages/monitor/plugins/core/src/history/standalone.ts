@@ -1,5 +1,4 @@
-// The history's routes without a collector around them. The
-// demo runs them in a browser, where `apps/console/src/demo/node.ts` stands in for Node's modules.
+// Runs the history routes without a collector, for the in-browser demo.
 import type { AddRoute } from '@aepkit/api/server';
 import type { History } from '@aepkit/history';
 import type { MemoryHistory } from '@aepkit/history/memory';

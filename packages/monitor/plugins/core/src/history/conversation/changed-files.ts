@@ -81,7 +81,7 @@ function findNoDiff(form: DiffForm, lines: readonly string[]): Diff['noDiff'] {
   return lines.some((line) => BINARY.test(line)) ? 'binary' : null;
 }
 
-/** What follows the last line feed of a replaced text isn't an empty line of the file. */
+/** Drops the spurious empty context line that a replacement's trailing newline produces. */
 function trimEnd(hunk: Hunk): Hunk {
   return hunk.lines.at(-1) === ' ' ? { ...hunk, lines: hunk.lines.slice(0, -1) } : hunk;
 }

@@ -36,7 +36,7 @@ export type Entry =
   | (Place & { readonly kind: 'commit'; readonly row: CommitRow })
   | (Place & { readonly kind: 'request'; readonly row: RequestRow });
 
-/** A row that has its own place in a turn. */
+/** A message, call or request, to be sorted by time within its turn. */
 type Moment = { readonly time: number; readonly turn: number | null } & (
   { readonly message: MessageRow } | { readonly call: CallRow } | { readonly request: RequestRow }
 );

@@ -84,7 +84,7 @@ export class Costs {
       this.#total,
       getOrCreate(this.#projects, `project ${project}`, () => this.#createTally({ project })),
       getOrCreate(this.#models, `model ${model}`, () => this.#createTally({ model })),
-      // Git doesn't allow spaces in the name of a branch.
+      // The key is unambiguous, since branch names can't contain spaces.
       getOrCreate(this.#branches, `branch ${branch} ${project}`, () =>
         this.#createTally({ project, branch }),
       ),

@@ -12,7 +12,7 @@ const FAILED_TEST = new RegExp(
   ].join('|'),
   'i',
 );
-/** A line that only names a failed test or counts them. It gives a cause only with an error. */
+/** A line that names or counts failed tests. It only gives a cause if it also names an error. */
 const TEST_RESULT =
   /^\W*(?:FAIL(?:ED|URES?)?\b|not ok\b)|^[●✕✖✗×]|\b\d+ (?:\w+ )?fail(?:ed|ing|ures?)\b/;
 /** Installers and build tools begin their errors with the same marks and words as test runners. */
@@ -41,7 +41,7 @@ const RUNS_HOOKS = /\bgit (?:commit|push)\b/;
 /** The agent checked for a file that turned out not to exist. */
 const PROBE =
   /(?:^|[\s:/])(?:ls|cat|head|tail|stat|wc|nl|sed|find|e?grep|rg|du|cd):.*(?:no such file|can't cd|(?:is|not) a directory)|: no matches found: |^fatal: path '.*' (?:does not exist|exists on disk)/i;
-/** The agent has broken a rule of its own tools, whatever the file or the command. */
+/** The agent misused one of its own tools. */
 const MISUSE =
   /has not been read|must read (?:the )?file|read it first|InputValidationError|No such tool|invalid (?:tool )?(?:arguments|parameters)|failed to parse function arguments|^params must have|^unsupported call|^write_stdin failed|^No (?:task|shell) found/i;
 /** A cause outside of the agent and its code. */

@@ -85,7 +85,7 @@ async function findEntries(
   return query.current === true ? await keepCurrent(history, entries, caller) : entries;
 }
 
-/** What a person has seen isn't in the catalog, because it changes for all sessions at once. */
+/** Reads from the store, since the catalog doesn't track which results the user has seen. */
 async function keepCurrent(
   history: CatalogReader,
   entries: readonly Entry[],

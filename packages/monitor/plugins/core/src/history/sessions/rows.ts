@@ -1,4 +1,3 @@
-// Sessions as lists show them: with their cost, the name of their project, and any conflict.
 import type { Principal } from '@aepkit/access';
 import { nameProjects } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
@@ -15,7 +14,10 @@ export function findProjectNames(all: readonly Entry[]): ReadonlyMap<string, str
   return nameProjects(new Set(all.flatMap(({ project }) => project ?? [])));
 }
 
-/** Returns the rows of sessions. Those that an upgrade has yet to rebuild are left out. */
+/**
+ * Converts summaries to API sessions, adding cost, project name, handoffs and conflicts. Skips
+ * sessions that are still being rebuilt after an upgrade.
+ */
 export async function viewRows(
   { catalog }: CatalogReader,
   summaries: readonly SessionSummary[],
@@ -53,7 +55,7 @@ export async function findInConflict({ catalog }: CatalogReader): Promise<number
   return writers.map(({ sessionId }) => sessionId).filter((id) => findConflict(id, writers));
 }
 
-/** Returns the rows of entries, in the same order. */
+/** Loads the full API session for each catalog entry, preserving their order. */
 export async function readRows(
   history: CatalogReader,
   entries: readonly Entry[],
