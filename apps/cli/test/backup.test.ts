@@ -30,7 +30,7 @@ it(
     });
     expect(await aep.call(['history', 'restore', copy], { env })).toMatchObject({
       code: 1,
-      stderr: 'aep: cannot restore: a collector uses it. Run aep collector stop first\n',
+      stderr: 'aep: cannot restore: a collector is using it. Run aep collector stop first\n',
     });
     expect(await aep.run(['collector', 'stop'], { env })).toMatchObject({
       code: 0,

@@ -88,8 +88,10 @@ export interface LogParts {
  * version has upgraded it.
  * @throws TypeError or RangeError if an option is invalid.
  * @example
+ * ```ts
  * const events = await openPostgresLog({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
  * const aep = createServer({ token, events });
+ * ```
  */
 export async function openPostgresLog(options: PostgresLogOptions): Promise<PostgresLog> {
   const db = connect(options.url, options.password);
@@ -171,7 +173,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
       }),
     createRouter(routing = {}) {
       if (router !== undefined) {
-        throw new TypeError('this log has a router already. Open one log for each server');
+        throw new TypeError('this log already has a router. Open one log for each server');
       }
       router = new SharedRouter(db.log, shared, routing);
       return router;

@@ -72,7 +72,7 @@ export interface Contract<
 export function defineRoute<
   Name extends RouteName,
   Result extends TSchema,
-  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- no names of parameters
+  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- no parameters
   Parameters extends TProperties = {},
   Body extends TSchema | undefined = undefined,
   ContentType extends string = 'application/json',
@@ -88,9 +88,12 @@ export function defineRoute<
 /** Indexes contracts by name. A client only needs the resulting type. */
 export function routeTable<Contracts extends readonly Contract[]>(
   ...contracts: Contracts
-): { readonly [Each in Contracts[number] as Each['name']]: Each } {
-  return Object.fromEntries(contracts.map((contract) => [contract.name, contract])) as never;
+): ByName<Contracts[number]> {
+  const entries = contracts.map((contract) => [contract.name, contract]);
+  return Object.fromEntries(entries) as ByName<Contracts[number]>;
 }
+
+export type ByName<C extends Contract> = { readonly [Each in C as Each['name']]: Each };
 
 type PathNames<Name> = Name extends `${string}{${infer Parameter}}${infer Rest}`
   ? Parameter | PathNames<Rest>

@@ -3,17 +3,8 @@ import { backup } from 'node:sqlite';
 
 import { type Database, withDatabase } from './database.js';
 import { damagedError, HistoryError, toHistoryError, withFileErrors } from './errors.js';
-import {
-  createTempFile,
-  ensureFile,
-  fileSize,
-  hasContent,
-  lockFile,
-  readSchemaVersion,
-  syncFile,
-  unusedPath,
-  writeAtomically,
-} from './prepare-file.js';
+import { ensureFile, hasContent, lockFile, readSchemaVersion } from './prepare-file.js';
+import { createTempFile, fileSize, syncFile, unusedPath, writeAtomically } from './files.js';
 import { openStored } from './read-history.js';
 
 /** Copy all pages in one step, or every commit by another process would restart the backup. */
@@ -26,8 +17,10 @@ const ALL_PAGES = 2_000_000_000;
  * @throws {@link HistoryError} `unavailable` if the copy already exists or can't be written, or
  * `corrupt` if the history is damaged.
  * @example
+ * ```ts
  * await backupHistory('data/history.db', 'backup.db');
  * restoreHistory('data/history.db', 'backup.db');
+ * ```
  */
 export async function backupHistory(path: string, copy: string): Promise<void> {
   const temp = `${copy}.new`;

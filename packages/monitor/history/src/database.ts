@@ -104,7 +104,7 @@ export class Database extends DatabaseSync {
       const statement = this.prepare(sql);
       statement.setReturnArrays(true);
       prepared = {
-        statement: statement as never,
+        statement: statement as unknown as Prepared['statement'],
         names: statement.columns().map(({ name }) => name),
       };
       this.#statements.set(sql, prepared);

@@ -8,7 +8,7 @@ import { finishDeletion, startDeletion } from './deletion.js';
 import { deriveSome } from './derive.js';
 import { GroupCommit } from './group-commit.js';
 import type { History, HistoryReader } from './history.js';
-import { setMarks } from './marks.js';
+import { setCheckpoint, setMarks } from './marks.js';
 import { migrate } from './migrations.js';
 import { createQueries } from './read-history.js';
 import { Reader } from './reader.js';
@@ -51,7 +51,7 @@ export function openMemoryHistory(): MemoryHistory {
     onChange: (listener) => addListener(listeners, listener),
     mark: (sessionId, marks) => change(() => setMarks(db, sessionId, marks)),
     setCheckpoint: (name, value) =>
-      change(() => void db.run('INSERT OR REPLACE INTO checkpoints VALUES (?, ?)', name, value)),
+      change(() => setCheckpoint(db, name, value)),
     delete: (sessionIds) =>
       change(() => {
         // No file holds the text, so there's none to scrub.

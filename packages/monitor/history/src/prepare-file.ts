@@ -5,14 +5,10 @@ import {
   accessSync,
   closeSync,
   constants,
-  existsSync,
-  fsyncSync,
   openSync,
   readdirSync,
   readSync,
   realpathSync,
-  renameSync,
-  rmSync,
   statSync,
   truncateSync,
 } from 'node:fs';
@@ -29,6 +25,7 @@ import {
   toHistoryError,
   withFileErrors,
 } from './errors.js';
+import { fileSize, unusedPath, writeAtomically } from './files.js';
 import {
   latestVersion,
   migrate,
@@ -103,11 +100,12 @@ export function prepareFile(
   migrations: readonly Migration[] = MIGRATIONS,
 ): string | undefined {
   if (!hasContent(path)) {
-    writeAtomically(path, (temp) => withDatabase(temp, (db) => migrate(db, 0)));
+    writeAtomically(path, (temp) => withDatabase(temp, (db) => migrate(db, 0, migrations)));
     return undefined;
   }
-  const found = withDatabase(path, (db) => readSchemaVersion(db, path), { readOnly: true });
-  if (found === latestVersion(migrations)) return undefined;
+  const latest = latestVersion(migrations);
+  const found = withDatabase(path, (db) => readSchemaVersion(db, path, latest), { readOnly: true });
+  if (found === latest) return undefined;
   const backup = unusedPath(`${path}.v${found}.bak`);
   writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
   try {
@@ -138,15 +136,15 @@ export function hasContent(path: string): boolean {
 }
 
 /** Returns the schema version, or throws `not-a-history`, `newer-schema` or `older-schema`. */
-export function readSchemaVersion(db: Database, path: string): number {
+export function readSchemaVersion(db: Database, path: string, latest: number = SCHEMA_VERSION): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistory(path);
   const found = db.value('PRAGMA user_version') ?? 0;
   if (found < OLDEST_VERSION) throw tooOld(path);
-  if (found > SCHEMA_VERSION) {
-    const problem = `${path} was written by a newer version (schema ${found}, this version knows ${SCHEMA_VERSION})`;
+  if (found > latest) {
+    const problem = `${path} was written by a newer version (schema ${found}, this version supports ${latest})`;
     throw new HistoryError(
       'newer-schema',
-      `${problem}. Update, or restore the copy that was made beside it before the upgrade`,
+      `${problem}. Update aepkit, or restore the pre-upgrade backup (${basename(path)}.v*.bak) with "aep history restore"`,
     );
   }
   return found;
@@ -192,41 +190,3 @@ export function listCopies(path: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-/** Writes an owner-only file. If the process dies midway, `path` is unchanged. */
-export function writeAtomically(path: string, write: (temp: string) => void): void {
-  const temp = createTempFile(path);
-  try {
-    write(temp);
-    syncFile(temp);
-    renameSync(temp, path);
-  } finally {
-    rmSync(temp, { force: true });
-  }
-}
-
-/** Returns 0 for a missing file. */
-export function fileSize(path: string): number {
-  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-}
-
-/** Creates an empty, owner-only file next to `path`, to be renamed once it's complete. */
-export function createTempFile(path: string): string {
-  const temp = `${path}.new`;
-  rmSync(temp, { force: true });
-  closeSync(openSync(temp, 'wx', 0o600));
-  return temp;
-}
-
-/** Flushes a file to disk, which neither `VACUUM INTO` nor `copyFileSync` guarantees. */
-export function syncFile(path: string): void {
-  const file = openSync(path, 'r+');
-  fsyncSync(file);
-  closeSync(file);
-}
-
-/** Appends a number if the path is taken. */
-export function unusedPath(wanted: string): string {
-  let path = wanted;
-  for (let count = 2; existsSync(path); count += 1) path = `${wanted}-${count}`;
-  return path;
-}

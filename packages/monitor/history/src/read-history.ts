@@ -10,14 +10,8 @@ import { event, events, gaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
-import {
-  ensureFile,
-  fileSize,
-  hasContent,
-  lockFile,
-  prepareFile,
-  readSchemaVersion,
-} from './prepare-file.js';
+import { ensureFile, hasContent, lockFile, prepareFile, readSchemaVersion } from './prepare-file.js';
+import { fileSize } from './files.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
 import { search } from './search-queries.js';
@@ -44,9 +38,11 @@ export interface ReadOnlyHistory extends HistoryReader {
  * `older-schema`, `corrupt`, or `unavailable` (which includes a missing file). An upgrade can also
  * fail with `migration-failed`, or `locked` if the older version still has the file open.
  * @example
+ * ```ts
  * const stored = readHistory('data/history.db');
  * for await (const { json } of stored.events()) process.stdout.write(`${json}\n`);
  * stored.close();
+ * ```
  */
 export function readHistory(path: string): ReadOnlyHistory {
   const db = withFileErrors(path, () => openUpgraded(path));

@@ -7,7 +7,7 @@ import { closeSync, fdatasyncSync, openSync, readSync, writeSync } from 'node:fs
 
 import { BUSY_TIMEOUT_MS, type Database, PAGE_BYTES } from './database.js';
 import { HistoryError } from './errors.js';
-import { fileSize } from './prepare-file.js';
+import { fileSize } from './files.js';
 import { truncateWal } from './wal-checkpoint.js';
 
 const STEP_PAGES = 1024;

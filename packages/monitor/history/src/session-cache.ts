@@ -17,7 +17,7 @@ export interface Session {
   readonly id: number;
   /** Number of its sequenced Events, and their highest position. */
   events: number;
-  highest: SeqPosition | undefined;
+  maxPosition: SeqPosition | undefined;
   /** Positions below this are known to be outside the replay window, which saves a query. */
   lateBelow: SeqPosition | undefined;
 }
@@ -74,7 +74,7 @@ export class SessionCache {
     return source;
   }
 
-  named(name: string): Named {
+  group(name: string): Named {
     return this.#names.get(name) ?? this.#load(name);
   }
 
@@ -85,8 +85,8 @@ export class SessionCache {
     );
     const bySource = new Map<number, Session>();
     for (const { source, id, events } of rows) {
-      const highest = nthHighest(this.#db, 1, { sessionId: id, kind: SEQUENCED });
-      bySource.set(source, { id, events, highest, lateBelow: undefined });
+      const maxPosition = nthHighest(this.#db, 1, { sessionId: id, kind: SEQUENCED });
+      bySource.set(source, { id, events, maxPosition, lateBelow: undefined });
     }
 
     const deletedAt = this.#db.value(
@@ -102,7 +102,7 @@ export class SessionCache {
 
   /** Assigns an owner to a session that was stored before senders were recorded. */
   adopt(name: string, sender: string): void {
-    const named = this.named(name);
+    const named = this.group(name);
     if (named.sender !== UNKNOWN) return;
     this.#db.run('UPDATE sessions SET sender = ? WHERE name = ?', sender, name);
     named.sender = sender;
@@ -110,23 +110,23 @@ export class SessionCache {
 
   /** Adds a session for its first Event. */
   open(name: string, source: number, { agent, sender, offset, isStart }: FirstEvent): Session {
-    const named = this.named(name);
+    const named = this.group(name);
     const { bySource, deletedAt } = named;
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
     const isStartKnown = isStart && deletedAt === undefined;
     const id = this.#db.value(OPEN, name, source, agent, offset, Number(isStartKnown), sender);
     if (source !== NO_SOURCE) named.sender = sender;
-    const session = { id: Number(id), events: 0, highest: undefined, lateBelow: undefined };
+    const session = { id: Number(id), events: 0, maxPosition: undefined, lateBelow: undefined };
     bySource.set(source, session);
     this.#chars += ENTRY_CHARS;
     return session;
   }
 
   /** Returns the session with the highest position, where foreign-emitter Events are anchored. */
-  highest(name: string): Session | undefined {
+  findAnchor(name: string): Session | undefined {
     let best: Session | undefined;
-    for (const session of this.named(name).bySource.values()) {
-      if (comparePositions(session.highest ?? START, best?.highest ?? START) > 0) best = session;
+    for (const session of this.group(name).bySource.values()) {
+      if (comparePositions(session.maxPosition ?? START, best?.maxPosition ?? START) > 0) best = session;
     }
     return best;
   }

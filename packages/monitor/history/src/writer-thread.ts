@@ -22,7 +22,7 @@ import {
 } from './deletion.js';
 import { type DeriveGoal, deriveSome } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
-import { type SessionMarks, setMarks } from './marks.js';
+import { type SessionMarks, setCheckpoint, setMarks } from './marks.js';
 import type { ResolvedOptions } from './options.js';
 import type { Retention, Unit } from './retention.js';
 import { readState } from './schema.js';
@@ -223,9 +223,7 @@ function openTasks(): WriterTasks {
     },
     mark: (session, marks) =>
       change(() => db.transaction('write', () => setMarks(db, session, marks))),
-    setCheckpoint(name, value) {
-      db.run('INSERT OR REPLACE INTO checkpoints VALUES (?, ?)', name, value);
-    },
+    setCheckpoint: (name, value) => setCheckpoint(db, name, value),
     close: () => db.close(),
   };
 }

@@ -65,7 +65,7 @@ interface Added {
   readonly bytes: number;
   readonly arrivedAt: number;
   /** False if an old session has only gained its project, which must not delay its deletion. */
-  readonly isUsed: boolean;
+  readonly resetsAge: boolean;
 }
 
 /** Where an Event is stored in its session. */
@@ -156,7 +156,7 @@ export class Writer {
         type,
         Number(ended),
         bytes,
-        added.isUsed ? arrivedAt : null,
+        added.resetsAge ? arrivedAt : null,
         arrivedAt,
         id,
       );
@@ -171,7 +171,7 @@ export class Writer {
    */
   #addBatch([rows, sender, mayAdopt, sessions, arrivedAt]: Batch): Admission[] | Taken {
     const taken = sessions.filter((name) => {
-      const first = this.#sessions.named(name).sender ?? sender;
+      const first = this.#sessions.group(name).sender ?? sender;
       return first === UNKNOWN ? !mayAdopt : first !== sender;
     });
     if (taken.length > 0) return { taken };
@@ -188,7 +188,7 @@ export class Writer {
       return this.#insert(row, this.#sessions.source(uri)) ? 'unbuffered' : 'duplicate';
     }
 
-    const named = this.#sessions.named(name);
+    const named = this.#sessions.group(name);
     // Drop Events that predate their session's deletion. `duplicate` counts as success, so the
     // sender won't retry.
     if (named.deletedAt !== undefined && time <= named.deletedAt) return 'duplicate';
@@ -198,35 +198,35 @@ export class Writer {
       ? this.#addForeign(row, source, name)
       : this.#addSequenced(
           row,
-          { source, name, known: named.bySource.get(source) },
+          { source, name, existing: named.bySource.get(source) },
           { epoch, seq },
         );
   }
 
-  /** Stores an Event that has a position of its own. `known` is its session, unless that is new. */
+  /** Stores an Event that has a position of its own. `existing` is its session, unless that is new. */
   #addSequenced(
     row: EventRow,
-    { source, name, known }: { source: number; name: string; known: Session | undefined },
+    { source, name, existing }: { source: number; name: string; existing: Session | undefined },
     position: SeqPosition,
   ): Admission {
     const [id, type, _time, json, [_uri, _name, agent]] = row;
-    const isHighest = comparePositions(position, known?.highest ?? START) > 0;
+    const isHighest = comparePositions(position, existing?.maxPosition ?? START) > 0;
     // On the fast path (a known session and a new highest position), the insert detects duplicates.
     // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5), and `#isLate`
     // is slow.
-    const isUsual = known !== undefined && isHighest;
+    const isUsual = existing !== undefined && isHighest;
     if (!isUsual && this.#isStored(id, source)) return 'duplicate';
 
     const isStart = type === 'session.started' || (position.epoch === 0 && position.seq === 0);
     const { sender } = this.#batch;
     const session =
-      known ??
+      existing ??
       this.#sessions.open(name, source, { agent, sender, offset: this.offset + 1, isStart });
     const isLate = !isHighest && this.#isLate(session, position);
     const isNew = this.#insert(row, source, { session, kind: SEQUENCED, position, isLate });
     if (!isNew) return 'duplicate';
 
-    if (isHighest) session.highest = position;
+    if (isHighest) session.maxPosition = position;
     this.#count(session, row);
     this.#sequenced.push([session.id, json, this.#batch.arrivedAt]);
     return isLate ? 'late' : 'admitted';
@@ -240,19 +240,19 @@ export class Writer {
   #addForeign(row: EventRow, source: number, name: string): Admission {
     const [id] = row;
     if (this.#isStored(id, source)) return 'duplicate';
-    const anchor = this.#sessions.highest(name);
+    const anchor = this.#sessions.findAnchor(name);
     if (anchor !== undefined) {
       this.#insert(row, source, {
         session: anchor,
         kind: ANCHORED,
-        position: anchor.highest,
+        position: anchor.maxPosition,
         isLate: false,
       });
       return 'admitted';
     }
 
     const session =
-      this.#sessions.named(name).bySource.get(NO_SOURCE) ??
+      this.#sessions.group(name).bySource.get(NO_SOURCE) ??
       this.#sessions.open(name, NO_SOURCE, {
         agent: '',
         sender: this.#batch.sender,
@@ -270,7 +270,7 @@ export class Writer {
       lastTime = time,
       ended = false,
       bytes = 0,
-      isUsed = false,
+      resetsAge = false,
     } = this.#added.get(session) ?? {};
     session.events += 1;
     this.#added.set(session, {
@@ -281,7 +281,7 @@ export class Writer {
       ended: ended || type === 'session.ended',
       bytes: bytes + json.length,
       arrivedAt: this.#batch.arrivedAt,
-      isUsed: isUsed || vendorName(type) !== 'session.project',
+      resetsAge: resetsAge || vendorName(type) !== 'session.project',
     });
   }
 

@@ -1,4 +1,5 @@
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 
 import { pluginStateFolder } from '@aepkit/plugin/state-files';
 
@@ -14,6 +15,13 @@ export function historyFile(folder: string): string {
 /** The default for the `token-file` setting. */
 export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
+}
+
+/** Returns the path itself if it exists, or else its closest ancestor that does. */
+export function nearestExisting(path: string): string {
+let current = resolve(path);
+while (!existsSync(current) && current !== dirname(current)) current = dirname(current);
+return current;
 }
 
 const DATA_FILE =

@@ -7,7 +7,7 @@ import type { dataSettings, Values } from '@aepkit/config';
 import { dataFolder, isInFolder } from '@aepkit/config/folders';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 
-import { historyFile } from './data-folder.js';
+import { historyFile, nearestExisting } from './data-folder.js';
 import { findSyncProgram } from './synced-folder.js';
 
 type DataValues = Values<typeof dataSettings>;
@@ -37,9 +37,7 @@ async function* checkDisk(
   { data, 'min-free-mb': minFreeMb }: DataValues,
   { mayBeSandboxed = false }: DoctorContext,
 ): AsyncGenerator<Finding> {
-  let folder = resolve(data);
-  // If the data folder does not exist yet, check its nearest parent.
-  while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
+  const folder = nearestExisting(data);
   const move = 'Set data in your settings file to a folder of yours on a local disk.';
   if (!mayBeSandboxed && !(await isWritableFolder(folder))) {
     yield problem(`you cannot create files in ${folder}`, move);

@@ -161,7 +161,7 @@ export class Forwarder {
 
   #recordSuccess(): void {
     const { log, destination } = this.#deps;
-    if (this.#error !== null) log.info({ url: destination.url }, `${destination.name} works again`);
+    if (this.#error !== null) log.info({ url: destination.url }, `${destination.name} has recovered`);
     this.#error = null;
     this.#failures = 0;
   }
@@ -173,7 +173,7 @@ export class Forwarder {
     const { log, destination, signal } = this.#deps;
     const reason = describeSendError(error);
     if (reason !== this.#error && !signal.aborted) {
-      const message = `${destination.name} cannot send. Events wait in the history`;
+      const message = `${destination.name} cannot send. Events are queued in the history`;
       log.warn({ url: destination.url, reason }, message);
     }
     this.#error = reason;
@@ -188,8 +188,8 @@ export class Forwarder {
 /** Describes a failed request. `fetch` hides the real reason in its error's `cause`. */
 export function describeSendError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (error.name === 'AbortError') return 'it did not answer in time';
+  if (error.name === 'AbortError') return 'the request timed out';
   return error instanceof TypeError && error.cause instanceof Error
-    ? error.cause.message || 'it does not accept connections'
+    ? error.cause.message || 'the connection failed'
     : error.message;
 }

@@ -28,7 +28,7 @@ export async function backupData(folder: string, file: string): Promise<void> {
   await withData('cannot make a backup', async () => {
     if (!existsSync(historyFile(folder))) {
       throw new Error(
-        `${folder} has no history. Name another folder with --data. For PostgreSQL, use pg_dump`,
+        `${folder} has no history. Choose another folder with --data. For PostgreSQL, use pg_dump`,
       );
     }
     await backupHistory(historyFile(folder), file);
@@ -47,7 +47,7 @@ export function restoreData(folder: string, file: string): string | undefined {
 export function rescueData(folder: string): Rescued {
   return withData('cannot rescue the history', () => {
     if (!existsSync(historyFile(folder))) {
-      throw new Error(`${folder} has no history. Name another folder with --data`);
+      throw new Error(`${folder} has no history. Choose another folder with --data`);
     }
     forgetImports(folder);
     return rescueHistory(historyFile(folder));
@@ -65,7 +65,7 @@ function forgetImports(folder: string): void {
 function withData<T>(problem: string, work: () => T): T {
   return wrapErrors('data-unusable', problem, work, (error) =>
     errorCode(error) === 'locked'
-      ? 'a collector uses it. Run aep collector stop first'
+      ? 'a collector is using it. Run aep collector stop first'
       : error.message,
   );
 }

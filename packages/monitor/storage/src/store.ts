@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { access, constants, lstat, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
 import { defineStore, type StateTable, wrapErrors } from '@aepkit/endpoint';
@@ -9,7 +8,7 @@ import { LogError } from '@aepkit/hub/durable';
 import { defineService, type Log, type Notice } from '@aepkit/plugin';
 import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
 
-import { historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
+import { historyFile, nearestExisting, ownerTokenFile, tokenFile } from './data-folder.js';
 import { checkStorage } from './doctor.js';
 import { loadIdentity } from './identity.js';
 import { readPositions } from './positions.js';
@@ -83,7 +82,7 @@ export const historyStore = defineStore({
 function inFolder<T>({ data }: StoreValues, step: () => T): T {
   const describe = (error: Error): string =>
     errorCode(error) === 'locked'
-      ? 'another collector uses it; stop that one, or name another folder with --data'
+      ? 'another collector is using it. Stop it, or choose another folder with --data'
       : error.message;
   return wrapErrors('data-unusable', `cannot use the data folder ${data}`, step, describe);
 }
@@ -98,10 +97,9 @@ function inDatabase<T>(step: () => T): T {
 
 /** Rejects unless this user can write in a folder, or create it. */
 async function checkFolder(folder: string): Promise<void> {
-  let existing = resolve(folder);
-  while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing);
+  const existing = nearestExisting(folder);
   if (!(await stat(existing)).isDirectory()) {
-    throw new Error(`${existing} is not a folder. Name another one with --data`);
+    throw new Error(`${existing} is not a folder. Choose another one with --data`);
   }
   await access(existing, constants.W_OK);
   await rejectSquatted(existing);
@@ -116,7 +114,7 @@ async function rejectSquatted(folder: string): Promise<void> {
   for (let path = folder; path !== dirname(path); path = dirname(path)) {
     const isShared = ((await stat(dirname(path))).mode & STICKY_AND_OPEN) === STICKY_AND_OPEN;
     if (isShared && !owners.includes((await lstat(path)).uid)) {
-      throw new Error(`${path} belongs to another user. Name another folder with --data`);
+      throw new Error(`${path} belongs to another user. Choose another folder with --data`);
     }
   }
 }

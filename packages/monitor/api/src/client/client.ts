@@ -52,10 +52,10 @@ export interface ClientOptions<R extends FetchResponse = Response> {
 }
 
 /** The input can be left out if the route needs none. */
-type Arguments<Given> =
-  Partial<Given> extends Given
-    ? [input?: Given, options?: RequestOptions]
-    : [input: Given, options?: RequestOptions];
+type Arguments<T> =
+  Partial<T> extends T
+    ? [input?: T, options?: RequestOptions]
+    : [input: T, options?: RequestOptions];
 
 /** A typed client for a route table. Both methods reject with {@link ApiError}. */
 export interface Client<Table = Routes, R extends FetchResponse = FetchResponse> {

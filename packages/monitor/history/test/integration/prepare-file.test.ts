@@ -114,7 +114,7 @@ describe('another schema', () => {
     const before = readFileSync(store.path);
     await expect(openHistory({ path: store.path })).rejects.toMatchObject({
       code: 'newer-schema',
-      message: expect.stringContaining('Update, or restore the copy') as string,
+      message: expect.stringContaining('restore the pre-upgrade backup') as string,
     });
     expect(readFileSync(store.path)).toEqual(before);
   });
@@ -149,6 +149,15 @@ describe('another schema', () => {
     expect(restored.backup).toBeUndefined();
     await restored.close();
   });
+
+  it('a new file gets all of the given migrations, and then needs no upgrade', async () => {
+await using store = await testStore();
+const path = `${store.path}.other`;
+writeFileSync(path, '');
+prepareFile(path, [...MIGRATIONS, nextVersion]);
+expect(readVersion(path)).toBe(SCHEMA_VERSION + 1);
+expect(prepareFile(path, [...MIGRATIONS, nextVersion])).toBeUndefined();
+});
 
   it('an upgrade never overwrites an existing copy', async () => {
     await using store = await testStore();

@@ -15,7 +15,7 @@ export function resolveFolders(setting: readonly string[]): string[] {
   const folders = setting.map((path) => {
     if (path.startsWith('~/')) return join(homedir(), path.slice(2));
     if (isAbsolute(path)) return resolve(path);
-    throw new Error(`follow needs an absolute path, such as ${resolve(path)}`);
+    throw new Error(`follow must be an absolute path, such as ${resolve(path)}`);
   });
   return [...new Set(folders)];
 }

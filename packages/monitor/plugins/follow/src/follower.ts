@@ -71,7 +71,7 @@ export class Follower {
         this.skipped += 1;
         const reason = `rejected: ${errorCode(error) ?? 'internal-error'}`;
         this.#count({ unit: 'Event', reason, remedy: "The collector's log has the details." });
-        this.#warn('skipped an Event of a log, because it was rejected', errorCode(error), {
+        this.#warn('skipped a logged Event that was rejected', errorCode(error), {
           err: error,
         });
       },

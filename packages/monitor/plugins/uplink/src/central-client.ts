@@ -107,7 +107,7 @@ export function createCentralClient(
 function notACollector(): CentralError {
   return new CentralError(
     'not-a-collector',
-    "the answer is not a collector's. Check the URL, and that no proxy redirects it or asks for a login",
+    "the response didn't come from a collector. Check the URL, and that no proxy redirects it or asks for a login",
   );
 }
 
@@ -127,7 +127,7 @@ function toCentralError(
   const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
   return new CentralError(
     isAboutEvents ? 'events-rejected' : 'request-rejected',
-    `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
+    `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink will retry'}`,
     parseRetryAfter(response.headers.get('retry-after')) ?? 0,
   );
 }

@@ -121,7 +121,7 @@ export class RemoteDecisions {
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // Only accept decisions on requests in `#open`, whatever the central collector sends.
+    // Only accept decisions on requests in `#openRequests`, whatever the central collector sends.
     const { type, session, subject = '' } = command.event;
     if (type !== RESPOND || !this.#open.has(toKey(session, subject))) return;
     try {

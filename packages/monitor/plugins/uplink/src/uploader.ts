@@ -100,7 +100,7 @@ export class UplinkUploader {
       });
     const error = await Promise.race([
       this.#checking,
-      sleep(CHECK_MS, 'it did not answer in time', { ref: false }),
+      sleep(CHECK_MS, 'the request timed out', { ref: false }),
     ]);
     return { ...this.state, error: error ?? this.#forwarder.error };
   }

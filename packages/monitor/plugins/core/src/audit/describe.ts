@@ -6,6 +6,7 @@ import { formatCount } from '@aepkit/utils';
 import type { ApiCall } from '../api/index.js';
 
 type Describe<Name extends keyof Routes> = (input: Input<Name>, result: Output<Name>) => string;
+type AnyDescribe = (input: unknown, result: unknown) => string;
 
 const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/browser-keys/codes': () => 'Created a link to pair a browser',
@@ -54,8 +55,8 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
 
 /** Describes a call for the audit log, or returns undefined if it shouldn't be logged. */
 export function describeCall({ contract, input, result }: ApiCall): string | undefined {
-  const describe = DESCRIPTIONS[contract.name as keyof Routes];
-  if (describe !== undefined) return describe(input as never, result as never);
+  const describe = DESCRIPTIONS[contract.name as keyof Routes] as AnyDescribe | undefined;
+  if (describe !== undefined) return describe(input, result);
   // A fallback, so no owner action goes unlogged. It omits the input, which may be secret.
   const isChange = contract.scope === 'owner' && contract.method !== 'GET';
   return isChange ? `Called ${contract.name}` : undefined;

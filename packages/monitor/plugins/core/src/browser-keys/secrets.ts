@@ -9,6 +9,7 @@ import * as Type from 'typebox';
 
 const MAX_SECRETS = 1000;
 const NONCE_MS = 60_000;
+const NONCE_PART_BYTES = 16;
 const MAX_USED_NONCES = 1000;
 const EPHEMERAL = {
   shared: true,
@@ -126,12 +127,12 @@ export class Nonces {
   }
 
   async create(): Promise<string> {
-    const next = { prefix: createSecret(16), expiresAt: Date.now() + NONCE_MS, used: [] };
+    const next = { prefix: createSecret(NONCE_PART_BYTES), expiresAt: Date.now() + NONCE_MS, used: [] };
     const isFresh = ({ expiresAt }: Round): boolean => next.expiresAt - expiresAt < NONCE_MS / 2;
     const before = await this.#state.update((all = []) =>
       all.some(isFresh) ? all : [...unexpired(all), next],
     );
-    return (before?.find(isFresh) ?? next).prefix + createSecret(16);
+    return (before?.find(isFresh) ?? next).prefix + createSecret(NONCE_PART_BYTES);
   }
 
   /** Consumes a nonce, and returns whether it was valid. Verify its signature first. */

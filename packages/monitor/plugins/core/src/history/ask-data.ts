@@ -27,7 +27,9 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
  * @param customPrices the `prices` setting
  * @throws {@link EndpointError} `data-unusable` if the history can't be opened.
  * @example
+ * ```ts
  * const response = await askData('./history', '/api/sessions?limit=5');
+ * ```
  */
 export async function askData(
   folder: string,

@@ -17,6 +17,6 @@ export async function* checkClock({ collector, remote }: DoctorContext): AsyncGe
   if (skewMs > MAX_CLOCK_SKEW_MS) {
     yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
   } else if (aheadMs > MAX_CLOCK_SKEW_MS) {
-    yield warning(`an Event came with a time ${formatDuration(aheadMs)} in the future`, remedy);
+    yield warning(`an Event was timestamped ${formatDuration(aheadMs)} in the future`, remedy);
   } else yield ok('the clock agrees with the collector and the latest Events');
 }

@@ -1,3 +1,5 @@
+import { invalidParameter } from '@aepkit/api/server';
+import { SearchWords } from '@aepkit/history';
 import { homedir } from 'node:os';
 
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
@@ -26,4 +28,13 @@ export function toChangedPaths(path: string): readonly string[] {
 /** Abbreviates the home folder to `~`. Sessions captured at `full` store absolute paths. */
 export function shorten(path: string | null): string | null {
   return path === null ? null : withTilde(path);
+}
+
+/** Parses the words of a search. Throws `invalid-parameter`. */
+export function parseWords(text: string): SearchWords {
+  try {
+    return new SearchWords(text);
+  } catch (error) {
+    throw error instanceof RangeError ? invalidParameter(error.message) : error;
+  }
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
 import { computeOutcome, readPermission } from '@aepkit/activity';
@@ -105,9 +105,8 @@ function decideOnce(
   given: GivenDecision,
 ): Promise<CommandOutcome> {
   const { principal, sessionId, event, decision } = given;
-  const digest = createHash('sha256')
-    .update(JSON.stringify([idempotencyKey, principal.name, sessionId, event, decision]))
-    .digest('hex');
+  const identity = JSON.stringify([idempotencyKey, principal.name, sessionId, event, decision]);
+const digest = hash('sha256', identity);
 
   const outcome = remembered.get(digest) ?? decideRequest(given);
   remembered.set(digest, outcome);

@@ -40,11 +40,11 @@ export function moveRoute(api: AddRoute, history: History, readPeople: () => Peo
       throw new RouteError(
         404,
         'unknown-sender',
-        'no token has the new name. Create it first with: aep access create-token',
+        'the destination token does not exist. Create it first with: aep access create-token',
       );
     }
     if (from === to) {
-      throw new RouteError(400, 'invalid-body', 'from and to are the same. Name another token');
+      throw new RouteError(400, 'invalid-body', 'from and to must be different senders');
     }
 
     const keyless = { from: toKeylessSender(from), to: toKeylessSender(to), sessions };

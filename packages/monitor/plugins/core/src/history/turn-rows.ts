@@ -80,7 +80,7 @@ interface RowChoice {
  * Builds a turn's rows. Without a filter, consecutive quick calls to one tool are folded, pauses
  * get their own rows, and a request shares its call's row.
  *
- * @param others requests and gaps, sorted by time
+ * @param markers requests and gaps, sorted by time
  */
 export function buildRows(
   calls: readonly CallOutline[],

@@ -7,8 +7,7 @@ import { type Calendar, type Day, findDay, MAX_LISTED_MS } from './days.js';
 import { shorten } from './parameters.js';
 import { findFirstTime, onBranches, resolvePeriod } from './period.js';
 import type { Prices } from './prices.js';
-import type { CatalogReader } from './sessions/catalog.js';
-import { findProjectNames } from './sessions/rows.js';
+import { type CatalogReader, findProjectNames } from './sessions/catalog.js';
 import { byCost, UsageAccumulator, type UsageGroup, usageTable } from './usage-table.js';
 import { findSession, requireContentAccess } from './views.js';
 

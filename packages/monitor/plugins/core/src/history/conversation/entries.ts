@@ -62,7 +62,7 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const builder = new TurnBuilder(turn, info);
-    if (turn && isRewound(rows.activity, turn.startedAt)) builder.markTakenBack(turn);
+    if (turn && isRewound(rows.activity, turn.startedAt)) builder.markRewound(turn);
     // The sort is stable, so a message stays ahead of a call with the same timestamp.
     const moments = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
     for (const moment of moments) builder.add(moment);
@@ -117,7 +117,7 @@ class TurnBuilder {
     });
   }
 
-  markTakenBack(row: TurnRow): void {
+  markRewound(row: TurnRow): void {
     const kind = 'taken-back';
     this.#entries.push({ kind, row, ...this.#place(kind, row.number, row.startedAt) });
   }

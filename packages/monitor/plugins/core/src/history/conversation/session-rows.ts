@@ -54,26 +54,26 @@ export async function readSessionRows(
     readAll(history, 'requests', { sessionId }),
     readIncrementally(history, 'calls', {
       query: { sessionId, columns: CALL_COLUMNS },
-      known: earlier?.calls,
-      open: [...openCalls, ...unclearCalls, ...background],
+      cached: earlier?.calls,
+      openNumbers: [...openCalls, ...unclearCalls, ...background],
       last: activity.calls,
     }),
     readIncrementally(history, 'messages', {
       query: { sessionId },
-      known: earlier?.messages,
-      open: [],
+      cached: earlier?.messages,
+      openNumbers: [],
       last: activity.messages,
     }),
     readIncrementally(history, 'edits', {
       query: { sessionId },
-      known: earlier?.edits,
-      open: openEdits,
+      cached: earlier?.edits,
+      openNumbers: openEdits,
       last: activity.edits,
     }),
     readIncrementally(history, 'commits', {
       query: { sessionId },
-      known: earlier?.commits,
-      open: [],
+      cached: earlier?.commits,
+      openNumbers: [],
       last: activity.commits,
     }),
   ]);
@@ -89,9 +89,9 @@ type Row<Table extends GrowingTable, Column extends keyof StoredRow<Table>> = Pi
 
 interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Table>> {
   readonly query: { readonly sessionId: number; readonly columns?: readonly (Column | 'number')[] };
-  readonly known: ReadonlyMap<number, Row<Table, Column>> | undefined;
-  /** Numbers of known rows that may have changed. */
-  readonly open: readonly number[];
+  readonly cached: ReadonlyMap<number, Row<Table, Column>> | undefined;
+  /** Numbers of cached rows that may have changed. */
+  readonly openNumbers: readonly number[];
   /** The last row number to return. The activity can't tell whether later rows are still open. */
   readonly last: number;
 }
@@ -99,12 +99,12 @@ interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Ta
 async function readIncrementally<Table extends GrowingTable, Column extends keyof StoredRow<Table>>(
   history: HistoryReader,
   table: Table,
-  { query, known, open, last }: Progress<Table, Column>,
+  { query, cached, openNumbers, last }: Progress<Table, Column>,
 ): Promise<ReadonlyMap<number, Row<Table, Column>>> {
-  const rows = new Map(known);
+  const rows = new Map(cached);
   let closed = rows.size;
-  while (open.includes(closed)) closed -= 1;
-  const again = await readNumbered(history, table, query, rows.size === 0 ? [] : [closed, ...open]);
+  while (openNumbers.includes(closed)) closed -= 1;
+  const again = await readNumbered(history, table, query, rows.size === 0 ? [] : [closed, ...openNumbers]);
 
   // An out-of-order Event renumbers the rows, which shows up as a change to a closed row.
   if (JSON.stringify(again.get(closed)) !== JSON.stringify(rows.get(closed))) rows.clear();

@@ -11,7 +11,7 @@ import type { Report } from './report.js';
 type Subject = Pick<TurnUsage, 'project' | 'branch' | 'model'>;
 
 interface Tally {
-  readonly subject: Subject;
+  readonly dimensions: Subject;
   readonly cost: Cost;
   readonly previous: Cost;
   readonly dailyUsd: number[];
@@ -60,7 +60,7 @@ export class Costs {
     const report = this.#report;
     const { cost, previous, sessionIds } = this.#total;
     const isKnown = (tallies: Map<string, Tally>, name: keyof Subject): boolean =>
-      report.mayRead && [...tallies.values()].some(({ subject }) => subject[name] !== null);
+      report.mayRead && [...tallies.values()].some(({ dimensions }) => dimensions[name] !== null);
     return {
       ...report.link('cost', ['all'], sessionIds),
       total: cost,
@@ -79,7 +79,7 @@ export class Costs {
   }
 
   #findTallies({ sessionId, branch, model }: TurnUsage): Tally[] {
-    const project = this.#report.placeOf(sessionId).project;
+    const project = this.#report.sessionInfo(sessionId).project;
     return [
       this.#total,
       getOrCreate(this.#projects, `project ${project}`, () => this.#createTally({ project })),
@@ -91,9 +91,9 @@ export class Costs {
     ];
   }
 
-  #createTally(subject: Partial<Subject>): Tally {
+  #createTally(dimensions: Partial<Subject>): Tally {
     const sums = { cost: noCost(), previous: noCost(), dailyUsd: [] };
-    return { subject: { ...NO_SUBJECT, ...subject }, ...sums, sessionIds: new Set() };
+    return { dimensions: { ...NO_SUBJECT, ...dimensions }, ...sums, sessionIds: new Set() };
   }
 
   #viewTable(tallies: Iterable<readonly [key: string, tally: Tally]>): Insights['cost']['byModel'] {
@@ -122,12 +122,12 @@ export class Costs {
     return { rows, others };
   }
 
-  #viewRow(key: string, { subject, cost, previous, dailyUsd, sessionIds }: Tally): CostFinding {
+  #viewRow(key: string, { dimensions, cost, previous, dailyUsd, sessionIds }: Tally): CostFinding {
     const report = this.#report;
     return {
       ...report.link('cost', [key], sessionIds),
-      ...subject,
-      ...report.nameProject(subject.project),
+      ...dimensions,
+      ...report.nameProject(dimensions.project),
       cost,
       previous: report.previous && previous,
       dailyUsd: report.days.map((_day, index) => dailyUsd[index] ?? 0),

@@ -9,7 +9,7 @@ import { VARIABLE } from './error-patterns.js';
 /** A failed call that may be part of a recurring problem. */
 export interface Failure extends Omit<FailureFinding['calls'][number], 'sessionTitle'> {
   /** A routine miss by one of the agent's own tools. It only counts if it recurs on one file. */
-  readonly isSlip: boolean;
+  readonly isToolMiss: boolean;
   readonly project: string | null;
   readonly action: FailureFinding['action'];
   /** The command, the file, or else the tool. */
@@ -55,7 +55,7 @@ export async function groupFailures(
   const files = groupByFile(failures);
   await slices.next();
   const withError = without(failures, files).filter(
-    ({ pattern, isSlip }) => pattern !== '' && !isSlip,
+    ({ pattern, isToolMiss }) => pattern !== '' && !isToolMiss,
   );
   const variants = await mergeVariants(groupBy(withError, errorKey), slices);
   const errors = mergeAcrossNames(variants).filter(isRecurring);

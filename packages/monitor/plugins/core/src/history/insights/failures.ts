@@ -5,7 +5,7 @@ import type { NotableCall } from '@aepkit/history';
 
 import { findMissingProgram, toPattern } from './error-patterns.js';
 import { type Failure, type FailureGroup, groupFailures, mostCommon } from './failure-groups.js';
-import { isOrdinary, isSlip } from './ordinary-work.js';
+import { isOrdinary, isToolMiss } from './ordinary-work.js';
 import type { Place, Report } from './report.js';
 
 /** A leading log timestamp, which would push the error out of a narrow column. */
@@ -26,7 +26,7 @@ export class RecurringFailures {
 
   add(call: NotableCall): void {
     const hasFailed = call.outcome === 'failed';
-    const failure = hasFailed ? toFailure(call, this.#report.placeOf(call.sessionId)) : undefined;
+    const failure = hasFailed ? toFailure(call, this.#report.sessionInfo(call.sessionId)) : undefined;
     if (hasFailed) this.#failedCalls += 1;
     if (failure !== undefined) this.#failures.push(failure);
     if (call.command === null) return;
@@ -48,7 +48,7 @@ export class RecurringFailures {
 function toFailure(call: NotableCall, { project, worktree }: Place): Failure | undefined {
   const { sessionId, turn, number, startedAt: time, text, errorLine } = call;
   if ((text ?? errorLine) === null) return undefined;
-  const common = { sessionId, turn, call: number, time, text, project, isSlip: isSlip(call) };
+  const common = { sessionId, turn, call: number, time, text, project, isToolMiss: isToolMiss(call) };
   const missing = errorLine === null ? undefined : findMissingProgram(errorLine);
   if (missing !== undefined) {
     const line = `command not found: ${missing}`;
@@ -100,7 +100,7 @@ function viewGroup({ keys, failures, hasOneError }: FailureGroup, report: Report
     failures: failures.length,
     lastAt: latest[0]?.time ?? 0,
     calls: latest.map(({ sessionId, turn, call, time, text }) => {
-      const { title: sessionTitle, worktree } = report.placeOf(sessionId);
+      const { title: sessionTitle, worktree } = report.sessionInfo(sessionId);
       return {
         sessionId,
         sessionTitle,

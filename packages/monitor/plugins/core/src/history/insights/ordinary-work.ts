@@ -69,7 +69,7 @@ function isAboutCode(command: string, line: string): boolean {
 }
 
 /** Whether a built-in tool simply missed, such as an edit whose search text wasn't found. */
-export function isSlip({ tool, errorLine }: NotableCall): boolean {
+export function isToolMiss({ tool, errorLine }: NotableCall): boolean {
   const isOwnTool = !['command', 'web', 'other'].includes(findToolAction(tool));
   return isOwnTool && !ENVIRONMENT.test(errorLine ?? '');
 }

@@ -34,7 +34,7 @@ export function findOpenFiles(activity: SessionActivity, sender: string): OpenFi
 }
 
 /** Returns the live sessions that have open files. */
-export function findWriters<Each extends Writer>(all: readonly Each[], now: number): Each[] {
+export function findWriters<T extends Writer>(all: readonly T[], now: number): T[] {
   return all.filter(({ openFiles, lastAt }) => openFiles && now - lastAt < QUIET_AFTER_MS);
 }
 

@@ -6,12 +6,10 @@ import { Calendar } from '../days.js';
 import { findingPredicate } from '../insights/index.js';
 import type { People } from '../limited-history.js';
 import type { Prices } from '../prices.js';
-import { type CatalogReader, type Entry, totalCost } from './catalog.js';
+import { type CatalogReader, type Entry, totalCost, findProjectNames } from './catalog.js';
 import { matchAll, type Predicates, toPredicates } from './filter.js';
-import { findProjectNames } from './rows.js';
 
-/** Every time zone offset is a multiple of 15 minutes, so such a window never spans two days. */
-const QUARTER_MS = 900_000;
+import { QUARTER_MS } from '@aepkit/history/rules';
 
 type Facet = Facets['agent'][number];
 type Group = readonly [value: string, entries: readonly Entry[]];
@@ -82,9 +80,7 @@ function cacheDates(calendar: Calendar): (time: number) => string {
   const dates = new Map<number, string>();
   return (time) => {
     const quarter = Math.floor(time / QUARTER_MS);
-    const date = dates.get(quarter) ?? calendar.formatDate(time);
-    dates.set(quarter, date);
-    return date;
+    return getOrCreate(dates, quarter, () => calendar.formatDate(time));
   };
 }
 

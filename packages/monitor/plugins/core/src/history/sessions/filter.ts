@@ -90,13 +90,13 @@ function isProjectName(project: string, name: string): boolean {
 /** Memoized, since comparing paths is slow and most sessions share theirs. */
 function pathPredicate(
   given: readonly string[],
-  matches: (path: string, wanted: string) => boolean,
+  matches: (path: string, pattern: string) => boolean,
 ): (path: string | null) => boolean {
-  const wanted = given.map(withTilde);
+  const normalized = given.map(withTilde);
   const results = new Map<string, boolean>();
   return (path) => {
     if (path === null) return false;
-    const result = results.get(path) ?? wanted.some((each) => matches(path, each));
+    const result = results.get(path) ?? normalized.some((each) => matches(path, each));
     results.set(path, result);
     return result;
   };

@@ -9,7 +9,8 @@ import { requireContentAccess, viewSession } from '../views.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { selectSessions } from './filter.js';
 import { after, formatCursor, parseCursor, sortBy } from './order.js';
-import { parseWords, readRows } from './rows.js';
+import { readRows } from './rows.js';
+import { parseWords } from '../parameters.js';
 
 /** Titles are sorted by this many characters, which keeps cursors short. */
 const SORTED_CHARS = 40;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 import { standardSchema } from '@aepkit/api/server';
 import type { StateDefinition, StateStore } from '@aepkit/plugin';
@@ -50,5 +50,5 @@ export async function openColors(store: StateStore, catalog: Catalog): Promise<F
 }
 
 function toKey(path: string): string {
-  return createHash('sha256').update(path).digest('hex').slice(0, 16);
+  return hash('sha256', path).slice(0, 16);
 }

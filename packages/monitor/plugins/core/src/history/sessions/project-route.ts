@@ -1,9 +1,8 @@
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, mayReadContent } from '@aepkit/api/server';
 
-import type { CatalogReader } from './catalog.js';
+import { type CatalogReader, findProjectNames } from './catalog.js';
 import type { FindColors } from './project-colors.js';
-import { findProjectNames } from './rows.js';
 
 export function projectRoute(api: AddRoute, history: CatalogReader, findColors: FindColors): void {
   api(ROUTES['GET /api/projects'], async (_parameters, caller) => {

@@ -1,18 +1,12 @@
+import { findProjectNames, type CatalogReader, type Entry } from './catalog.js';
 import type { Principal } from '@aepkit/access';
-import { nameProjects } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
-import { invalidParameter } from '@aepkit/api/server';
-import { SearchWords, type SessionSummary } from '@aepkit/history';
+import type { SessionSummary } from '@aepkit/history';
 
 import { viewSession } from '../views.js';
-import type { CatalogReader, Entry } from './catalog.js';
 import { findConflict, findWriters } from './conflicts.js';
 import { linkHandoffs } from './handoffs.js';
 
-/** Returns the name of each project, by its path. Names don't depend on a filter. */
-export function findProjectNames(all: readonly Entry[]): ReadonlyMap<string, string> {
-  return nameProjects(new Set(all.flatMap(({ project }) => project ?? [])));
-}
 
 /**
  * Converts summaries to API sessions, adding cost, project name, handoffs and conflicts. Skips
@@ -68,11 +62,3 @@ export async function readRows(
   return await viewRows(history, summaries, caller);
 }
 
-/** Parses the words of a search. Throws `invalid-parameter`. */
-export function parseWords(text: string): SearchWords {
-  try {
-    return new SearchWords(text);
-  } catch (error) {
-    throw error instanceof RangeError ? invalidParameter(error.message) : error;
-  }
-}
