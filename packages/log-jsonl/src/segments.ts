@@ -10,7 +10,7 @@ import { errorCode } from '@aepkit/utils/files';
 
 const FILE_NAME = /^(\d{10})-([\da-f]{8})\.jsonl$/;
 /** Space is freed one file at a time, so the size limit is split across this many. */
-const FILES = 8;
+const SEGMENT_COUNT = 8;
 /** Every file counts as at least this size, so frequent restarts can't pile up tiny files. */
 const MIN_FILE_BYTES = 4096;
 
@@ -59,18 +59,18 @@ export class Segments {
   /** Appends all of the lines or none. */
   async append(lines: readonly WireEvent[], offset: LogOffset): Promise<void> {
     const { maxBytes, onError } = this.#options;
-    if ((this.#current?.segment.bytes ?? 0) >= maxBytes / FILES) await this.close();
+    if ((this.#current?.segment.bytes ?? 0) >= maxBytes / SEGMENT_COUNT) await this.close();
     this.#current ??= this.#create(offset);
     const { segment, writer } = this.#current;
     try {
       await writer.append(lines);
     } catch (error) {
       await this.close();
-      const undoing =
+      const rollback =
         segment.bytes === 0
           ? rm(segment.path, { force: true })
           : truncate(segment.path, segment.bytes);
-      await undoing.catch(onError);
+      await rollback.catch(onError);
       // The hub passes `advice` on to senders, who shouldn't learn the path.
       const isFull = ['ENOSPC', 'EDQUOT'].includes(errorCode(own(error, 'cause')) ?? '');
       throw Object.assign(error as Error, {

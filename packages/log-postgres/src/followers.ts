@@ -14,26 +14,26 @@ import { escaped, limitBytes } from './sql.js';
 
 const LEASE_MS = 6000;
 /** How long `close` waits for a running handler. */
-const CLOSE_MS = 5000;
+const CLOSE_TIMEOUT_MS = 5000;
 const BATCH_EVENTS = 500;
 
 /** Takes or renews a lease. Returns no row if another process has it. */
-const HOLD = `
+const ACQUIRE_LEASE = `
   INSERT INTO aepkit.followers SELECT $1, least($3, pos), $2, now() + interval '${LEASE_MS} ms' FROM aepkit.head
   ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE followers.holder = $2 OR followers.lease < now() RETURNING name`;
-const RELEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
+const RELEASE_LEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
 
 /**
  * Selects the next Events up to offset $2. Returns one empty row if there are none, and no rows if
  * the lease was lost.
  */
-const NEXT = `
+const NEXT_BATCH = `
   SELECT f.pos AS saved, (SELECT expired FROM aepkit.retention), batch.* FROM (SELECT pos FROM aepkit.followers WHERE holder = $1 AND lease > now() LIMIT 1) AS f
   LEFT JOIN LATERAL (${limitBytes(`SELECT pos, sender, json FROM aepkit.events WHERE pos > f.pos AND pos <= $2
     AND (SELECT true FROM aepkit.deleted WHERE session = events.session) IS NULL ORDER BY pos LIMIT ${BATCH_EVENTS}`)}) AS batch ON true ORDER BY batch.pos`;
 
 /** Saves nothing if a failover lost commit $3, since the offset now refers to unseen Events. */
-const SAVE = `UPDATE aepkit.followers SET pos = greatest(pos, $2) WHERE holder = $1 AND EXISTS (SELECT FROM aepkit.commits WHERE tag = $3) RETURNING pos`;
+const SAVE_OFFSET = `UPDATE aepkit.followers SET pos = greatest(pos, $2) WHERE holder = $1 AND EXISTS (SELECT FROM aepkit.commits WHERE tag = $3) RETURNING pos`;
 
 interface NextRow {
   readonly saved: number;
@@ -81,10 +81,10 @@ export class Followers {
     const lease = new AbortController();
     let heldUntil = 0;
 
-    const hold = async (): Promise<void> => {
+    const renewLease = async (): Promise<void> => {
       const askedAt = performance.now();
-      const held = await this.#query(HOLD, escaped(name), holder, start);
-      heldUntil = held.length > 0 ? askedAt + LEASE_MS : 0;
+      const rows = await this.#query(ACQUIRE_LEASE, escaped(name), holder, start);
+      heldUntil = rows.length > 0 ? askedAt + LEASE_MS : 0;
       this.#leases.emit(holder);
       await waitFor(this.#leases, 'released', lease.signal);
     };
@@ -92,17 +92,17 @@ export class Followers {
       performance.now() < heldUntil
         ? step(work.signal, holder)
         : waitFor(this.#leases, holder, work.signal);
-    const holding = repeat(hold, lease.signal, this.#onError);
-    const working = repeat(stepOrWait, work.signal, this.#onError);
+    const leaseLoop = repeat(renewLease, lease.signal, this.#onError);
+    const workLoop = repeat(stepOrWait, work.signal, this.#onError);
 
     const follower = {
       close: async (): Promise<void> => {
         work.abort();
-        await within(systemTimers, CLOSE_MS, working);
+        await within(systemTimers, CLOSE_TIMEOUT_MS, workLoop);
         lease.abort();
-        await holding;
+        await leaseLoop;
         // If this fails, the lease expires instead.
-        await this.#query(RELEASE, holder).catch(() => undefined);
+        await this.#query(RELEASE_LEASE, holder).catch(() => undefined);
         this.#log.notify('released');
         this.#running.delete(follower);
       },
@@ -119,7 +119,7 @@ export class Followers {
   /** Handles one batch, and returns whether there are more. */
   async #handleNext(name: string, holder: string, handler: FollowHandler): Promise<boolean> {
     const { offset, head } = this.#log;
-    const rows = await this.#query<NextRow>(NEXT, holder, offset);
+    const rows = await this.#query<NextRow>(NEXT_BATCH, holder, offset);
     const last = rows.at(-1);
     if (last === undefined || last.saved >= offset) return false;
 
@@ -127,8 +127,8 @@ export class Followers {
       const events = rows.map(({ json, pos }) => new LogEvent(json, pos ?? 0));
       await handler({ events, senders: rows.map(({ sender }) => sender) });
     }
-    const reached = last.pos ?? offset;
-    const saved = await this.#query(SAVE, holder, reached, head.tag);
+    const nextOffset = last.pos ?? offset;
+    const saved = await this.#query(SAVE_OFFSET, holder, nextOffset, head.tag);
     if (last.saved < last.expired) {
       this.#onError?.(
         new LogError(
@@ -137,6 +137,6 @@ export class Followers {
         ),
       );
     }
-    return saved.length > 0 && reached < offset;
+    return saved.length > 0 && nextOffset < offset;
   }
 }

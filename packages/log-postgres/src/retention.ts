@@ -1,9 +1,9 @@
-import { findClaimed } from './claims.js';
+import { listClaimedSessions } from './claims.js';
 import type { Query } from './database.js';
 import { digestName, sqlInteger } from './sql.js';
 
 /** Removes a batch of empty sessions, except those in $1. Returns no row if there were none. */
-const FORGET = `SELECT aepkit.forget(array_agg(session)) FROM (
+const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)) FROM (
     SELECT session FROM aepkit.sessions AS s WHERE (SELECT is_enabled FROM aepkit.retention) AND events = 0 AND name_key <> ALL ($1)
       AND (SELECT true FROM aepkit.events WHERE session = s.session LIMIT 1) IS NULL LIMIT 1000
   ) AS empty HAVING count(*) > 0`;
@@ -13,14 +13,14 @@ const FORGET = `SELECT aepkit.forget(array_agg(session)) FROM (
  * emitter is still connected stays, or another sender could take its name and its commands.
  */
 export async function expire(query: Query, ageMs: number, signal?: AbortSignal): Promise<void> {
-  async function exhaust(sql: string, value: unknown): Promise<void> {
+  async function repeatUntilEmpty(sql: string, value: unknown): Promise<void> {
     while (signal?.aborted !== true) {
       const rows = await query(sql, value);
       if (rows.length === 0) return;
     }
   }
-  await exhaust('SELECT WHERE aepkit.expire($1)', sqlInteger(ageMs));
-  await exhaust(FORGET, (await findClaimed(query)).map(digestName));
+  await repeatUntilEmpty('SELECT WHERE aepkit.expire($1)', sqlInteger(ageMs));
+  await repeatUntilEmpty(DELETE_EMPTY_SESSIONS, (await listClaimedSessions(query)).map(digestName));
 }
 
 /** Removes old commits, duplicates, claims and messages, and empty partitions. */

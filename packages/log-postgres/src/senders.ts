@@ -10,8 +10,8 @@ export async function findSender(query: Query, session: string): Promise<string 
 }
 
 /** Returns the names of the sessions that these senders own. */
-export async function findSessions(query: Query, wanted: readonly string[]): Promise<string[]> {
+export async function findSessions(query: Query, senders: readonly string[]): Promise<string[]> {
   const sql = 'SELECT name FROM aepkit.sessions WHERE sender = ANY ($1) AND source IS NOT NULL';
-  const rows = await query<{ name: string }>(sql, wanted);
+  const rows = await query<{ name: string }>(sql, senders);
   return rows.map(({ name }) => unescaped(name));
 }

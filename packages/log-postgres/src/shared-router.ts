@@ -8,7 +8,7 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
 import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 
-import { decodePeer, encodePeer, findReplica, RECENT, SharedClaims } from './claims.js';
+import { decodePeer, encodePeer, replicaOf, EXPIRY_CUTOFF, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
 import { ReplicaKey } from './replica-key.js';
 import { findSender } from './senders.js';
@@ -16,9 +16,9 @@ import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
 /** How long to wait for a replica to respond to a forwarded command. */
-const RESPONSE_MS = 5000;
+const RESPONSE_TIMEOUT_MS = 5000;
 /** Reading a message deletes it, so no command is delivered twice. */
-const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, sealed FROM taken WHERE at > ${RECENT}`;
+const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, sealed FROM taken WHERE at > ${EXPIRY_CUTOFF}`;
 const MOVED: Refused = {
   type: 'refused',
   code: 'no-route',
@@ -56,13 +56,13 @@ export class SharedRouter implements Commands {
   /** Picks the target from all replicas' claims. Its `send` is a stub; `#decide` delivers. */
   readonly #router: Router;
   readonly #claims: SharedClaims;
-  readonly #waiting = new Map<string, (result: RouteResult) => void>();
+  readonly #pendingResponses = new Map<string, (result: RouteResult) => void>();
   /** Remote connections waiting to be probed. */
   readonly #probes = new Set<string>();
   readonly #inOrder = serial();
   readonly #heartbeat = setInterval(() => this.#wake(), HEARTBEAT_MS);
   readonly #key = new ReplicaKey();
-  #lower = (command: WireEvent): WireEvent => command;
+  #gate = (command: WireEvent): WireEvent => command;
   #isClosed = false;
   readonly #sync = coalesced(() => this.#exchange(), this.#inOrder);
 
@@ -73,7 +73,7 @@ export class SharedRouter implements Commands {
     this.#router = createRouter({
       ...options,
       probe: (connection) => this.#probe(connection),
-      onChange: (connection) => this.#changed(connection),
+      onChange: (connection) => this.#onClaimsChange(connection),
     });
     this.#claims = new SharedClaims(query, this.#router, this.#key.replica, () =>
       log.notify('commands'),
@@ -87,8 +87,8 @@ export class SharedRouter implements Commands {
     this.#wake();
   }
 
-  storeAs(lower: (command: WireEvent) => WireEvent): void {
-    this.#lower = lower;
+  storeAs(gate: (command: WireEvent) => WireEvent): void {
+    this.#gate = gate;
   }
 
   hello(connection: PeerConnection): void {
@@ -106,7 +106,7 @@ export class SharedRouter implements Commands {
 
   closed(connection: PeerConnection): void {
     this.#router.closed(connection);
-    if (connection.role !== 'consumer') this.#changed(connection);
+    if (connection.role !== 'consumer') this.#onClaimsChange(connection);
     this.#claims.local.delete(this.#claims.idOf(connection));
   }
 
@@ -137,15 +137,15 @@ export class SharedRouter implements Commands {
   async #decide(
     command: WireEvent,
     from: PeerConnection,
-    elsewhere: (replica: string) => RouteResult | Promise<RouteResult>,
+    onRemoteTarget: (replica: string) => RouteResult | Promise<RouteResult>,
   ): Promise<RouteResult> {
     const sessionSender = await findSender(this.#query, command.event.session ?? '');
     const decision = this.#router.route(command, from, sessionSender);
     if (decision.type === 'refused') return decision;
     const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
-    if (target === undefined) return await elsewhere(findReplica(decision.connection));
+    if (target === undefined) return await onRemoteTarget(replicaOf(decision.connection));
     const sender = { name: senderOf(from.principal), mayAdopt: false, isExempt: () => true };
-    const admissions = await this.#log.append([this.#lower(command)], sender);
+    const admissions = await this.#log.append([this.#gate(command)], sender);
     // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the
     // sender gets no ack.
     ignoreErrors(() => target.send(command));
@@ -158,21 +158,21 @@ export class SharedRouter implements Commands {
    */
   async #forward(replica: string, command: WireEvent, from: PeerConnection): Promise<RouteResult> {
     const id = randomUUID();
-    const responded = new Promise<RouteResult>((resolve) => this.#waiting.set(id, resolve));
+    const response = new Promise<RouteResult>((resolve) => this.#pendingResponses.set(id, resolve));
     this.#post(replica, {
       type: 'command',
       id,
       command: command.received ?? command.json,
       from: encodePeer(from),
     });
-    const result = await within(systemTimers, RESPONSE_MS, responded);
-    this.#waiting.delete(id);
+    const result = await within(systemTimers, RESPONSE_TIMEOUT_MS, response);
+    this.#pendingResponses.delete(id);
     return result ?? { type: 'routed', admissions: [] };
   }
 
   async #exchange(): Promise<void> {
     for (const connection of this.#probes) {
-      this.#post(findReplica(connection), { type: 'probe', connection });
+      this.#post(replicaOf(connection), { type: 'probe', connection });
     }
     this.#probes.clear();
 
@@ -189,7 +189,7 @@ export class SharedRouter implements Commands {
     const message = JSON.parse(this.#key.open(sender, sealed)) as ReplicaMessage;
     switch (message.type) {
       case 'response':
-        this.#waiting.get(message.id)?.(message.result);
+        this.#pendingResponses.get(message.id)?.(message.result);
         break;
       case 'probe': {
         const connection = this.#claims.local.get(message.connection);
@@ -225,7 +225,7 @@ export class SharedRouter implements Commands {
     this.#wake();
   }
 
-  #changed(connection: PeerConnection): void {
+  #onClaimsChange(connection: PeerConnection): void {
     const id = this.#claims.idOf(connection);
     if (!this.#claims.local.has(id)) return;
     this.#claims.change(id);

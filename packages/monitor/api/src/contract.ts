@@ -88,12 +88,12 @@ export function defineRoute<
 /** Indexes contracts by name. A client only needs the resulting type. */
 export function routeTable<Contracts extends readonly Contract[]>(
   ...contracts: Contracts
-): ByName<Contracts[number]> {
+): RoutesByName<Contracts[number]> {
   const entries = contracts.map((contract) => [contract.name, contract]);
-  return Object.fromEntries(entries) as ByName<Contracts[number]>;
+  return Object.fromEntries(entries) as RoutesByName<Contracts[number]>;
 }
 
-export type ByName<C extends Contract> = { readonly [Each in C as Each['name']]: Each };
+export type RoutesByName<C extends Contract> = { readonly [Each in C as Each['name']]: Each };
 
 type PathNames<Name> = Name extends `${string}{${infer Parameter}}${infer Rest}`
   ? Parameter | PathNames<Rest>

@@ -33,7 +33,7 @@ import {
   unescaped,
 } from '@aepkit/log-postgres/extend';
 
-import { event as findEvent } from './queries.js';
+import { findEvent } from './queries.js';
 import { CHANGES_FILES, RULES } from './schema.js';
 import { jsonb } from './sql.js';
 
@@ -151,7 +151,7 @@ class Step {
     const unloaded = rows.filter(
       ({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session),
     );
-    await this.#load(
+    await this.#loadActivities(
       'session = ANY ($1)',
       unloaded.map(({ session }) => session),
     );
@@ -178,12 +178,12 @@ class Step {
       return;
     }
     this.#sessions.set(session, stored);
-    if (!stored.behind) await this.#add(session, stored.activity, arrived);
+    if (!stored.behind) await this.#applyEvent(session, stored.activity, arrived);
   }
 
   /** Advances the rebuild of the newest sessions that are `behind`, in position order. */
   async rebuild(upTo: number): Promise<void> {
-    await this.#load(`behind ORDER BY last_time DESC LIMIT ${STEP_SESSIONS}`);
+    await this.#loadActivities(`behind ORDER BY last_time DESC LIMIT ${STEP_SESSIONS}`);
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
       // WITH TIES keeps Events that share a position on one page. If the byte limit still splits
@@ -199,7 +199,7 @@ class Step {
       events.sort(
         (a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1),
       );
-      for (const arrived of events) await this.#add(session, stored.activity, arrived);
+      for (const arrived of events) await this.#applyEvent(session, stored.activity, arrived);
       // A short page may have hit the byte limit, so only an empty one marks the end.
       stored.behind = rows.length > 0;
     }
@@ -208,13 +208,13 @@ class Step {
   async countChanges(counter: ChangeCounter): Promise<void> {
     for (const [session, { activity, behind }] of this.#sessions) {
       if (behind || !needsCount(activity)) continue;
-      const counting = counter.count(activity, {
-        edits: (await this.#list(session, 'edits', 'true')) as Edit[],
-        calls: (await this.#list(session, 'calls', CHANGES_FILES)) as Call[],
+      const countSteps = counter.count(activity, {
+        edits: (await this.#listFacts(session, 'edits', 'true')) as Edit[],
+        calls: (await this.#listFacts(session, 'calls', CHANGES_FILES)) as Call[],
       });
-      const find = async (id: string) => (await findEvent(this.#query, activity.source, id))?.json;
-      for (const [number, counts] of await readEvents(counting, find)) {
-        const turn = await this.#find(session, 'turns', { number });
+      const readJson = async (id: string) => (await findEvent(this.#query, activity.source, id))?.json;
+      for (const [number, counts] of await readEvents(countSteps, readJson)) {
+        const turn = await this.#findFact(session, 'turns', { number });
         if (turn !== undefined) Object.assign(turn.data, counts);
       }
     }
@@ -234,7 +234,7 @@ class Step {
     return [jsonb(activities), [...this.#cleared], jsonb(facts), jsonb(this.#search)];
   }
 
-  async #load(condition: string, ...values: readonly unknown[]): Promise<void> {
+  async #loadActivities(condition: string, ...values: readonly unknown[]): Promise<void> {
     const rows = await this.#query<ActivityRow>(
       `SELECT session, source, name, json, behind FROM aepkit.activities JOIN aepkit.sessions USING (session) WHERE ${condition}`,
       ...values,
@@ -248,18 +248,18 @@ class Step {
     }
   }
 
-  async #add(
+  async #applyEvent(
     session: number,
     activity: SessionActivity,
     { event, arrivedAt }: ArrivedEvent,
   ): Promise<void> {
     const run = findForgottenRun(activity, event);
-    const forgotten = run === undefined ? undefined : await this.#find(session, 'turns', { run });
-    if (forgotten !== undefined) recallTurn(activity, forgotten.data as Turn);
+    const turnFact = run === undefined ? undefined : await this.#findFact(session, 'turns', { run });
+    if (turnFact !== undefined) recallTurn(activity, turnFact.data as Turn);
 
     for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {
       if (change.kind === 'correction') {
-        const call = await this.#find(session, 'calls', { number: change.row.number });
+        const call = await this.#findFact(session, 'calls', { number: change.row.number });
         if (call !== undefined) Object.assign(call.data, change.row);
         continue;
       }
@@ -270,7 +270,7 @@ class Step {
       }
       const data = change.row;
       const kind = `${change.kind}s` as const;
-      this.#put({
+      this.#putFact({
         session,
         kind,
         number: data.number,
@@ -281,29 +281,29 @@ class Step {
   }
 
   /** Finds the latest fact of a kind with these values. Changes to it are saved with the step. */
-  async #find(session: number, kind: string, values: object): Promise<Fact | undefined> {
+  async #findFact(session: number, kind: string, values: object): Promise<Fact | undefined> {
     const hasValues = ({ data }: Fact): boolean =>
       Object.entries(values).every(([name, value]) => Reflect.get(data, name) === value);
-    const changed = [...this.#facts.values()].findLast(
+    const pendingFact = [...this.#facts.values()].findLast(
       (fact) => fact.session === session && fact.kind === kind && hasValues(fact),
     );
-    if (changed !== undefined) return changed;
+    if (pendingFact !== undefined) return pendingFact;
     const sql =
       'SELECT * FROM aepkit.facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
     const [stored] = await this.#query<Fact>(sql, session, kind, jsonb(values));
-    if (stored !== undefined) this.#put(stored);
+    if (stored !== undefined) this.#putFact(stored);
     return stored;
   }
 
   /** Returns the stored rows of a kind that match `condition`, plus all of this step's rows. */
-  async #list(session: number, kind: string, condition: string): Promise<object[]> {
+  async #listFacts(session: number, kind: string, condition: string): Promise<object[]> {
     const sql = `SELECT * FROM aepkit.facts WHERE session = $1 AND kind = $2 AND ${condition}`;
     const facts = [...(await this.#query<Fact>(sql, session, kind)), ...this.#facts.values()];
-    const own = facts.filter((fact) => fact.session === session && fact.kind === kind);
-    return [...new Map(own.map(({ number, data }) => [number, data])).values()];
+    const matches = facts.filter((fact) => fact.session === session && fact.kind === kind);
+    return [...new Map(matches.map(({ number, data }) => [number, data])).values()];
   }
 
-  #put(fact: Fact): void {
+  #putFact(fact: Fact): void {
     this.#facts.set(`${fact.session} ${fact.kind} ${fact.number}`, fact);
   }
 }

@@ -5,7 +5,7 @@ import { type Database, type LogParts, POLL_MS, waitFor } from '@aepkit/log-post
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 
 import { derive } from './derive.js';
-import { erase } from './edits.js';
+import { eraseDeleted } from './edits.js';
 import { RULES } from './schema.js';
 
 /** Interval for finishing deletions whose process has died. */
@@ -54,7 +54,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     });
     await refresh();
     every(POLL_MS, this.#refresh);
-    every(ERASE_MS, () => erase(this.#db.read));
+    every(ERASE_MS, () => eraseDeleted(this.#db.read));
     // Unlike `follow`, a step saves its offset together with its rows, so no Event is counted
     // twice. The name includes `RULES`, since an older collector can't save and mustn't hold the
     // lease.

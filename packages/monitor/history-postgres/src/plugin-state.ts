@@ -12,17 +12,17 @@ const UPDATE =
 
 /** The state that collectors share. `StateTable` in `@aepkit/endpoint` has the contract. */
 export interface PluginStates {
-  read(known: readonly string[]): Promise<{ name: string; version: string; json: string | null }[]>;
+  read(knownVersions: readonly string[]): Promise<{ name: string; version: string; json: string | null }[]>;
   write(name: string, json: string, version: string | undefined): Promise<boolean>;
 }
 
 export function pluginStates(query: Query): PluginStates {
   return {
-    read: (known) => query(READ, known),
+    read: (knownVersions) => query(READ, knownVersions),
     async write(name, json, version) {
-      const written =
+      const result =
         version === undefined ? query(INSERT, name, json) : query(UPDATE, name, json, version);
-      return (await written).length > 0;
+      return (await result).length > 0;
     },
   };
 }

@@ -3,7 +3,7 @@
 // candidates, which `matchEvent` then verifies.
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 import {
-  hasWantedOutcome,
+  matchesOutcome,
   matchEvent,
   planSearch,
   type SearchPlan,
@@ -55,8 +55,8 @@ interface ParsedQuery {
   readonly words: SearchPlan['words'];
 }
 
-export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
-  const { words, limit, floor, top } = planSearch(wanted);
+export async function search(query: Query, criteria: SearchQuery): Promise<SearchPage> {
+  const { words, limit, floor, top } = planSearch(criteria);
   const endSql = `SELECT recency FROM aepkit.search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
   const [endRow] = await query<{ recency: number }>(endSql, top, floor);
   const end = endRow?.recency ?? floor;
@@ -64,12 +64,12 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
   const hits: SearchHit[] = [];
   let before = top;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
-    const candidates = await readCandidates(query, { wanted, words }, { before, end });
+    const candidates = await readCandidates(query, { wanted: criteria, words }, { before, end });
     // `limitBytes` can cut a step short, so only an empty step shows that the range has ended.
     const last = candidates.at(-1);
     if (last === undefined) return { hits, next: end === floor ? undefined : end };
 
-    for (const { hit, recency } of await findHits(query, { wanted, words }, candidates)) {
+    for (const { hit, recency } of await findHits(query, { wanted: criteria, words }, candidates)) {
       hits.push(hit);
       if (hits.length === limit) return { hits, next: recency };
     }
@@ -81,15 +81,15 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
 /** Returns the newest candidates with `end <= recency < before`. */
 function readCandidates(
   query: Query,
-  { wanted, words }: ParsedQuery,
+  { wanted: criteria, words }: ParsedQuery,
   { before, end }: { readonly before: number; readonly end: number },
 ): Promise<Candidate[]> {
-  const parts = toPathParts(wanted)?.map((part) => part.replaceAll('\0', '\ufffd'));
+  const parts = toPathParts(criteria)?.map((part) => part.replaceAll('\0', '\ufffd'));
   const where = conditions({
-    'session = ANY (?)': wanted.sessionIds,
-    [OF_SENDERS]: wanted.senders,
-    'time >= ?': wanted.since,
-    'time < ?': wanted.until,
+    'session = ANY (?)': criteria.sessionIds,
+    [OF_SENDERS]: criteria.senders,
+    'time >= ?': criteria.since,
+    'time < ?': criteria.until,
     [EDITING]: parts,
     'recency < ?': before,
     'recency >= ?': end,
@@ -106,16 +106,16 @@ function readCandidates(
 /** Returns the candidates that match, each with its turn and call. */
 async function findHits(
   query: Query,
-  { wanted, words }: ParsedQuery,
+  { wanted: criteria, words }: ParsedQuery,
   candidates: readonly Candidate[],
 ): Promise<{ hit: SearchHit; recency: number }[]> {
-  const matching = candidates.flatMap((candidate) => {
+  const matches = candidates.flatMap((candidate) => {
     const stored = new SentEvent(candidate.json, candidate.pos, candidate.sender);
-    const match = matchEvent(stored.event, wanted, words);
+    const match = matchEvent(stored.event, criteria, words);
     return match === undefined ? [] : [{ ...candidate, stored, found: match.found }];
   });
 
-  const lookups = matching.map(({ session, time, stored: { event } }) => ({
+  const lookups = matches.map(({ session, time, stored: { event } }) => ({
     session,
     time,
     id: event.id,
@@ -123,10 +123,10 @@ async function findHits(
   }));
   const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(lookups));
 
-  const all = matching.map(({ stored, session, found, recency }, index) => {
+  const results = matches.map(({ stored, session, found, recency }, index) => {
     const call = contexts[index]?.call ?? undefined;
     const turn = contexts[index]?.turn ?? undefined;
     return { hit: { event: stored, sessionId: session ?? undefined, call, turn, found }, recency };
   });
-  return all.filter(({ hit }) => hasWantedOutcome(hit, wanted));
+  return results.filter(({ hit }) => matchesOutcome(hit, criteria));
 }

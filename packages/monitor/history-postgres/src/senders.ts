@@ -6,13 +6,13 @@ import { digestName, type Query } from '@aepkit/log-postgres/extend';
 export const OF_SENDERS =
   'session IN (SELECT session FROM aepkit.sessions WHERE sender = ANY (?) AND source IS NOT NULL)';
 
-export function senders(query: Query): Promise<SenderSummary[]> {
+export function listSenders(query: Query): Promise<SenderSummary[]> {
   return query(`SELECT sender, count(*) AS sessions, sum(bytes)::bigint AS bytes, max(arrived_at) AS "arrivedAt"
     FROM aepkit.sessions WHERE last_pos IS NOT NULL GROUP BY sender ORDER BY sender COLLATE "C"`);
 }
 
 /** Moves sessions to another sender, and returns how many it moved. */
-export async function move(query: Query, { from, to, sessions }: Move): Promise<number> {
+export async function moveSessions(query: Query, { from, to, sessions }: Move): Promise<number> {
   const keys = sessions?.map(digestName) ?? null;
   const [row] = await query<{ total: number }>(
     'SELECT aepkit.move_sessions($1, $2, $3, $4) AS total',

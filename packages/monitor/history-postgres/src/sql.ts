@@ -9,8 +9,8 @@ export function jsonb(value: unknown): string {
 }
 
 /** Validates a `LIMIT`, throwing a RangeError if it's invalid. */
-export function sqlLimit(limit: number, least = 0): number {
-  return sqlInteger(checkLimit('limit', limit, least));
+export function sqlLimit(limit: number, min = 0): number {
+  return sqlInteger(checkLimit('limit', limit, min));
 }
 
 /** Joins conditions with `AND`, skipping those without a value. `?` binds a condition's value. */
@@ -18,10 +18,10 @@ export function conditions(parts: Readonly<Record<string, unknown>>): {
   sql: string;
   values: unknown[];
 } {
-  const given = Object.entries(parts).filter(([, value]) => value !== undefined && value !== null);
-  const numbered = given.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
+  const entries = Object.entries(parts).filter(([, value]) => value !== undefined && value !== null);
+  const clauses = entries.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
   return {
-    sql: ['true', ...numbered].join(' AND '),
-    values: given.map(([, value]) => (typeof value === 'number' ? sqlInteger(value) : value)),
+    sql: ['true', ...clauses].join(' AND '),
+    values: entries.map(([, value]) => (typeof value === 'number' ? sqlInteger(value) : value)),
   };
 }

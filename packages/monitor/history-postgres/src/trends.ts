@@ -10,7 +10,7 @@ const STEP_SESSIONS = 100;
 const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 
 /** Returns SQL that reads a number from a row of `facts`. */
-const number = (member: string): string => `(data ->> '${member}')::float8`;
+const numberField = (member: string): string => `(data ->> '${member}')::float8`;
 
 /**
  * Groups usages that can be priced together, as `@aepkit/history` does. A group spans 15 minutes,
@@ -19,40 +19,40 @@ const number = (member: string): string => `(data ->> '${member}')::float8`;
  * part of the tokens. The `UNION ALL` adds turns without tokens.
  */
 const USAGE = `
-  SELECT used.*, coalesce((SELECT ${number('calls')} FROM aepkit.facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
+  SELECT used.*, coalesce((SELECT ${numberField('calls')} FROM aepkit.facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
     SELECT session AS "sessionId", (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'tier' AS tier, data ->> 'currency' AS currency, data ->> 'branch' AS branch, min(time) AS time,
-      ${['requests', 'cost', ...TOKENS].map((name) => `sum(${number(name)}) AS "${name}"`).join(', ')}
+      ${['requests', 'cost', ...TOKENS].map((name) => `sum(${numberField(name)}) AS "${name}"`).join(', ')}
     FROM aepkit.facts WHERE kind = 'usages' AND ${IN_STEP}
     GROUP BY session, turn, model, tier, currency, branch, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, data ->> 'requests' IS NULL,
-      ${sizeClass(`${number('inputTokens')} / greatest(${number('requests')}, 1)`)}
+      ${sizeClass(`${numberField('inputTokens')} / greatest(${numberField('requests')}, 1)`)}
     UNION ALL
     SELECT session, number, NULL, NULL, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
-    FROM aepkit.facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0
+    FROM aepkit.facts WHERE kind = 'turns' AND ${IN_STEP} AND ${numberField('inputTokens')} = 0 AND ${numberField('outputTokens')} = 0
   ) AS used ORDER BY "sessionId", turn`;
 
-const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${number('settledAt')} AS "settledAt", ${number('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
+const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${numberField('settledAt')} AS "settledAt", ${numberField('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
   FROM aepkit.facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
 
-const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${number('turn')} AS turn, data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${number('ms')} AS ms,
+const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${numberField('turn')} AS turn, data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${numberField('ms')} AS ms,
     CASE WHEN data ->> 'outcome' = 'failed' THEN data ->> 'text' END AS text, (data ->> 'text' IS NOT NULL)::int AS "hasInput",
-    data ->> 'outcome' AS outcome, data ->> 'errorLine' AS "errorLine", ${number('exitCode')} AS "exitCode"
+    data ->> 'outcome' AS outcome, data ->> 'errorLine' AS "errorLine", ${numberField('exitCode')} AS "exitCode"
   FROM aepkit.facts WHERE kind = 'calls' AND ${IN_STEP}
     AND (data ->> 'command' IS NOT NULL OR data ->> 'outcome' = 'failed' OR data ->> 'text' IS NULL) ORDER BY session, number`;
 
-export function usage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsage> {
-  return bySession(query, USAGE, period);
+export function scanUsage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsage> {
+  return scanBySession(query, USAGE, period);
 }
 
-export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
-  return bySession(query, WAITS, period);
+export function scanWaits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
+  return scanBySession(query, WAITS, period);
 }
 
-export function notableCalls(query: Query, period: PeriodQuery): AsyncIterable<NotableCall> {
-  return bySession(query, NOTABLE_CALLS, period);
+export function scanNotableCalls(query: Query, period: PeriodQuery): AsyncIterable<NotableCall> {
+  return scanBySession(query, NOTABLE_CALLS, period);
 }
 
 /** Runs a query over a period's sessions in batches, adding the session's details to each row. */
-async function* bySession<Row extends SessionOfPeriod>(
+async function* scanBySession<Row extends SessionOfPeriod>(
   query: Query,
   sql: string,
   period: PeriodQuery,
@@ -69,17 +69,17 @@ async function* bySession<Row extends SessionOfPeriod>(
       'session = ?': period.sessionId,
       'session > ?': after,
     });
-    const next = `SELECT session AS "sessionId", agent, folder, project, branch FROM aepkit.sessions JOIN aepkit.activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
-    const found: SessionOfPeriod[] = await query(next, ...where.values);
+    const pageSql = `SELECT session AS "sessionId", agent, folder, project, branch FROM aepkit.sessions JOIN aepkit.activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
+    const page: SessionOfPeriod[] = await query(pageSql, ...where.values);
     const sessions = new Map(
-      found.map((each) => [each.sessionId, { ...each, agent: unescaped(each.agent) }]),
+      page.map((row) => [row.sessionId, { ...row, agent: unescaped(row.agent) }]),
     );
 
     const rows = await query<Row>(sql, [...sessions.keys()], since, until);
     for (const row of rows) {
-      const owner = sessions.get(row.sessionId);
-      yield { ...row, ...owner, branch: row.branch ?? owner?.branch ?? null };
+      const session = sessions.get(row.sessionId);
+      yield { ...row, ...session, branch: row.branch ?? session?.branch ?? null };
     }
-    after = found[STEP_SESSIONS - 1]?.sessionId;
+    after = page[STEP_SESSIONS - 1]?.sessionId;
   }
 }

@@ -7,11 +7,11 @@ import { SEQUENCED } from '@aepkit/hub/durable';
 import type { Database } from './database.js';
 import { rederive } from './derive.js';
 
-const FIND = `SELECT offset, recency, session, json FROM events
+const SELECT_EVENT = `SELECT offset, recency, session, json FROM events
   WHERE id = ? AND source = (SELECT source FROM sources WHERE uri = ?) AND kind = ${SEQUENCED}
     AND type = ? AND seq = ? AND session NOT IN (SELECT session FROM deleted)`;
 
-interface Found {
+interface EventRow {
   readonly offset: number;
   readonly recency: number;
   readonly session: number;
@@ -20,18 +20,18 @@ interface Found {
 
 /** Implements `History.addContent`. Must run in a transaction. */
 export function addContent(db: Database, copies: readonly string[]): number {
-  const changed: Found[] = [];
+  const updatedRows: EventRow[] = [];
   for (const json of copies) {
     const copy = parseStored(json);
-    const stored = db.get<Found>(FIND, copy.id, copy.source, copy.type, copy.seq ?? null);
+    const stored = db.get<EventRow>(SELECT_EVENT, copy.id, copy.source, copy.type, copy.seq ?? null);
     if (stored === undefined) continue;
     if (captureRank(captureOf(copy)) <= captureRank(captureOf(parseStored(stored.json)))) continue;
 
     const addedBytes = json.length - stored.json.length;
     db.run('UPDATE events SET json = ? WHERE offset = ?', json, stored.offset);
     db.run('UPDATE sessions SET bytes = bytes + ? WHERE session = ?', addedBytes, stored.session);
-    changed.push({ ...stored, json });
+    updatedRows.push({ ...stored, json });
   }
-  rederive(db, changed);
-  return changed.length;
+  rederive(db, updatedRows);
+  return updatedRows.length;
 }

@@ -31,8 +31,8 @@ export function findApprover(
   const command = events.find(
     ({ event }) => event.id === report.cause && carriesAnswer(event, request),
   );
-  const reported = events.find(({ event }) => event.id === report.id && event.type === report.type);
-  return (command ?? reported)?.sender ?? null;
+  const storedReport = events.find(({ event }) => event.id === report.id && event.type === report.type);
+  return (command ?? storedReport)?.sender ?? null;
 }
 
 /** Returns whether an Event is a command that carries the request's recorded answer. */

@@ -22,22 +22,22 @@ const ALL_PAGES = 2_000_000_000;
  * restoreHistory('data/history.db', 'backup.db');
  * ```
  */
-export async function backupHistory(path: string, copy: string): Promise<void> {
-  const temp = `${copy}.new`;
+export async function backupHistory(path: string, backupPath: string): Promise<void> {
+  const temp = `${backupPath}.new`;
   try {
-    if (existsSync(copy)) {
-      throw new HistoryError('unavailable', `${copy} already exists. Choose another name`);
+    if (existsSync(backupPath)) {
+      throw new HistoryError('unavailable', `${backupPath} already exists. Choose another name`);
     }
-    createTempFile(copy);
+    createTempFile(backupPath);
     const db = openStored(path);
     await backup(db, temp, { rate: ALL_PAGES }).finally(() => db.close());
-    withDatabase(temp, (copied) => {
+    withDatabase(temp, (backupDb) => {
       // Without a write-ahead log, reading the copy creates no files beside it.
-      copied.exec('PRAGMA journal_mode = DELETE');
-      checkHistory(copied, path);
+      backupDb.exec('PRAGMA journal_mode = DELETE');
+      checkHistory(backupDb, path);
     });
     syncFile(temp);
-    renameSync(temp, copy);
+    renameSync(temp, backupPath);
   } catch (error) {
     rmSync(temp, { force: true });
     throw toHistoryError(error, path);
@@ -52,15 +52,15 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
  * @throws {@link HistoryError} `locked` if the history is in use, or the same codes as
  * {@link openHistory} if the backup is unusable.
  */
-export function restoreHistory(path: string, copy: string): string | undefined {
-  if (!existsSync(copy) || !hasContent(copy)) {
-    throw new HistoryError('not-a-history', `${copy} is not a backup. Check its path`);
+export function restoreHistory(path: string, backupPath: string): string | undefined {
+  if (!existsSync(backupPath) || !hasContent(backupPath)) {
+    throw new HistoryError('not-a-history', `${backupPath} is not a backup. Check its path`);
   }
-  withFileErrors(copy, () =>
-    withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }),
+  withFileErrors(backupPath, () =>
+    withDatabase(backupPath, (db) => checkHistory(db, backupPath), { readOnly: true }),
   );
   return replaceHistory(ensureFile(path), (temp) => {
-    copyFileSync(copy, temp);
+    copyFileSync(backupPath, temp);
     // `copyFileSync` also copied the backup's permissions.
     chmodSync(temp, 0o600);
   });
@@ -69,19 +69,19 @@ export function restoreHistory(path: string, copy: string): string | undefined {
 /** Replaces a history with a newly written file, and returns the old file's new path. */
 export function replaceHistory(path: string, write: (temp: string) => void): string | undefined {
   const unlock = lockFile(path);
-  const kept = fileSize(path) > 0 ? unusedPath(`${path}.replaced.bak`) : undefined;
+  const oldFilePath = fileSize(path) > 0 ? unusedPath(`${path}.replaced.bak`) : undefined;
   try {
     writeAtomically(path, (temp) => {
       write(temp);
-      if (kept === undefined) return;
+      if (oldFilePath === undefined) return;
       // Sync first, so the old file stays in place if the new one doesn't fit on the disk.
       syncFile(temp);
       // Move the old write-ahead log first. If it stayed, SQLite would apply it to the new file.
-      if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${kept}-wal`);
+      if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${oldFilePath}-wal`);
       rmSync(`${path}-shm`, { force: true });
-      renameSync(path, kept);
+      renameSync(path, oldFilePath);
     });
-    return kept;
+    return oldFilePath;
   } catch (error) {
     throw toHistoryError(error, path);
   } finally {

@@ -30,7 +30,7 @@ type Values = readonly SQLInputValue[] | readonly [Readonly<Record<string, SQLIn
 /**
  * Returns rows as arrays. Building objects ourselves is twice as fast as `node:sqlite` doing it.
  */
-interface Prepared {
+interface CachedStatement {
   readonly names: readonly string[];
   readonly statement: {
     run(...values: Values): { readonly changes: number };
@@ -45,7 +45,7 @@ interface Prepared {
  * instead of interpolating them.
  */
 export class Database extends DatabaseSync {
-  readonly #statements = new Map<string, Prepared>();
+  readonly #statements = new Map<string, CachedStatement>();
 
   constructor(path: string | URL, options: DatabaseSyncOptions = {}) {
     super(path, options);
@@ -55,35 +55,35 @@ export class Database extends DatabaseSync {
 
   /** Runs a statement, and returns the number of changed rows. */
   run(sql: string, ...values: Values): number {
-    return this.#prepared(sql).statement.run(...values).changes;
+    return this.#getStatement(sql).statement.run(...values).changes;
   }
 
   /** Returns the first row. */
   get<Row>(sql: string, ...values: Values): Row | undefined {
-    const { statement, names } = this.#prepared(sql);
+    const { statement, names } = this.#getStatement(sql);
     const row = statement.get(...values);
     return row === undefined ? undefined : (toObject(names, row) as Row);
   }
 
   /** Returns the first column of the first row, or undefined for `NULL` or no rows. */
   value<T = number>(sql: string, ...values: Values): T | undefined {
-    return (this.#prepared(sql).statement.get(...values)?.[0] ?? undefined) as T | undefined;
+    return (this.#getStatement(sql).statement.get(...values)?.[0] ?? undefined) as T | undefined;
   }
 
   all<Row>(sql: string, ...values: Values): Row[] {
-    const { statement, names } = this.#prepared(sql);
+    const { statement, names } = this.#getStatement(sql);
     return statement.all(...values).map((row) => toObject(names, row) as Row);
   }
 
   /** Returns the first value of each row. */
   column<T = number>(sql: string, ...values: Values): T[] {
-    const rows = this.#prepared(sql).statement.all(...values);
+    const rows = this.#getStatement(sql).statement.all(...values);
     return rows.map(([first]) => first as T);
   }
 
   /** Iterates over rows as arrays. Finish iterating before the transaction ends. */
   arrays<Row extends readonly unknown[]>(sql: string, ...values: Values): Iterable<Row> {
-    return this.#prepared(sql).statement.iterate(...values) as Iterable<Row>;
+    return this.#getStatement(sql).statement.iterate(...values) as Iterable<Row>;
   }
 
   /** Runs a function in a transaction, which is rolled back if the function throws. */
@@ -98,13 +98,13 @@ export class Database extends DatabaseSync {
     }
   }
 
-  #prepared(sql: string): Prepared {
+  #getStatement(sql: string): CachedStatement {
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
       const statement = this.prepare(sql);
       statement.setReturnArrays(true);
       prepared = {
-        statement: statement as unknown as Prepared['statement'],
+        statement: statement as unknown as CachedStatement['statement'],
         names: statement.columns().map(({ name }) => name),
       };
       this.#statements.set(sql, prepared);
@@ -150,8 +150,8 @@ export function conditions(
 export const IN_LIST = 'IN (SELECT value FROM json_each(?))';
 
 /** Converts a limit for SQLite, where -1 means unlimited. Throws a RangeError if it's invalid. */
-export function sqlLimit(limit: number, least = 0): number {
-  return checkLimit('limit', limit, least) === Infinity ? -1 : limit;
+export function sqlLimit(limit: number, min = 0): number {
+  return checkLimit('limit', limit, min) === Infinity ? -1 : limit;
 }
 
 export function openWriter({

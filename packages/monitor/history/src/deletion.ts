@@ -16,7 +16,7 @@ import type { Scrub } from './scrub.js';
 const STEP_EVENTS = 200;
 /** Search index pages to merge per step. */
 const MERGE_PAGES = 200;
-const MANY_SOURCE_BYTES = 256 * 1024;
+const SOURCE_CLEANUP_BYTES = 256 * 1024;
 /** Offsets to scan per step when looking for unused sources. */
 const STEP_OFFSETS = 5000;
 
@@ -43,8 +43,8 @@ export function findExpired(db: Database, retention: Retention, now: number): re
   const units = db.all<Unit>(UNITS);
   // Rows and indexes scale with the JSON, so shrink the JSON by the same ratio as the file.
   const { maxBytes = Infinity } = retention;
-  const maxText = fileBytes > maxBytes ? (sumBytes(units) * maxBytes) / fileBytes : Infinity;
-  return chooseExpired(units, { ...retention, maxBytes: maxText }, now);
+  const maxJsonBytes = fileBytes > maxBytes ? (sumBytes(units) * maxBytes) / fileBytes : Infinity;
+  return chooseExpired(units, { ...retention, maxBytes: maxJsonBytes }, now);
 }
 
 /** Filters out sessions that were pinned or got new Events since {@link findExpired} chose them. */
@@ -159,7 +159,7 @@ export function* deleteUnusedNames(db: Database): Generator<void, void, void> {
     `DELETE FROM sessions WHERE source = ${NO_SOURCE} AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session)`,
   );
   // This scans every Event, so only do it when there's a lot to gain.
-  if ((db.value('SELECT sum(octet_length(uri)) FROM sources') ?? 0) > MANY_SOURCE_BYTES) {
+  if ((db.value('SELECT sum(octet_length(uri)) FROM sources') ?? 0) > SOURCE_CLEANUP_BYTES) {
     yield* deleteUnusedSources(db);
   }
 }

@@ -30,7 +30,7 @@ import { SEQUENCED } from '@aepkit/hub/durable';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';
-import { event as findEvent } from './event-queries.js';
+import { findEvent } from './event-queries.js';
 import { fold } from './fold.js';
 import { CHANGES_FILES, NO_SOURCE, readState, ROW_TABLES, type State } from './schema.js';
 
@@ -126,18 +126,18 @@ export function deriveCommit(
  */
 export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number): boolean {
   return db.transaction('write', () => {
-    const until = performance.now() + ms;
+    const deadline = performance.now() + ms;
     const step = new Step(db);
-    let hasWorked: boolean;
+    let madeProgress: boolean;
     do {
-      hasWorked =
+      madeProgress =
         step.readLog(upTo) ||
         step.rebuild() ||
         (part === 'search' && step.indexTexts(upTo)) ||
         step.startOutdated(part);
-    } while (hasWorked && performance.now() < until);
+    } while (madeProgress && performance.now() < deadline);
     step.save();
-    return !hasWorked;
+    return !madeProgress;
   });
 }
 
@@ -181,13 +181,13 @@ class Step {
   addEvents(events: Iterable<SessionEvent>, end: number): void {
     for (const [session, json, arrivedAt] of events) {
       const event = JSON.parse(json) as AepEvent;
-      const stored = this.#load(session) ?? {
+      const stored = this.#loadActivity(session) ?? {
         activity: emptyActivity(event.source, event.session ?? ''),
         behind: this.#takeOutdated(session) ? NEEDS_REBUILD : CURRENT,
       };
       this.#sessions.set(session, stored);
       if (!isNext(stored.activity, event)) stored.behind = NEEDS_REBUILD;
-      else if (stored.behind === CURRENT) this.#add(session, stored.activity, { event, arrivedAt });
+      else if (stored.behind === CURRENT) this.#applyEvent(session, stored.activity, { event, arrivedAt });
     }
     // Readers of the log follow the revision too, and some Events belong to no session.
     if (this.#sessions.size === 0) this.#state.revision += 1;
@@ -215,7 +215,7 @@ class Step {
     if (this.#sessions.size > 0) this.save();
     const session = this.#db.value(NEXT_REBUILD);
     if (session === undefined) return false;
-    const stored = this.#load(session);
+    const stored = this.#loadActivity(session);
     if (stored === undefined) return false;
     if (stored.behind === NEEDS_REBUILD) {
       clearDerived(this.#db, session);
@@ -234,7 +234,7 @@ class Step {
       const event = JSON.parse(json) as AepEvent;
       // SQLite and JavaScript sort some ids differently, so `isNext` may reject the second of two
       // Events at the same position. Skip it, but advance `last` so the next page starts after it.
-      if (isNext(stored.activity, event)) this.#add(session, stored.activity, { event, arrivedAt });
+      if (isNext(stored.activity, event)) this.#applyEvent(session, stored.activity, { event, arrivedAt });
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
     this.#sessions.set(session, {
@@ -302,7 +302,7 @@ class Step {
     this.#changes.clear();
   }
 
-  #load(session: number): StoredActivity | undefined {
+  #loadActivity(session: number): StoredActivity | undefined {
     if (this.#sessions.has(session)) return this.#sessions.get(session);
     const row = this.#db.get<{ json: string; behind: number }>(
       'SELECT json, behind FROM activities WHERE session = ?',
@@ -312,7 +312,7 @@ class Step {
     return { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
   }
 
-  #add(session: number, activity: SessionActivity, { event, arrivedAt }: ArrivedEvent): void {
+  #applyEvent(session: number, activity: SessionActivity, { event, arrivedAt }: ArrivedEvent): void {
     this.#recallTurn(session, activity, event);
     for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {
       if (change.kind === 'request' && reportsAnswer(event)) {
@@ -340,14 +340,14 @@ class Step {
 function countChanges(db: Database, session: number, activity: SessionActivity): void {
   const counter = COUNTERS.get(db) ?? new ChangeCounter();
   COUNTERS.set(db, counter);
-  const counting = counter.count(activity, {
+  const countSteps = counter.count(activity, {
     edits: db.all<Edit>('SELECT * FROM edits WHERE sessionId = ?', session),
     calls: db.all<ChangeRows['calls'][number]>(
       `SELECT ${CHANGE_COLUMNS.join()} FROM calls INDEXED BY changing_calls WHERE sessionId = ? AND ${CHANGES_FILES}`,
       session,
     ),
   });
-  const turns = readEventsSync(counting, (id) => findEvent(db, activity.source, id)?.json);
+  const turns = readEventsSync(countSteps, (id) => findEvent(db, activity.source, id)?.json);
   const sql =
     'UPDATE turns SET changedFiles = ?, linesAdded = ?, linesRemoved = ? WHERE sessionId = ? AND number = ?';
   for (const [number, { changedFiles, linesAdded, linesRemoved }] of turns) {
@@ -409,12 +409,12 @@ function writeChange(db: Database, session: number, { kind, row }: Change): void
     db.run(sql, ...Object.values<string | number | null>(row), session, row.number);
     return;
   }
-  const { sql, names } = findInsert(kind, row);
+  const { sql, names } = getInsert(kind, row);
   db.run(sql, session, ...names.map((name) => Reflect.get(row, name) as string | number | null));
 }
 
 /** All rows of one kind have the same columns, so their statement is built only once. */
-function findInsert(kind: Change['kind'], row: object): Insert {
+function getInsert(kind: Change['kind'], row: object): Insert {
   let insert = INSERTS.get(kind);
   if (insert === undefined) {
     const names = Object.keys(row);

@@ -99,7 +99,7 @@ export function isSqliteError(error: unknown): error is { readonly errcode: numb
   return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number';
 }
 
-export function findProblem(error: unknown): Problem | undefined {
+export function classifyError(error: unknown): Problem | undefined {
   // The low byte of an extended result code is the primary code.
   return isSqliteError(error)
     ? (PROBLEMS[error.errcode] ?? PROBLEMS[error.errcode & 0xff])
@@ -114,7 +114,7 @@ export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
   if (error instanceof LogError) return fromFailure(error as LogError);
   const text = error instanceof Error ? error.message : String(error);
-  const problem = findProblem(error);
+  const problem = classifyError(error);
   const advice = problem === undefined ? undefined : ADVICE[problem];
   const message = advice === undefined ? `${path}: ${text}` : `${path}: ${advice} (${text})`;
   return new HistoryError(problem === 'damaged' ? 'corrupt' : 'unavailable', message, {

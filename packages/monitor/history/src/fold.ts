@@ -25,8 +25,8 @@ const CHARACTER = /.[\p{M}\uff9e\uff9f]*/gsu;
 export function fold(text: string): string {
   if (ASCII.test(text)) return text.toUpperCase();
   // `ẞ` only becomes `SS` if it's lowercased first.
-  const capitals = text.normalize('NFKD').replace(ACCENTS, '').toLowerCase().toUpperCase();
-  return capitals.replace(/[ÆŒØŁĐĦ]/g, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize();
+  const upperCase = text.normalize('NFKD').replace(ACCENTS, '').toLowerCase().toUpperCase();
+  return upperCase.replace(/[ÆŒØŁĐĦ]/g, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize();
 }
 
 /** A substring's bounds, in UTF-16 code units. */
@@ -40,8 +40,8 @@ export type Range = readonly [start: number, end: number];
  */
 export function findFolded(text: string, pattern: RegExp): Range[] {
   if (ASCII.test(text)) {
-    const found = text.toUpperCase().matchAll(pattern);
-    return Array.from(found, ({ 0: match, index }) => [index, index + match.length]);
+    const matches = text.toUpperCase().matchAll(pattern);
+    return Array.from(matches, ({ 0: match, index }) => [index, index + match.length]);
   }
 
   let folded = '';

@@ -34,7 +34,7 @@ export class GroupCommit {
     (batch: CommittedBatch) => void
   >();
   readonly #commit: (group: Group) => Promise<Outcome>;
-  readonly #waiting = new BatchQueue();
+  readonly #queue = new BatchQueue();
   readonly #settled = new Wakeup();
   /** Number of groups that the writer hasn't finished yet. */
   #inFlight = 0;
@@ -46,7 +46,7 @@ export class GroupCommit {
   }
 
   append(events: readonly WireEvent[], sender?: Sender): Promise<readonly Admission[]> {
-    const admissions = this.#waiting.add(events, sender);
+    const admissions = this.#queue.add(events, sender);
     this.#sendGroups();
     return admissions;
   }
@@ -57,13 +57,13 @@ export class GroupCommit {
   }
 
   #isGroupDue(): boolean {
-    if (this.#inFlight === 0) return this.#waiting.events > 0;
-    return this.#inFlight < GROUPS_IN_FLIGHT && this.#waiting.events >= PIPELINE_EVENTS;
+    if (this.#inFlight === 0) return this.#queue.events > 0;
+    return this.#inFlight < GROUPS_IN_FLIGHT && this.#queue.events >= PIPELINE_EVENTS;
   }
 
   #sendGroups(): void {
     while (this.#isGroupDue()) {
-      const group = this.#waiting.takeGroup();
+      const group = this.#queue.takeGroup();
       this.#inFlight += 1;
       this.#commit(group.map(({ events, sender }) => toBatch(events, sender))).then(
         (outcome) => this.#settle(group, outcome),
@@ -80,7 +80,7 @@ export class GroupCommit {
     this.#inFlight -= 1;
     // The writer gets its next group before this thread is busy with fan-out.
     this.#sendGroups();
-    let last = this.offset;
+    let lastOffset = this.offset;
     this.offset = offset;
     const committed = {
       events: [] as WireEvent[],
@@ -105,13 +105,13 @@ export class GroupCommit {
         resolve(result);
       }
     }
-    const offsets = committed.admissions.map((result) => (result === 'duplicate' ? last : ++last));
-    if (committed.events.length > 0) this.#announce({ ...committed, offsets });
+    const offsets = committed.admissions.map((result) => (result === 'duplicate' ? lastOffset : ++lastOffset));
+    if (committed.events.length > 0) this.#emitCommit({ ...committed, offsets });
     this.#settled.wake();
   }
 
   /** A listener's error is rethrown as uncaught, so it can't affect other listeners or appends. */
-  #announce(batch: CommittedBatch): void {
+  #emitCommit(batch: CommittedBatch): void {
     for (const listener of [...this.listeners]) {
       try {
         listener(batch);
@@ -135,17 +135,17 @@ function toEventRows(events: readonly WireEvent[]): EventRow[] {
   return events.map(({ event, json }) => {
     const { session, seq } = event;
     // No need to compare `agent`, since the writer only stores it for a session's first Event.
-    if (origin === undefined || !isOrigin(origin, event.source, session)) {
+    if (origin === undefined || !isSameOrigin(origin, event.source, session)) {
       origin = [event.source, session, event.agent];
     }
     return [event.id, event.type, timeMs(event.time), json, origin, epochOf(event), seq];
   });
 }
 
-function isOrigin(
-  [ownSource, ownSession]: Origin,
+function isSameOrigin(
+  [originSource, originSession]: Origin,
   source: string,
   session: string | undefined,
 ): boolean {
-  return ownSource === source && ownSession === session;
+  return originSource === source && originSession === session;
 }

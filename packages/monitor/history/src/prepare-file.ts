@@ -19,7 +19,7 @@ import { makeFolder } from '@aepkit/utils/files';
 import { Database, withDatabase } from './database.js';
 import {
   damagedError,
-  findProblem,
+  classifyError,
   HistoryError,
   olderSchemaError,
   toHistoryError,
@@ -73,7 +73,7 @@ export function lockFile(path: string): () => void {
     db.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     db?.close();
-    if (findProblem(error) === 'busy') {
+    if (classifyError(error) === 'busy') {
       throw new HistoryError(
         'locked',
         `${path} is already open, in this process or another one. Close it there first`,
@@ -81,7 +81,7 @@ export function lockFile(path: string): () => void {
       );
     }
     // SQLite reads a file only after it has locked it, so nobody holds a damaged one.
-    if (findProblem(error) === 'damaged' && fileSize(file) > 0) {
+    if (classifyError(error) === 'damaged' && fileSize(file) > 0) {
       withFileErrors(file, () => truncateSync(file));
       return lockFile(path);
     }
@@ -104,14 +104,14 @@ export function prepareFile(
     return undefined;
   }
   const latest = latestVersion(migrations);
-  const found = withDatabase(path, (db) => readSchemaVersion(db, path, latest), { readOnly: true });
-  if (found === latest) return undefined;
-  const backup = unusedPath(`${path}.v${found}.bak`);
+  const version = withDatabase(path, (db) => readSchemaVersion(db, path, latest), { readOnly: true });
+  if (version === latest) return undefined;
+  const backup = unusedPath(`${path}.v${version}.bak`);
   writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
   try {
-    withDatabase(path, (db) => migrate(db, found, migrations));
+    withDatabase(path, (db) => migrate(db, version, migrations));
   } catch (error) {
-    const problem = `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}`;
+    const problem = `${path} could not be upgraded and is unchanged (schema ${version}): ${(error as Error).message}`;
     throw new HistoryError(
       'migration-failed',
       `${problem}. Use the earlier version, and report this`,
@@ -129,28 +129,28 @@ export function prepareFile(
  * is zeroed.
  */
 export function hasContent(path: string): boolean {
-  const head = readHead(path);
+  const head = readMagic(path);
   if (head === '\0'.repeat(MAGIC.length)) throw damagedError(path);
-  if (head !== '' && head !== MAGIC) throw notAHistory(path);
+  if (head !== '' && head !== MAGIC) throw notAHistoryError(path);
   return head !== '';
 }
 
 /** Returns the schema version, or throws `not-a-history`, `newer-schema` or `older-schema`. */
 export function readSchemaVersion(db: Database, path: string, latest: number = SCHEMA_VERSION): number {
-  if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistory(path);
-  const found = db.value('PRAGMA user_version') ?? 0;
-  if (found < OLDEST_VERSION) throw tooOld(path);
-  if (found > latest) {
-    const problem = `${path} was written by a newer version (schema ${found}, this version supports ${latest})`;
+  if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistoryError(path);
+  const version = db.value('PRAGMA user_version') ?? 0;
+  if (version < OLDEST_VERSION) throw tooOldError(path);
+  if (version > latest) {
+    const problem = `${path} was written by a newer version (schema ${version}, this version supports ${latest})`;
     throw new HistoryError(
       'newer-schema',
       `${problem}. Update aepkit, or restore the pre-upgrade backup (${basename(path)}.v*.bak) with "aep history restore"`,
     );
   }
-  return found;
+  return version;
 }
 
-function readHead(path: string): string {
+function readMagic(path: string): string {
   const bytes = Buffer.alloc(MAGIC.length);
   const file = openSync(path, 'r');
   try {
@@ -161,7 +161,7 @@ function readHead(path: string): string {
 }
 
 /** A collector only opens a file named `history.sqlite`, so a backup has to be copied first. */
-function tooOld(path: string): HistoryError {
+function tooOldError(path: string): HistoryError {
   if (basename(path) === 'history.sqlite') {
     return olderSchemaError(path, `--data "${dirname(resolve(path))}"`);
   }
@@ -172,7 +172,7 @@ function tooOld(path: string): HistoryError {
   );
 }
 
-function notAHistory(path: string): HistoryError {
+function notAHistoryError(path: string): HistoryError {
   return new HistoryError(
     'not-a-history',
     `${path} belongs to another program, or is damaged beyond repair. Move it away, or choose another path`,
@@ -182,10 +182,10 @@ function notAHistory(path: string): HistoryError {
 /** Lists the copies left behind by upgrades, restores and repairs. */
 export function listCopies(path: string): readonly string[] {
   const folder = dirname(path);
-  const start = `${basename(path)}.`;
+  const prefix = `${basename(path)}.`;
   return readdirSync(folder)
     .filter(
-      (name) => name.startsWith(start) && /^(?:v\d+|replaced)\.bak/.test(name.slice(start.length)),
+      (name) => name.startsWith(prefix) && /^(?:v\d+|replaced)\.bak/.test(name.slice(prefix.length)),
     )
     .map((name) => join(folder, name));
 }

@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 
 import { type Database, openReader, openWriter } from './database.js';
 import { type DeriveGoal, deriveSome, isDerived } from './derive.js';
-import { findProblem, HistoryError, withFileErrors } from './errors.js';
-import { event, events, gaps } from './event-queries.js';
+import { classifyError, HistoryError, withFileErrors } from './errors.js';
+import { findEvent, scanEvents, findGaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
@@ -15,9 +15,9 @@ import { fileSize } from './files.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
 import { search } from './search-queries.js';
-import { senders } from './senders.js';
-import { changes, rows, sessions } from './session-queries.js';
-import { notableCalls, usage, waits } from './trend-queries.js';
+import { listSenders } from './senders.js';
+import { listChanges, listRows, listSessions } from './session-queries.js';
+import { scanNotableCalls, scanUsage, scanWaits } from './trend-queries.js';
 
 /** Derive in short steps, with pauses that let a running collector commit. */
 const STEP_MS = 20;
@@ -59,10 +59,10 @@ export function readHistory(path: string): ReadOnlyHistory {
 }
 
 /** Finishes any indexing or rebuilds that the writer left undone, say because it was killed. */
-async function derive(path: string, goal: DeriveGoal, isWanted: () => boolean): Promise<void> {
+async function derive(path: string, goal: DeriveGoal, shouldContinue: () => boolean): Promise<void> {
   const db = withFileErrors(path, () => openWriter({ path }));
   try {
-    while (isWanted() && !withFileErrors(path, () => deriveSome(db, goal, STEP_MS))) {
+    while (shouldContinue() && !withFileErrors(path, () => deriveSome(db, goal, STEP_MS))) {
       await sleep(PAUSE_MS);
     }
   } finally {
@@ -77,18 +77,18 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     revision: () => reader.readSync(() => readState(db).revision),
     checkpoint: (name) =>
       reader.read(() => db.value('SELECT value FROM checkpoints WHERE name = ?', name)),
-    sessions: (query) => reader.read(() => sessions(db, query)),
-    senders: () => reader.read(() => senders(db)),
-    changes: (after, limit) => reader.read(() => changes(db, after, limit)),
-    rows: (table, query) => reader.read(() => rows(db, table, query)),
+    sessions: (query) => reader.read(() => listSessions(db, query)),
+    senders: () => reader.read(() => listSenders(db)),
+    changes: (after, limit) => reader.read(() => listChanges(db, after, limit)),
+    rows: (table, query) => reader.read(() => listRows(db, table, query)),
     deletedPosition: (session) => reader.read(() => deletedPosition(db, session)),
-    event: (source, id) => reader.read(() => event(db, source, id)),
-    has: (source, id) => reader.read(() => event(db, source, id) !== undefined),
-    gaps: (session) => reader.read(() => gaps(db, session)),
-    events: (query) => reader.items(events(db, query), ({ json }) => json.length),
-    usage: (query) => reader.items(usage(db, query)),
-    waits: (query) => reader.items(waits(db, query)),
-    notableCalls: (query) => reader.items(notableCalls(db, query)),
+    event: (source, id) => reader.read(() => findEvent(db, source, id)),
+    has: (source, id) => reader.read(() => findEvent(db, source, id) !== undefined),
+    gaps: (session) => reader.read(() => findGaps(db, session)),
+    events: (query) => reader.items(scanEvents(db, query), ({ json }) => json.length),
+    usage: (query) => reader.items(scanUsage(db, query)),
+    waits: (query) => reader.items(scanWaits(db, query)),
+    notableCalls: (query) => reader.items(scanNotableCalls(db, query)),
     search: (query) => reader.result(search(db, query)),
   };
 }
@@ -129,8 +129,8 @@ function openReadable(path: string): Database {
   } catch (error) {
     // For a damaged or foreign file, `hasContent` throws a clearer error than SQLite. It's only
     // safe once SQLite has failed, since closing the file releases this process's locks on it.
-    if (findProblem(error) !== 'busy') hasContent(path);
-    if (findProblem(error) !== 'not-writable' || fileSize(`${path}-wal`) > 0) throw error;
+    if (classifyError(error) !== 'busy') hasContent(path);
+    if (classifyError(error) !== 'not-writable' || fileSize(`${path}-wal`) > 0) throw error;
     // `immutable` makes SQLite read without those files and without locks, as on a read-only disk.
     return openReader(new URL('?immutable=1', pathToFileURL(path)));
   }

@@ -54,7 +54,7 @@ export class Reader {
     countChars?: (item: Item) => number,
   ): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
-      const { items, end } = this.readSync(() => step(read, countChars));
+      const { items, end } = this.readSync(() => runStep(read, countChars));
       if (items.length > 0) yield items;
       // Yield after the last step too, so a series of short reads can't starve other work.
       await setImmediate();
@@ -75,11 +75,11 @@ export class Reader {
   }
 }
 
-function step<Item, Result>(
+function runStep<Item, Result>(
   read: Read<Item, Result>,
   countChars?: (item: Item) => number,
 ): { items: Item[]; end?: IteratorReturnResult<Result> } {
-  const until = performance.now() + STEP_MS;
+  const deadline = performance.now() + STEP_MS;
   const items: Item[] = [];
   let chars = 0;
   while (items.length < STEP_ITEMS && chars < STEP_CHARS) {
@@ -88,7 +88,7 @@ function step<Item, Result>(
     if (next.value !== undefined) {
       items.push(next.value);
       chars += countChars?.(next.value) ?? 0;
-    } else if (performance.now() > until) break;
+    } else if (performance.now() > deadline) break;
   }
   return { items };
 }

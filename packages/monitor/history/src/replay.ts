@@ -50,9 +50,9 @@ function* replayLog(
   { offset: after, skipEvicted = false }: Extract<ReplayFrom, { type: 'offset' }>,
   { upTo, wanted, typePrefixes }: ReplayBounds,
 ): Read<Replayed> {
-  const wantedIds =
+  const sessionIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
-  const where = conditions({ [`session ${IN_LIST}`]: wantedIds });
+  const where = conditions({ [`session ${IN_LIST}`]: sessionIds });
   // Unwanted Events are returned without `json`, so the caller can pause. Filtering in WHERE could
   // make SQLite scan the whole log in one go.
   const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
@@ -78,18 +78,18 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
   for (const session of positions?.keys() ?? (yield* namesToReplay(db, bounds))) {
     const after = positions?.get(session);
-    const isWanted = bounds.wanted?.has(session) !== false;
-    const sources = isWanted ? db.all<SessionSource>(SOURCES, session, bounds.upTo) : [];
+    const isSelected = bounds.wanted?.has(session) !== false;
+    const sources = isSelected ? db.all<SessionSource>(SOURCES, session, bounds.upTo) : [];
     const merge = yield* openSession(db, { session, sources, after }, bounds);
-    yield* takeEvents(merge, session, bounds);
-    const isUnknown = isWanted && sources.length === 0 && after !== undefined;
+    yield* drainMerge(merge, session, bounds);
+    const isUnknown = isSelected && sources.length === 0 && after !== undefined;
     yield isUnknown
       ? endOfUnknown(session, after, deletedPosition(db, session))
       : { type: 'session-end', session };
   }
 }
 
-function* takeEvents(
+function* drainMerge(
   merge: Merge,
   session: string,
   { typePrefixes }: ReplayBounds,
@@ -110,7 +110,7 @@ function hasPrefix(type: string, prefixes: ReplayBounds['typePrefixes']): boolea
 }
 
 /** A session to replay, and the consumer's position in it. */
-interface WantedSession {
+interface SessionReplay {
   readonly session: string;
   readonly sources: readonly SessionSource[];
   readonly after: SeqPosition | undefined;
@@ -122,20 +122,20 @@ interface WantedSession {
  */
 function* openSession(
   db: Database,
-  { session, sources, after }: WantedSession,
+  { session, sources, after }: SessionReplay,
   { buffer, upTo }: ReplayBounds,
 ): Read<Replayed, Merge> {
   const read = (run: ReplayRun): Iterator<SortedRow> =>
     readRun(db, run, { runs: sources.length, upTo });
   const merge = new Merge();
-  const foreign: ReplayRun[] = [];
+  const anchoredRuns: ReplayRun[] = [];
   let hasGap = false;
   for (const part of sources) {
     const window = findWindow(db, part, { after, buffer, upTo });
     const [sequenced, anchored] = planRuns(window, after);
     hasGap ||= after !== undefined && isExhausted(window, after);
     merge.add(read(sequenced), part.source);
-    foreign.push(anchored);
+    anchoredRuns.push(anchored);
     yield;
   }
   // The gap marker names the first position after the gap. Foreign-emitter Events have no position,
@@ -143,7 +143,7 @@ function* openSession(
   if (hasGap && merge.first !== undefined) {
     yield { type: 'exhausted', session, epoch: merge.first.epoch, seq: merge.first.seq };
   }
-  for (const run of foreign) {
+  for (const run of anchoredRuns) {
     merge.add(read(run));
     yield;
   }
@@ -157,7 +157,7 @@ function* openSession(
 function findWindow(
   db: Database,
   { session, events, startKnown }: SessionSource,
-  { after, buffer, upTo }: Pick<WantedSession, 'after'> & Pick<ReplayBounds, 'buffer' | 'upTo'>,
+  { after, buffer, upTo }: Pick<SessionReplay, 'after'> & Pick<ReplayBounds, 'buffer' | 'upTo'>,
 ): ReplayWindow {
   const sequenced = { sessionId: session, kind: SEQUENCED, floor: after, upTo };
   const anchored = { ...sequenced, kind: ANCHORED };

@@ -4,7 +4,7 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { replaceHistory } from './backup.js';
 import { type Database, withDatabase } from './database.js';
-import { findProblem, HistoryError } from './errors.js';
+import { classifyError, HistoryError } from './errors.js';
 import { migrate } from './migrations.js';
 import { ensureFile, hasContent, readSchemaVersion } from './prepare-file.js';
 import { NO_SOURCE } from './schema.js';
@@ -64,7 +64,7 @@ const SUMMARIZE_SESSIONS = `
  */
 export function rescueHistory(path: string): Rescued {
   const file = ensureFile(path);
-  let found = { events: 0, lost: 0 };
+  let counts = { events: 0, lost: 0 };
   const damaged = replaceHistory(file, (temp) => {
     if (!hasContent(file)) {
       throw new HistoryError('not-a-history', `${file} is empty. Check its path`);
@@ -74,10 +74,10 @@ export function rescueHistory(path: string): Rescued {
     withDatabase(temp, (db) => {
       migrate(db, 0);
       db.run('ATTACH ? AS damaged', file);
-      found = copyReadable(db, file);
+      counts = copyReadable(db, file);
     });
   });
-  return { ...found, damaged };
+  return { ...counts, damaged };
 }
 
 function copyReadable(
@@ -92,8 +92,8 @@ function copyReadable(
     readNumber(`SELECT max(+rowid) FROM damaged.${table}`);
 
   tryCopy(db, 'INSERT OR REPLACE INTO main.checkpoints SELECT * FROM damaged.checkpoints');
-  const last = Math.max(lastRowId('events'), ...LAST_OFFSETS.map(readNumber));
-  copyRows(db, 'events', last);
+  const lastOffset = Math.max(lastRowId('events'), ...LAST_OFFSETS.map(readNumber));
+  copyRows(db, 'events', lastOffset);
   for (const table of ['sources', 'sessions', 'deleted']) copyRows(db, table, lastRowId(table));
   const events = readNumber('SELECT count(*) FROM events');
   if (events === 0) {
@@ -104,7 +104,7 @@ function copyReadable(
   }
 
   // Offsets are assigned without gaps.
-  const lost = Math.max(0, last - events - readNumber('SELECT deletedEvents FROM damaged.state'));
+  const lost = Math.max(0, lastOffset - events - readNumber('SELECT deletedEvents FROM damaged.state'));
   // Carry over any unfinished deletion (`erase`), and `revision`, which readers resume from.
   tryCopy(
     db,
@@ -116,7 +116,7 @@ function copyReadable(
   db.exec(RESTORE_SESSIONS);
   db.exec(SUMMARIZE_SESSIONS);
   // Count lost Events as deleted, since `stats` subtracts that number from the last offset.
-  db.run('UPDATE state SET lastOffset = ?, deletedEvents = ?', last, last - events);
+  db.run('UPDATE state SET lastOffset = ?, deletedEvents = ?', lastOffset, lastOffset - events);
   return { events, lost };
 }
 
@@ -148,7 +148,7 @@ function tryCopy(db: Database, sql: string, ...values: readonly number[]): boole
     db.run(sql, ...values);
     return true;
   } catch (error) {
-    if (findProblem(error) !== 'damaged') throw error;
+    if (classifyError(error) !== 'damaged') throw error;
     return false;
   }
 }

@@ -34,7 +34,7 @@ export interface Unit {
 }
 
 /** A session counts as running for this long after its last Event. */
-const QUIET_MS = 3_600_000;
+const IDLE_MS = 3_600_000;
 
 /** The units of one sender. */
 interface Share {
@@ -56,7 +56,7 @@ export function chooseExpired(units: readonly Unit[], retention: Retention, now:
   const shares = toShares(rest, keepAfter);
   let bytes = sumBytes(rest);
   while (bytes > maxBytes) {
-    const unit = takeNext(shares, maxBytes, now);
+    const unit = evictNext(shares, maxBytes, now);
     if (unit === undefined) break;
     expired.push(unit);
     bytes -= unit.bytes;
@@ -69,14 +69,14 @@ export function sumBytes(units: readonly Unit[]): number {
 }
 
 /** Imports store the newest sessions first, so arrival order alone would prune those first. */
-function findLastUse({ sender, arrivedAt, lastTime }: Unit): number {
+function lastUsedAt({ sender, arrivedAt, lastTime }: Unit): number {
   if (arrivedAt === null) return Number.MAX_SAFE_INTEGER;
   return sender === OWNER ? Math.min(arrivedAt, lastTime ?? arrivedAt) : arrivedAt;
 }
 
 function toShares(units: readonly Unit[], keepAfter: number): Share[] {
   const newestFirst = units.toSorted(
-    (a, b) => findLastUse(b) - findLastUse(a) || b.lastOffset - a.lastOffset,
+    (a, b) => lastUsedAt(b) - lastUsedAt(a) || b.lastOffset - a.lastOffset,
   );
   const shares = new Map<string, Share>();
   for (const unit of newestFirst) {
@@ -91,18 +91,18 @@ function toShares(units: readonly Unit[], keepAfter: number): Share[] {
 }
 
 /** Removes and returns the oldest unit of the largest sender that can give one up. */
-function takeNext(shares: Share[], maxBytes: number, now: number): Unit | undefined {
-  const delivered = sumByDeliverer(shares);
+function evictNext(shares: Share[], maxBytes: number, now: number): Unit | undefined {
+  const bytesByDeliverer = sumByDeliverer(shares);
   for (const share of shares.sort((a, b) => b.bytes - a.bytes)) {
-    const hasMost = (delivered.get(findDeliverer(share.sender)) ?? 0) > maxBytes / 2;
+    const usesOverHalf = (bytesByDeliverer.get(findDeliverer(share.sender)) ?? 0) > maxBytes / 2;
     const oldest = share.units.at(-1);
-    const isQuiet = (oldest?.arrivedAt ?? now) < now - QUIET_MS;
-    if (oldest !== undefined && (isQuiet || (hasMost && share.sender !== OWNER))) {
+    const isIdle = (oldest?.arrivedAt ?? now) < now - IDLE_MS;
+    if (oldest !== undefined && (isIdle || (usesOverHalf && share.sender !== OWNER))) {
       share.bytes -= oldest.bytes;
       return share.units.pop();
     }
     // Don't make other senders pay for one whose Events can't be pruned yet.
-    if (hasMost) return undefined;
+    if (usesOverHalf) return undefined;
   }
   return undefined;
 }

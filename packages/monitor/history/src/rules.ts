@@ -7,7 +7,7 @@ export { fold } from './fold.js';
 export { chooseExpired, type Unit } from './retention.js';
 export { LOOSE } from './schema.js';
 export {
-  hasWantedOutcome,
+  matchesOutcome,
   matchEvent,
   planSearch,
   toPathParts,

@@ -26,7 +26,7 @@ const CHARS_BEFORE = 60;
 export class SearchWords {
   /** The words, normalized so that case, accents and width are ignored. */
   readonly words: readonly string[];
-  readonly #any: RegExp;
+  readonly #anyWordPattern: RegExp;
 
   /** @throws RangeError if the text has no words or is too long. */
   constructor(text: string) {
@@ -41,22 +41,22 @@ export class SearchWords {
     this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
     // Longest first, so a word is highlighted in full even if another word is its prefix.
-    this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'gu');
+    this.#anyWordPattern = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'gu');
   }
 
   /**
    * Builds the FTS5 query, or returns undefined if the index can't help.
    *
-   * @param firstFrom returns the first indexed trigram at or after `from`
+   * @param seekTrigram returns the first indexed trigram at or after `from`
    */
-  toFtsQuery(firstFrom: (from: string) => string | undefined): string | undefined {
+  toFtsQuery(seekTrigram: (from: string) => string | undefined): string | undefined {
     const trigrams = new Set(this.words.flatMap(toTrigrams));
-    const short = this.words
+    const shortWords = this.words
       .filter((word) => toTrigrams(word).length === 0)
       .slice(0, MAX_SHORT_WORDS);
     const conditions = [
-      ...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoted),
-      ...short.flatMap((word) => startsWith(word, firstFrom) ?? []),
+      ...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoteTerm),
+      ...shortWords.flatMap((word) => toPrefixQuery(word, seekTrigram) ?? []),
     ];
     return conditions.length === 0 ? undefined : conditions.join(' AND ');
   }
@@ -69,7 +69,7 @@ export class SearchWords {
 
   /** Returns where any of the words are in a text. */
   locate(text: string): Excerpt['matches'] {
-    return findFolded(text, this.#any);
+    return findFolded(text, this.#anyWordPattern);
   }
 
   /** Returns an excerpt around the first match, if the text contains all the words. */
@@ -79,11 +79,11 @@ export class SearchWords {
     const to = from + EXCERPT_CHARS;
     // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
-    const start = from > 0 ? '…' : '';
+    const ellipsis = from > 0 ? '…' : '';
     return {
-      text: `${start}${part}${to < text.length ? '…' : ''}`,
+      text: `${ellipsis}${part}${to < text.length ? '…' : ''}`,
       // Search only `part`, since `…` folds to three dots that a word could match.
-      matches: this.locate(part).map(([first, end]) => [first + start.length, end + start.length]),
+      matches: this.locate(part).map(([first, end]) => [first + ellipsis.length, end + ellipsis.length]),
     };
   }
 }
@@ -96,25 +96,25 @@ function toTrigrams(word: string): string[] {
 }
 
 /** Matches any trigram that starts with a short word. Returns undefined if the index can't help. */
-function startsWith(
+function toPrefixQuery(
   word: string,
-  firstFrom: (from: string) => string | undefined,
+  seekTrigram: (from: string) => string | undefined,
 ): string | undefined {
   // The index is lowercase, and SQLite and JavaScript don't always agree on case outside ASCII.
   if (/(?!\p{ASCII})\p{Cased}/u.test(word)) return undefined;
   const start = word.toLowerCase();
   // Start with the padded word, so the condition isn't empty when nothing matches.
   const trigrams = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
-  let trigram = firstFrom(start);
+  let trigram = seekTrigram(start);
   while (trigram?.startsWith(start) === true) {
     trigrams.push(trigram);
     if (trigrams.length > MAX_TRIGRAMS_PER_SHORT_WORD) return undefined;
     // With a space added, the string sorts after this trigram and before the next one.
-    trigram = firstFrom(`${trigram} `);
+    trigram = seekTrigram(`${trigram} `);
   }
-  return `(${trigrams.map(quoted).join(' OR ')})`;
+  return `(${trigrams.map(quoteTerm).join(' OR ')})`;
 }
 
-function quoted(trigram: string): string {
+function quoteTerm(trigram: string): string {
   return `"${trigram.replaceAll('"', '""')}"`;
 }

@@ -31,7 +31,7 @@ export function ofSenders(column: `${string}.${string}`): string {
   return `EXISTS (SELECT 1 FROM sessions AS own WHERE own.session = ${column} AND own.source <> ${NO_SOURCE} AND own.sender ${IN_LIST})`;
 }
 
-export function senders(db: Database): readonly SenderSummary[] {
+export function listSenders(db: Database): readonly SenderSummary[] {
   return db.all(`SELECT sender, count(*) AS sessions, sum(bytes) AS bytes, max(arrived_at) AS arrivedAt
     FROM sessions WHERE last_offset IS NOT NULL GROUP BY sender ORDER BY sender`);
 }
@@ -41,21 +41,21 @@ export function findSender(db: Database, session: string): string | undefined {
   return db.value<string>(sql, session);
 }
 
-export function findSessions(db: Database, wanted: readonly string[]): readonly string[] {
+export function findSessions(db: Database, senders: readonly string[]): readonly string[] {
   // Read names as JSON, because Node 22 truncates strings at U+0000.
   const sql = `SELECT json_quote(name) FROM sessions WHERE sender ${IN_LIST} AND source <> ${NO_SOURCE}`;
-  return db.column<string>(sql, JSON.stringify(wanted)).map((name) => JSON.parse(name) as string);
+  return db.column<string>(sql, JSON.stringify(senders)).map((name) => JSON.parse(name) as string);
 }
 
 /** Must run in a transaction. */
 export function moveSessions(db: Database, { from, to, sessions }: Move): number {
   const where = conditions({ 'sender = ?': from, [`name ${IN_LIST}`]: sessions });
   const sql = `UPDATE sessions SET sender = ? WHERE source <> ${NO_SOURCE} AND ${where.sql} RETURNING session`;
-  const moved = db.column(sql, to, ...where.values);
-  for (const sessionId of moved) reportChange(db, sessionId);
+  const movedIds = db.column(sql, to, ...where.values);
+  for (const sessionId of movedIds) reportChange(db, sessionId);
   // The new sender's uplink skipped these sessions while it didn't own them, so make it start over.
-  if (moved.length > 0) {
+  if (movedIds.length > 0) {
     db.run("DELETE FROM checkpoints WHERE name GLOB 'received from * ' || ?", findDeliverer(to));
   }
-  return moved.length;
+  return movedIds.length;
 }

@@ -23,7 +23,7 @@ export interface Session {
 }
 
 /** The sessions that share a name (their Events' `session` attribute). */
-interface Named {
+interface SessionGroup {
   readonly bySource: Map<number, Session>;
   /** Their owner, which is undefined until the first sequenced Event. */
   sender: string | undefined;
@@ -41,7 +41,7 @@ interface FirstEvent {
 }
 
 /** Never reuses a deleted session's id, since its Events may still be waiting to be erased. */
-const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
+const INSERT_SESSION = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?, ?) RETURNING session`;
 
 /**
@@ -51,7 +51,7 @@ const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, 
 export class SessionCache {
   readonly #db: Database;
   readonly #sources = new Map<string, number>();
-  readonly #names = new Map<string, Named>();
+  readonly #names = new Map<string, SessionGroup>();
   #chars = 0;
 
   constructor(db: Database) {
@@ -74,11 +74,11 @@ export class SessionCache {
     return source;
   }
 
-  group(name: string): Named {
+  group(name: string): SessionGroup {
     return this.#names.get(name) ?? this.#load(name);
   }
 
-  #load(name: string): Named {
+  #load(name: string): SessionGroup {
     const rows = this.#db.all<{ source: number; id: number; events: number; sender: string }>(
       'SELECT source, session AS id, events, sender FROM sessions WHERE name = ?',
       name,
@@ -94,28 +94,28 @@ export class SessionCache {
       hashName(name),
     );
     const sender = rows.find(({ source }) => source !== NO_SOURCE)?.sender;
-    const named = { bySource, sender, deletedAt };
-    this.#names.set(name, named);
+    const group = { bySource, sender, deletedAt };
+    this.#names.set(name, group);
     this.#chars += name.length + ENTRY_CHARS * (1 + bySource.size);
-    return named;
+    return group;
   }
 
   /** Assigns an owner to a session that was stored before senders were recorded. */
   adopt(name: string, sender: string): void {
-    const named = this.group(name);
-    if (named.sender !== UNKNOWN) return;
+    const group = this.group(name);
+    if (group.sender !== UNKNOWN) return;
     this.#db.run('UPDATE sessions SET sender = ? WHERE name = ?', sender, name);
-    named.sender = sender;
+    group.sender = sender;
   }
 
   /** Adds a session for its first Event. */
   open(name: string, source: number, { agent, sender, offset, isStart }: FirstEvent): Session {
-    const named = this.group(name);
-    const { bySource, deletedAt } = named;
+    const group = this.group(name);
+    const { bySource, deletedAt } = group;
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
     const isStartKnown = isStart && deletedAt === undefined;
-    const id = this.#db.value(OPEN, name, source, agent, offset, Number(isStartKnown), sender);
-    if (source !== NO_SOURCE) named.sender = sender;
+    const id = this.#db.value(INSERT_SESSION, name, source, agent, offset, Number(isStartKnown), sender);
+    if (source !== NO_SOURCE) group.sender = sender;
     const session = { id: Number(id), events: 0, maxPosition: undefined, lateBelow: undefined };
     bySource.set(source, session);
     this.#chars += ENTRY_CHARS;

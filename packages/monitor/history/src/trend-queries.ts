@@ -103,21 +103,21 @@ const NOTABLE_CALLS = `SELECT number, turn, tool, command, iif(outcome = 'failed
   FROM calls WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND +startedAt >= :since AND +startedAt < :until
     AND (command IS NOT NULL OR outcome = 'failed' OR text IS NULL)`;
 
-export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
-  for (const owner of readSessions(db, query)) {
-    const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
-    yield* withSession(owner, db.all<TurnUsage>(TURNS_WITHOUT_TOKENS, period));
-    for (const after of listSteps(db, 'usages', owner.sessionId)) {
-      yield* withSession(owner, db.all<TurnUsage>(USAGE, { ...period, after }));
+export function* scanUsage(db: Database, query: PeriodQuery): Read<TurnUsage> {
+  for (const session of readSessions(db, query)) {
+    const period = { sessionId: session.sessionId, since: query.since, until: query.until };
+    yield* withSession(session, db.all<TurnUsage>(TURNS_WITHOUT_TOKENS, period));
+    for (const after of listSteps(db, 'usages', session.sessionId)) {
+      yield* withSession(session, db.all<TurnUsage>(USAGE, { ...period, after }));
     }
   }
 }
 
-export function* notableCalls(db: Database, query: PeriodQuery): Read<NotableCall> {
-  for (const owner of readSessions(db, query)) {
-    const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
-    for (const after of listSteps(db, 'calls', owner.sessionId)) {
-      yield* withSession(owner, db.all<NotableCall>(NOTABLE_CALLS, { ...period, after }));
+export function* scanNotableCalls(db: Database, query: PeriodQuery): Read<NotableCall> {
+  for (const session of readSessions(db, query)) {
+    const period = { sessionId: session.sessionId, since: query.since, until: query.until };
+    for (const after of listSteps(db, 'calls', session.sessionId)) {
+      yield* withSession(session, db.all<NotableCall>(NOTABLE_CALLS, { ...period, after }));
     }
   }
 }
@@ -128,11 +128,11 @@ function listSteps(db: Database, table: 'usages' | 'calls', sessionId: number): 
   return Array.from({ length: Math.ceil(last / STEP_ROWS) }, (_, step) => step * STEP_ROWS);
 }
 
-export function* waits(db: Database, query: PeriodQuery): Read<Wait> {
+export function* scanWaits(db: Database, query: PeriodQuery): Read<Wait> {
   const sql =
     'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE sessionId = ? AND askedAt >= ? AND askedAt < ?';
-  for (const owner of readSessions(db, query)) {
-    yield* withSession(owner, db.all<Wait>(sql, owner.sessionId, query.since, query.until));
+  for (const session of readSessions(db, query)) {
+    yield* withSession(session, db.all<Wait>(sql, session.sessionId, query.since, query.until));
   }
 }
 
@@ -159,9 +159,9 @@ function* readSessions(
 }
 
 function* withSession<Row extends SessionOfPeriod>(
-  owner: SessionOfPeriod,
+  session: SessionOfPeriod,
   rows: readonly Row[],
 ): Read<Row> {
-  for (const row of rows) yield Object.assign(row, owner, { branch: row.branch ?? owner.branch });
+  for (const row of rows) yield Object.assign(row, session, { branch: row.branch ?? session.branch });
   yield;
 }

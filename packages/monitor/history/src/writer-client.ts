@@ -32,12 +32,12 @@ export class WriterClient {
   /** @throws {@link HistoryError} if the task fails or the thread dies. */
   async call<Task extends keyof WriterTasks>(
     task: Task,
-    ...values: Parameters<WriterTasks[Task]>
+    ...args: Parameters<WriterTasks[Task]>
   ): Promise<Awaited<ReturnType<WriterTasks[Task]>>> {
     try {
-      return await this.#thread.call(task, ...values);
+      return await this.#thread.call(task, ...args);
     } catch (error) {
-      if (!(error instanceof ThreadError)) throw this.#noteFailure(error as Failure);
+      if (!(error instanceof ThreadError)) throw this.#recordFailure(error as Failure);
       const message = `${this.#path}: cannot write, because ${error.message}. Try again`;
       throw new HistoryError('unavailable', message);
     }
@@ -50,11 +50,11 @@ export class WriterClient {
   }
 
   #receive(notice: WriterNotice): void {
-    if (notice !== 'changed') this.#noteFailure(notice);
+    if (notice !== 'changed') this.#recordFailure(notice);
     else for (const listener of [...this.listeners]) listener();
   }
 
-  #noteFailure(failure: Failure): HistoryError {
+  #recordFailure(failure: Failure): HistoryError {
     const error = fromFailure(failure);
     if (error.code === 'corrupt') this.damage = error;
     return error;

@@ -92,8 +92,8 @@ function openTasks(): WriterTasks {
   const walCheckpoint = createWalCheckpoint(db, options.path);
   const scrub = createScrub(db, options.path);
   const committed = new Wakeup();
-  const deriving = serial();
-  const deleting = serial();
+  const deriveQueue = serial();
+  const deleteQueue = serial();
   let { revision } = readState(db);
 
   /** Ignores errors: if the disk fails, the next commit fails as well, and reports that. */
@@ -105,7 +105,7 @@ function openTasks(): WriterTasks {
    * Runs `work`, and sends a notice if the revision increased. A reader in another process can also
    * increase it by deriving.
    */
-  function change<T>(work: () => T): T {
+  function applyChange<T>(work: () => T): T {
     const result = work();
     const before = revision;
     revision = readState(db).revision;
@@ -117,7 +117,7 @@ function openTasks(): WriterTasks {
   /** Returns whether the goal is reached. */
   async function deriveStep(goal: DeriveGoal, ms: number): Promise<boolean> {
     await yieldToCalls();
-    return change(() => deriveSome(db, goal, ms));
+    return applyChange(() => deriveSome(db, goal, ms));
   }
 
   async function deriveInBackground(): Promise<void> {
@@ -125,7 +125,7 @@ function openTasks(): WriterTasks {
       const before = writer.offset;
       await sleep(PAUSE_MS);
       if (writer.offset - before >= FLOOD_EVENTS) await sleep(FLOOD_PAUSE_MS);
-      const step = deriving(() => deriveStep({ part: 'search', upTo: writer.offset }, STEP_MS));
+      const step = deriveQueue(() => deriveStep({ part: 'search', upTo: writer.offset }, STEP_MS));
       // After an error, `hasMore` is undefined, and the next commit triggers a retry.
       const hasMore = await step.then((isDone) => !isDone, sendFailure);
       if (hasMore !== true) await committed.wait();
@@ -141,7 +141,7 @@ function openTasks(): WriterTasks {
     do {
       const batch = rest.splice(0, STEP_UNITS);
       writer.clearCache();
-      const step = change(() => db.transaction('write', () => startDeletion(db, batch, reason)));
+      const step = applyChange(() => db.transaction('write', () => startDeletion(db, batch, reason)));
       total.sessions += step.sessions;
       total.events += step.events;
       await yieldToCalls();
@@ -189,40 +189,40 @@ function openTasks(): WriterTasks {
   }
 
   void deriveInBackground();
-  deleting(() => yieldToCalls().then(deleteInSteps)).catch(sendFailure);
+  deleteQueue(() => yieldToCalls().then(deleteInSteps)).catch(sendFailure);
 
   return {
     offset: () => writer.offset,
     commit(group) {
       committed.wake();
-      return change(() => writer.commit(group));
+      return applyChange(() => writer.commit(group));
     },
     addContent(copies) {
       committed.wake();
-      return change(() => db.transaction('write', () => addContent(db, copies)));
+      return applyChange(() => db.transaction('write', () => addContent(db, copies)));
     },
     async caughtUp({ part, upTo }) {
-      const step = (wanted: DeriveGoal['part']) =>
-        deriveStep({ part: wanted, upTo }, URGENT_STEP_MS);
+      const step = (target: DeriveGoal['part']) =>
+        deriveStep({ part: target, upTo }, URGENT_STEP_MS);
       // Hold off `deriveInBackground`, which would read Events after `upTo`. Any that are out of
       // order would restart their session's rebuild.
-      await deriving(() => repeatUntilDone(() => step('recent')));
+      await deriveQueue(() => repeatUntilDone(() => step('recent')));
       // For the rest, take turns with it, so a commit never waits for a step of each.
-      if (part !== 'recent') await repeatUntilDone(() => deriving(() => step(part)));
+      if (part !== 'recent') await repeatUntilDone(() => deriveQueue(() => step(part)));
     },
-    delete: (sessions) => deleting(() => deleteSessions(sessions, 'request')),
-    findExpired: (retention, now) => deleting(() => findExpired(db, retention, now)),
-    pruneUnits: (units, keepAfter) => deleting(() => pruneUnits(units, keepAfter)),
+    delete: (sessions) => deleteQueue(() => deleteSessions(sessions, 'request')),
+    findExpired: (retention, now) => deleteQueue(() => findExpired(db, retention, now)),
+    pruneUnits: (units, keepAfter) => deleteQueue(() => pruneUnits(units, keepAfter)),
     async shrink() {
-      await deleting(() => runSteps(deleteUnusedNames(db)));
+      await deleteQueue(() => runSteps(deleteUnusedNames(db)));
       while (mergeIndex(db)) await yieldToCalls();
     },
     move(move) {
       writer.clearCache();
-      return change(() => db.transaction('write', () => moveSessions(db, move)));
+      return applyChange(() => db.transaction('write', () => moveSessions(db, move)));
     },
     mark: (session, marks) =>
-      change(() => db.transaction('write', () => setMarks(db, session, marks))),
+      applyChange(() => db.transaction('write', () => setMarks(db, session, marks))),
     setCheckpoint: (name, value) => setCheckpoint(db, name, value),
     close: () => db.close(),
   };

@@ -44,18 +44,18 @@ export type Batch = readonly [
 export type Group = readonly Batch[];
 
 /** A batch that was not stored, because these sessions belong to other senders. */
-interface Taken {
+interface OwnershipConflict {
   readonly taken: readonly string[];
 }
 
 export interface Outcome {
-  readonly batches: readonly (readonly Admission[] | Failure | Taken)[];
+  readonly batches: readonly (readonly Admission[] | Failure | OwnershipConflict)[];
   /** The offset after the group. */
   readonly offset: LogOffset;
 }
 
 /** What the current transaction adds to a session's summary. */
-interface Added {
+interface SummaryDelta {
   readonly firstTime: number;
   readonly lastTime: number;
   readonly offset: number;
@@ -95,7 +95,7 @@ export class Writer {
   offset: LogOffset;
   readonly #db: Database;
   readonly #options: ResolvedOptions;
-  readonly #added = new Map<Session, Added>();
+  readonly #deltas = new Map<Session, SummaryDelta>();
   /** This transaction's sequenced Events, the only kind that changes an activity. */
   #sequenced: SessionEvent[] = [];
   #sessions: SessionCache;
@@ -140,12 +140,12 @@ export class Writer {
 
   #store(group: Group): Outcome['batches'] {
     const before = this.offset;
-    this.#added.clear();
+    this.#deltas.clear();
     this.#sequenced = [];
     const admissions = group.map((batch) => this.#addBatch(batch));
 
-    for (const [{ id, events }, added] of this.#added) {
-      const { firstTime, lastTime, offset, type, ended, bytes, arrivedAt } = added;
+    for (const [{ id, events }, delta] of this.#deltas) {
+      const { firstTime, lastTime, offset, type, ended, bytes, arrivedAt } = delta;
       this.#db.run(
         SUMMARIZE,
         events,
@@ -156,7 +156,7 @@ export class Writer {
         type,
         Number(ended),
         bytes,
-        added.resetsAge ? arrivedAt : null,
+        delta.resetsAge ? arrivedAt : null,
         arrivedAt,
         id,
       );
@@ -169,36 +169,36 @@ export class Writer {
    * Checks ownership before storing anything. This rejects duplicates too, which would otherwise
    * reach live consumers with whatever content their sender chose.
    */
-  #addBatch([rows, sender, mayAdopt, sessions, arrivedAt]: Batch): Admission[] | Taken {
+  #addBatch([rows, sender, mayAdopt, sessions, arrivedAt]: Batch): Admission[] | OwnershipConflict {
     const taken = sessions.filter((name) => {
-      const first = this.#sessions.group(name).sender ?? sender;
-      return first === UNKNOWN ? !mayAdopt : first !== sender;
+      const owner = this.#sessions.group(name).sender ?? sender;
+      return owner === UNKNOWN ? !mayAdopt : owner !== sender;
     });
     if (taken.length > 0) return { taken };
 
     for (const name of sessions) this.#sessions.adopt(name, sender);
     this.#batch = { sender, arrivedAt };
-    return rows.map((row) => this.#add(row));
+    return rows.map((row) => this.#addEvent(row));
   }
 
   /** Stores one Event, unless it is a duplicate or belongs to a deleted session. */
-  #add(row: EventRow): Admission {
+  #addEvent(row: EventRow): Admission {
     const [_id, _type, time, _json, [uri, name], epoch, seq] = row;
     if (name === undefined) {
       return this.#insert(row, this.#sessions.source(uri)) ? 'unbuffered' : 'duplicate';
     }
 
-    const named = this.#sessions.group(name);
+    const group = this.#sessions.group(name);
     // Drop Events that predate their session's deletion. `duplicate` counts as success, so the
     // sender won't retry.
-    if (named.deletedAt !== undefined && time <= named.deletedAt) return 'duplicate';
+    if (group.deletedAt !== undefined && time <= group.deletedAt) return 'duplicate';
 
     const source = this.#sessions.source(uri);
     return seq === undefined
       ? this.#addForeign(row, source, name)
       : this.#addSequenced(
           row,
-          { source, name, existing: named.bySource.get(source) },
+          { source, name, existing: group.bySource.get(source) },
           { epoch, seq },
         );
   }
@@ -214,8 +214,8 @@ export class Writer {
     // On the fast path (a known session and a new highest position), the insert detects duplicates.
     // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5), and `#isLate`
     // is slow.
-    const isUsual = existing !== undefined && isHighest;
-    if (!isUsual && this.#isStored(id, source)) return 'duplicate';
+    const isFastPath = existing !== undefined && isHighest;
+    if (!isFastPath && this.#isStored(id, source)) return 'duplicate';
 
     const isStart = type === 'session.started' || (position.epoch === 0 && position.seq === 0);
     const { sender } = this.#batch;
@@ -227,7 +227,7 @@ export class Writer {
     if (!isNew) return 'duplicate';
 
     if (isHighest) session.maxPosition = position;
-    this.#count(session, row);
+    this.#updateDelta(session, row);
     this.#sequenced.push([session.id, json, this.#batch.arrivedAt]);
     return isLate ? 'late' : 'admitted';
   }
@@ -264,16 +264,16 @@ export class Writer {
     return 'unbuffered';
   }
 
-  #count(session: Session, [_id, type, time, json]: EventRow): void {
+  #updateDelta(session: Session, [_id, type, time, json]: EventRow): void {
     const {
       firstTime = time,
       lastTime = time,
       ended = false,
       bytes = 0,
       resetsAge = false,
-    } = this.#added.get(session) ?? {};
+    } = this.#deltas.get(session) ?? {};
     session.events += 1;
-    this.#added.set(session, {
+    this.#deltas.set(session, {
       firstTime: Math.min(firstTime, time),
       lastTime: Math.max(lastTime, time),
       offset: this.offset,
@@ -309,7 +309,7 @@ export class Writer {
   /** Returns false for a duplicate. An Event without a session has no placement. */
   #insert([id, type, time, json]: EventRow, source: number, placement?: Placement): boolean {
     const { epoch = null, seq = null } = placement?.position ?? {};
-    const added = this.#db.run(
+    const rowCount = this.#db.run(
       INSERT,
       this.offset + 1,
       source,
@@ -325,7 +325,7 @@ export class Writer {
       this.#batch.sender,
       this.#batch.arrivedAt,
     );
-    this.offset += added;
-    return added > 0;
+    this.offset += rowCount;
+    return rowCount > 0;
   }
 }

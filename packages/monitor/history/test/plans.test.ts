@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { Database } from '../src/database.js';
 import { startDeletion } from '../src/deletion.js';
 import { deriveSome } from '../src/derive.js';
-import { storedIds } from '../src/event-queries.js';
+import { findStoredIds } from '../src/event-queries.js';
 import { toBatch } from '../src/group-commit.js';
 import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
@@ -74,7 +74,7 @@ it('no query scans all Events or sessions to find a few', async () => {
     history.has(undefined, 'e'),
     history.event('s', 'e'),
   ]);
-  storedIds(db, ['e']);
+  findStoredIds(db, ['e']);
   startDeletion(db, [1], 'retention');
   const { plans } = db;
   db.close();

@@ -38,24 +38,24 @@ async function* checkDisk(
   { mayBeSandboxed = false }: DoctorContext,
 ): AsyncGenerator<Finding> {
   const folder = nearestExisting(data);
-  const move = 'Set data in your settings file to a folder of yours on a local disk.';
+  const moveRemedy = 'Set data in your settings file to a folder of yours on a local disk.';
   if (!mayBeSandboxed && !(await isWritableFolder(folder))) {
-    yield problem(`you cannot create files in ${folder}`, move);
+    yield problem(`you cannot create files in ${folder}`, moveRemedy);
   }
 
   const { bavail, bsize, type } = await statfs(folder);
   const freeMb = Math.floor((bavail * bsize) / MB);
-  const room = `${freeMb.toLocaleString('en')} MB are free for ${data}`;
+  const freeSpace = `${freeMb.toLocaleString('en')} MB are free for ${data}`;
   const remedy = 'Free some space. To delete old sessions, run: aep history delete --before 90d';
   if (freeMb < minFreeMb) {
     yield problem(
-      `${room}. The collector stores nothing below ${minFreeMb.toLocaleString('en')} MB (min-free-mb)`,
+      `${freeSpace}. The collector stores nothing below ${minFreeMb.toLocaleString('en')} MB (min-free-mb)`,
       remedy,
     );
   } else if (freeMb < minFreeMb + SPARE_MB) {
-    yield warning(`only ${room}`, remedy);
+    yield warning(`only ${freeSpace}`, remedy);
   } else {
-    yield ok(room);
+    yield ok(freeSpace);
   }
 
   const syncProgram = findSyncProgram(await realpath(folder));
@@ -65,11 +65,11 @@ async function* checkDisk(
       'Set data in your settings file to a folder that is not synced.',
     );
   }
-  const remote = REMOTE_FILE_SYSTEMS.get(type);
-  if (remote !== undefined) {
+  const fileSystem = REMOTE_FILE_SYSTEMS.get(type);
+  if (fileSystem !== undefined) {
     yield warning(
-      `${folder} is on a network drive (${remote}), which can damage the history`,
-      move,
+      `${folder} is on a network drive (${fileSystem}), which can damage the history`,
+      moveRemedy,
     );
   }
   if (await isReadableByOthers(historyFile(data))) {

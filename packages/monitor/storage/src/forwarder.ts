@@ -80,7 +80,7 @@ export class Forwarder {
   readonly ended: Promise<void>;
   readonly #deps: ForwarderDeps;
   /** Offset of the last Event that was sent or left out. */
-  #read = 0;
+  #offset = 0;
   #error: string | null = null;
   #failures = 0;
 
@@ -92,7 +92,7 @@ export class Forwarder {
 
   /** Number of Events that are not sent yet. */
   get waiting(): number {
-    return this.#deps.history.offset() - this.#read;
+    return this.#deps.history.offset() - this.#offset;
   }
 
   /** Why the last attempt failed, or null if it succeeded. */
@@ -121,7 +121,7 @@ export class Forwarder {
         this.#recordSuccess();
         if (this.waiting > 0) continue;
         await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
-        mustResume = this.#read >= history.offset();
+        mustResume = this.#offset >= history.offset();
         await delay(systemTimers, LINGER_MS, signal);
       } catch (error) {
         mustResume = true;
@@ -133,8 +133,8 @@ export class Forwarder {
 
   async #resume(): Promise<void> {
     const { destination } = this.#deps;
-    this.#read = await destination.readOffset();
-    this.#read = (await destination.agree?.(this.#read)) ?? this.#read;
+    this.#offset = await destination.readOffset();
+    this.#offset = (await destination.agree?.(this.#offset)) ?? this.#offset;
   }
 
   async #sendNext(): Promise<void> {
@@ -144,9 +144,9 @@ export class Forwarder {
     const slices = new Slices();
     let through = history.offset();
     let chars = 0;
-    if (through <= this.#read) return;
+    if (through <= this.#offset) return;
 
-    for await (const stored of history.events({ after: this.#read })) {
+    for await (const stored of history.events({ after: this.#offset })) {
       if (stored.offset > through) break;
       await slices.next();
       const wire = destination.select(stored);
@@ -156,7 +156,7 @@ export class Forwarder {
       if (batch.length === maxEvents || chars >= maxChars) through = stored.offset;
     }
     await destination.send(batch, through);
-    this.#read = through;
+    this.#offset = through;
   }
 
   #recordSuccess(): void {
@@ -178,10 +178,10 @@ export class Forwarder {
     }
     this.#error = reason;
 
-    const asked = own(error, 'retryAfterMs');
+    const retryAfterMs = own(error, 'retryAfterMs');
     const backoff = backoffMs(this.#failures, BACKOFF);
     this.#failures += 1;
-    return backoff + (typeof asked === 'number' ? Math.min(asked, MAX_WAIT_MS) : 0);
+    return backoff + (typeof retryAfterMs === 'number' ? Math.min(retryAfterMs, MAX_WAIT_MS) : 0);
   }
 }
 

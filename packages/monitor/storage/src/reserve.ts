@@ -20,9 +20,9 @@ export async function balanceReserve(data: string): Promise<void> {
     const freeBytes = bavail * bsize;
     if (freeBytes < RESERVE_BYTES) await rm(file, { force: true });
     else if (freeBytes > 4 * RESERVE_BYTES) {
-      const isWhole = (await orMissing(stat(file)))?.size === RESERVE_BYTES;
+      const isComplete = (await orMissing(stat(file)))?.size === RESERVE_BYTES;
       // Zeros would take no space on a file system that compresses.
-      if (!isWhole) await replaceFile(file, randomBytes(RESERVE_BYTES));
+      if (!isComplete) await replaceFile(file, randomBytes(RESERVE_BYTES));
     }
   } catch {
     // The history reports what is wrong with the disk.

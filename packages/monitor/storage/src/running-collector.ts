@@ -63,7 +63,7 @@ export async function findCollector(
 
 /** Waits up to 30 seconds for a collector to start, and returns whether it did. */
 export async function waitForCollector(data: string): Promise<boolean> {
-  return await until(async () => (await findCollector(data)) !== undefined);
+  return await pollUntil(async () => (await findCollector(data)) !== undefined);
 }
 
 /**
@@ -75,9 +75,9 @@ export async function stopCollector(data: string): Promise<boolean> {
   const { pid } = (await findCollector(data)) ?? {};
   if (pid === undefined) return false;
   // A signal is only the fallback, since Windows has no graceful shutdown by signal.
-  if (!(await requestStop(data))) signal(pid, 'SIGTERM');
+  if (!(await requestStop(data))) sendSignal(pid, 'SIGTERM');
   // The token file is removed before the history closes, so wait for the process to exit.
-  if (await until(() => !signal(pid, 0) || isZombie(pid))) return true;
+  if (await pollUntil(() => !sendSignal(pid, 0) || isZombie(pid))) return true;
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError(
     'data-unusable',
@@ -114,13 +114,13 @@ function isZombie(pid: number): boolean {
 }
 
 /** Sends a signal, and returns whether the process exists. Signal 0 only checks that. */
-function signal(pid: number, name: 'SIGTERM' | 0): boolean {
+function sendSignal(pid: number, name: 'SIGTERM' | 0): boolean {
   return ignoreErrors(() => process.kill(pid, name)) ?? false;
 }
 
-async function until(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
-  const end = Date.now() + START_STOP_TIMEOUT_MS;
-  while (Date.now() < end) {
+async function pollUntil(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
+  const deadline = Date.now() + START_STOP_TIMEOUT_MS;
+  while (Date.now() < deadline) {
     if (await isDone()) return true;
     await sleep(POLL_INTERVAL_MS);
   }

@@ -49,12 +49,12 @@ export const historyStore = defineStore({
   provides: [HISTORY, DATA_FOLDER],
   tokenFiles: ({ data }) => ({ tokens: tokenFile(data), ownerToken: ownerTokenFile(data) }),
   async check(values) {
-    await inFolder(values, () => checkFolder(values.data));
-    if (values.store !== undefined) await inDatabase(() => checkDatabase(values));
+    await withFolderErrors(values, () => checkFolder(values.data));
+    if (values.store !== undefined) await withDatabaseErrors(() => checkDatabase(values));
   },
   doctor: (values, context) => checkStorage(values, context),
   async open(values, log) {
-    const { id, history, notices, states } = await inFolder(values, () => openData(values, log));
+    const { id, history, notices, states } = await withFolderErrors(values, () => openStore(values, log));
     if (history.backup !== undefined) {
       log.info(
         { copy: history.backup },
@@ -79,7 +79,7 @@ export const historyStore = defineStore({
   },
 });
 
-function inFolder<T>({ data }: StoreValues, step: () => T): T {
+function withFolderErrors<T>({ data }: StoreValues, step: () => T): T {
   const describe = (error: Error): string =>
     errorCode(error) === 'locked'
       ? 'another collector is using it. Stop it, or choose another folder with --data'
@@ -87,7 +87,7 @@ function inFolder<T>({ data }: StoreValues, step: () => T): T {
   return wrapErrors('data-unusable', `cannot use the data folder ${data}`, step, describe);
 }
 
-function inDatabase<T>(step: () => T): T {
+function withDatabaseErrors<T>(step: () => T): T {
   const describe = (error: Error): string =>
     error instanceof LogError
       ? error.message
@@ -126,18 +126,18 @@ async function checkDatabase(values: StoreValues): Promise<void> {
   await readPassword(values);
 }
 
-interface OpenData {
+interface OpenedStore {
   readonly id: string;
   readonly history: History;
   readonly notices: readonly Notice[];
   readonly states?: StateTable;
 }
 
-async function openData(values: StoreValues, log: Log): Promise<OpenData> {
+async function openStore(values: StoreValues, log: Log): Promise<OpenedStore> {
   const { data, store, buffer } = values;
   makeFolder(data);
   if (store !== undefined) {
-    const history = await inDatabase(() => openDatabase(store, values, log));
+    const history = await withDatabaseErrors(() => openDatabase(store, values, log));
     return { id: history.id, history, notices: [], states: history.states };
   }
 

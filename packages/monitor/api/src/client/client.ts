@@ -52,7 +52,7 @@ export interface ClientOptions<R extends FetchResponse = Response> {
 }
 
 /** The input can be left out if the route needs none. */
-type Arguments<T> =
+type CallArguments<T> =
   Partial<T> extends T
     ? [input?: T, options?: RequestOptions]
     : [input: T, options?: RequestOptions];
@@ -62,12 +62,12 @@ export interface Client<Table = Routes, R extends FetchResponse = FetchResponse>
   /** Calls a JSON route and returns the parsed body. */
   readonly call: <Name extends keyof Table & string>(
     name: Name,
-    ...rest: Arguments<Input<Name, Table>>
+    ...rest: CallArguments<Input<Name, Table>>
   ) => Promise<Output<Name, Table>>;
   /** Returns a successful response with its body unread, for streams and exports. */
   readonly send: <Name extends keyof Table & string>(
     name: Name,
-    ...rest: Arguments<Input<Name, Table>>
+    ...rest: CallArguments<Input<Name, Table>>
   ) => Promise<R>;
 }
 
@@ -123,14 +123,14 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
   const { url = '', token, mapError = (error: ApiError): Error => error } = options;
   const fetch = (options.fetch ?? globalThis.fetch) as Fetch<R>;
 
-  async function send(name: string, input: object = {}, given: RequestOptions = {}): Promise<R> {
+  async function send(name: string, input: object = {}, requestOptions: RequestOptions = {}): Promise<R> {
     const { body, ...parameters } = input as Readonly<Record<string, unknown>>;
     const [method = '', template = ''] = name.split(' ');
-    const headers = { ...given.headers, ...bearer(token) };
+    const headers = { ...requestOptions.headers, ...bearer(token) };
     if (body !== undefined) headers['content-type'] = 'application/json';
 
     const address = url.replace(/\/$/, '') + fillPath(template, parameters);
-    const init = { ...given, method, headers, body: JSON.stringify(body) };
+    const init = { ...requestOptions, method, headers, body: JSON.stringify(body) };
     const response = await fetch(address, init).catch((cause: unknown) => {
       throw mapError(new ApiError('unreachable', 'the server cannot be reached', { cause }));
     });
@@ -138,8 +138,8 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
     throw mapError(toApiError(response.status, await readJson(response)));
   }
 
-  async function call(name: string, input?: object, given?: RequestOptions): Promise<object> {
-    const data = await readJson(await send(name, input, given));
+  async function call(name: string, input?: object, requestOptions?: RequestOptions): Promise<object> {
+    const data = await readJson(await send(name, input, requestOptions));
     if (isObject(data)) return data;
     throw mapError(new ApiError('invalid-response', 'the response is not a JSON object'));
   }

@@ -46,7 +46,7 @@ const PLAN_DECISIONS = new Map([
  * and plain text is truncated.
  */
 export function describeItem(item: ConversationItem, style: LineStyle): string {
-  const plain = (text: string | null): string => style.plain(shorten(text ?? ''));
+  const plain = (text: string | null): string => style.plain(truncate(text ?? ''));
   switch (item.kind) {
     case 'calls':
       return describeCalls(item, style);
@@ -83,13 +83,13 @@ export function describeFold({ id, fold }: ConversationItem): string | undefined
 
 /** Returns "a.ts, b.ts and 2 more", or undefined if no names were stored. */
 function listNames(
-  all: readonly (string | null)[],
+  allNames: readonly (string | null)[],
   total: number,
   { code }: LineStyle,
 ): string | undefined {
-  const names = all
+  const names = allNames
     .slice(0, MAX_NAMES)
-    .flatMap((name) => (name === null ? [] : code(shorten(name))));
+    .flatMap((name) => (name === null ? [] : code(truncate(name))));
   if (names.length === 0) return undefined;
   return names.join(', ') + (total > names.length ? ` and ${total - names.length} more` : '');
 }
@@ -98,14 +98,14 @@ function describeCalls(
   { action, names, nameCount, count }: ItemOf<'calls'>,
   style: LineStyle,
 ): string {
-  const named = listNames(names, nameCount, style);
-  if (action === 'read') return `Read ${named ?? formatCount(nameCount, 'file')}`;
-  return `Searched ${named ?? (count === 1 ? 'once' : `${count} times`)}`;
+  const list = listNames(names, nameCount, style);
+  if (action === 'read') return `Read ${list ?? formatCount(nameCount, 'file')}`;
+  return `Searched ${list ?? (count === 1 ? 'once' : `${count} times`)}`;
 }
 
 function describeEdits(item: ItemOf<'edits'>, style: LineStyle): string {
   const { files, fileCount, linesAdded, linesRemoved } = item;
-  const named = listNames(
+  const list = listNames(
     files.map(({ name }) => name),
     fileCount,
     style,
@@ -113,47 +113,47 @@ function describeEdits(item: ItemOf<'edits'>, style: LineStyle): string {
   const areAll = (kind: string): boolean =>
     files.length === fileCount && files.every(({ change }) => change === kind);
   const verb = EDIT_VERBS.find(([kind]) => areAll(kind))?.[1] ?? 'Edited';
-  return `${verb} ${named ?? formatCount(fileCount, 'file')} (+${linesAdded} −${linesRemoved})`;
+  return `${verb} ${list ?? formatCount(fileCount, 'file')} (+${linesAdded} −${linesRemoved})`;
 }
 
 function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle): string {
-  const what = nameCall(call, style);
+  const label = formatCallLabel(call, style);
   const times = count === 1 ? '' : ` ${count} times`;
   const error = describeError(call, style);
-  if (call.outcome === 'denied' && findDecision(request) === 'deny') {
-    return `You denied ${what}${error}`;
+  if (call.outcome === 'denied' && confirmedDecision(request) === 'deny') {
+    return `You denied ${label}${error}`;
   }
   const lines: Readonly<Record<Call['outcome'], string>> = {
-    running: request?.outcome === 'open' ? `${what} needs you` : `Running ${what}`,
-    held: `${what} is on hold`,
-    completed: what,
-    failed: `${what} failed${times}${error}`,
-    denied: `${what} was denied${error}`,
-    unfinished: `${what} didn't finish`,
+    running: request?.outcome === 'open' ? `${label} needs you` : `Running ${label}`,
+    held: `${label} is on hold`,
+    completed: label,
+    failed: `${label} failed${times}${error}`,
+    denied: `${label} was denied${error}`,
+    unfinished: `${label} didn't finish`,
   };
   const tests = describeTests(call);
   const line =
-    tests === undefined ? lines[call.outcome] : `${what} · ${tests}${times && `,${times}`}${error}`;
+    tests === undefined ? lines[call.outcome] : `${label} · ${tests}${times && `,${times}`}${error}`;
   return line + describeDecision(request);
 }
 
 /** Commands omit the tool name. `mcp__aepkit__search_history` becomes "aepkit: search history". */
-function nameCall({ tool, text }: Call, { code, plain }: LineStyle): string {
+function formatCallLabel({ tool, text }: Call, { code, plain }: LineStyle): string {
   const name = plain(nameTool(tool));
   if (text === null) return name;
   return findToolAction(tool) === 'command'
-    ? code(shorten(text))
-    : `${name} ${code(shorten(text))}`;
+    ? code(truncate(text))
+    : `${name} ${code(truncate(text))}`;
 }
 
 function describeError(call: Call | null, { plain }: LineStyle): string {
   const text = call?.outcome === 'denied' ? call.error : call?.errorLine;
-  if (typeof text === 'string') return `: ${plain(shorten(text))}`;
+  if (typeof text === 'string') return `: ${plain(truncate(text))}`;
   return typeof call?.exitCode === 'number' ? `: exit code ${call.exitCode}` : '';
 }
 
 function describeEnd(item: ItemOf<'end'>, { plain }: LineStyle): string {
-  const error = item.text === null ? '' : `: ${plain(shorten(item.text))}`;
+  const error = item.text === null ? '' : `: ${plain(truncate(item.text))}`;
   return describeEnding(item) + error;
 }
 
@@ -162,8 +162,8 @@ export function describeEnding(item: ItemOf<'end'>): string {
   const { outcome, ms } = item;
   // An interrupted turn has no known end time, and some transcripts have no timestamps.
   const isTimed = outcome !== 'interrupted' && ms >= 1000;
-  const length = isTimed ? ` ${outcome === 'done' ? 'in' : 'after'} ${formatDuration(ms)}` : '';
-  return [OUTCOME_NAMES[outcome] + length, ...describeWork(item)].join(' · ');
+  const duration = isTimed ? ` ${outcome === 'done' ? 'in' : 'after'} ${formatDuration(ms)}` : '';
+  return [OUTCOME_NAMES[outcome] + duration, ...describeWork(item)].join(' · ');
 }
 
 function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineStyle): string {
@@ -175,15 +175,15 @@ function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineSty
 }
 
 /** Only a decision that the agent has confirmed counts. */
-function findDecision(request: Request | null): string | null {
+function confirmedDecision(request: Request | null): string | null {
   return request?.outcome === 'answered' ? request.decision : null;
 }
 
 function describeDecision(request: Request | null, names = DECISIONS): string {
-  const words = names.get(findDecision(request) ?? '');
+  const words = names.get(confirmedDecision(request) ?? '');
   return words === undefined ? '' : ` (${words})`;
 }
 
-function shorten(text: string): string {
+function truncate(text: string): string {
   return text.length > MAX_PART_CHARS ? `${text.slice(0, MAX_PART_CHARS).toWellFormed()}…` : text;
 }

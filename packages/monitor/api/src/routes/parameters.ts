@@ -37,7 +37,7 @@ export const IDEMPOTENCY_KEY = Type.String({ pattern: String.raw`^[\w-]{8,64}$` 
 export const PERSON = string('only sessions of this person or sender: see `/api/senders`');
 
 /** The values of a set of parameters, all optional. */
-export type Given<Parameters extends Readonly<Record<string, Type.TSchema>>> = {
+export type ParameterValues<Parameters extends Readonly<Record<string, Type.TSchema>>> = {
   readonly [Name in keyof Parameters]?: Data<Parameters[Name]> | undefined;
 };
 
@@ -61,7 +61,7 @@ export const SESSION_FILTER = {
   until: integer('sessions that began before this time'),
 };
 /** The filter that the list of sessions, search, usage and insights share. */
-export type SessionFilter = Given<typeof SESSION_FILTER>;
+export type SessionFilter = ParameterValues<typeof SESSION_FILTER>;
 
 export const CURSOR = Type.String({
   description: '`next` of the previous response',

@@ -10,7 +10,7 @@ import {
   prefiltered,
   withDefault,
 } from '../schema.js';
-import { type Given, integer, limit, SESSION_FILTER, ZONE } from './parameters.js';
+import { type ParameterValues, integer, limit, SESSION_FILTER, ZONE } from './parameters.js';
 import { COST, TOKENS } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 
@@ -84,7 +84,7 @@ export const PERIOD_PARAMETERS = {
   sessionId: integer('`sessionId` of a session, by default with all its time'),
 };
 /** The parameters that choose a period and its sessions. */
-export type PeriodParameters = Given<typeof PERIOD_PARAMETERS>;
+export type PeriodParameters = ParameterValues<typeof PERIOD_PARAMETERS>;
 
 export const TREND_ROUTES = routeTable(
   defineRoute('GET /api/usage', {

@@ -33,7 +33,7 @@ function hideContent(schema: JsonSchema, value: unknown): unknown {
   if (schema.anyOf !== undefined) return hideInUnion(schema.anyOf, value);
   if (typeof value === 'string') return isVisibleString(schema, value) ? value : null;
   if (Array.isArray(value)) {
-    return value.map((item, index) => hideContent(findItemSchema(schema, index), item));
+    return value.map((item, index) => hideContent(getItemSchema(schema, index), item));
   }
   return isObject(value) ? hideInObject(schema, value) : value;
 }
@@ -43,7 +43,7 @@ function isVisibleString(schema: JsonSchema, value: string): boolean {
   return schema.const === value || schema.enum?.includes(value) === true;
 }
 
-function findItemSchema({ items }: JsonSchema, index: number): JsonSchema {
+function getItemSchema({ items }: JsonSchema, index: number): JsonSchema {
   return (Array.isArray(items) ? items[index] : items) ?? UNDECLARED;
 }
 
@@ -66,13 +66,13 @@ function findPropertySchema(schema: JsonSchema, name: string): JsonSchema | unde
 
 /** If several branches could match, keeps only what all of them allow. */
 function hideInUnion(branches: readonly JsonSchema[], value: unknown): unknown {
-  const possible = branches.filter((branch) => couldDescribe(branch, value));
-  if (possible.length === 0) return hideContent(UNDECLARED, value);
-  return possible.reduce((rest, branch) => hideContent(branch, rest), value);
+  const candidates = branches.filter((branch) => couldMatch(branch, value));
+  if (candidates.length === 0) return hideContent(UNDECLARED, value);
+  return candidates.reduce((rest, branch) => hideContent(branch, rest), value);
 }
 
 /** Compares only types and constants, which is how the branches of a union differ. */
-function couldDescribe(schema: JsonSchema, value: unknown): boolean {
+function couldMatch(schema: JsonSchema, value: unknown): boolean {
   if (schema.const !== undefined) return schema.const === value;
   if (schema.enum !== undefined) return schema.enum.includes(value);
   if (schema.type === undefined) return true;

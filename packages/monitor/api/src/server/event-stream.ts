@@ -26,11 +26,11 @@ export function eventStreamResponse<T>(
   for (const [name, value] of Object.entries(HEADERS)) c.header(name, value);
 
   return stream(c, async (output) => {
-    const left = new AbortController();
-    output.onAbort(() => left.abort());
+    const disconnect = new AbortController();
+    output.onAbort(() => disconnect.abort());
     try {
       // Awaiting `write` applies backpressure when the client is slow.
-      for await (const message of messages(left.signal)) {
+      for await (const message of messages(disconnect.signal)) {
         await output.write(formatMessage(message, view));
       }
     } catch {

@@ -22,18 +22,18 @@ export function createParameterReader(contract: Contract): InputReader {
   const validate = createValidator({ type: 'object', properties });
 
   return async (c) => {
-    const given: Record<string, unknown> = {};
+    const values: Record<string, unknown> = {};
     const defaults: Record<string, unknown> = {};
     for (const [name, schema] of Object.entries(properties)) {
       const inPath = c.req.param(name);
       const strings = inPath === undefined ? c.req.queries(name) : [inPath];
-      if (strings !== undefined) given[name] = parseParameter(schema, strings);
+      if (strings !== undefined) values[name] = parseParameter(schema, strings);
       else if (schema.default !== undefined) defaults[name] = schema.default;
     }
 
-    const problem = Object.keys(given).length > 0 ? await validate(given) : undefined;
+    const problem = Object.keys(values).length > 0 ? await validate(values) : undefined;
     if (problem !== undefined) throw invalidParameter(problem);
-    return { ...defaults, ...given };
+    return { ...defaults, ...values };
   };
 }
 

@@ -26,7 +26,7 @@ export function describeApi(contracts: Iterable<Contract>, info: ApiInfo): Recor
   const components = new Components();
   const paths: Record<string, Record<string, object>> = {};
   for (const contract of contracts) {
-    const operation = describeRoute(contract, components);
+    const operation = buildOperation(contract, components);
     paths[contract.path] = { ...paths[contract.path], [contract.method.toLowerCase()]: operation };
   }
 
@@ -42,7 +42,7 @@ export function describeApi(contracts: Iterable<Contract>, info: ApiInfo): Recor
   };
 }
 
-function describeRoute(contract: Contract, components: Components): object {
+function buildOperation(contract: Contract, components: Components): object {
   const { summary, scope, body, response, contentType, status = 200 } = contract;
   const content = (type: string, schema: JsonSchema): object => ({
     [type]: { schema: components.convert(schema) },
@@ -79,13 +79,13 @@ class Components {
       ([name, part]) => [name, this.convert(part)] as const,
     );
     const schema = withPrefixItems(Object.fromEntries(entries));
-    return typeof value.title === 'string' ? this.#refer(value.title, schema) : schema;
+    return typeof value.title === 'string' ? this.#toReference(value.title, schema) : schema;
   }
 
-  #refer(title: string, schema: object): object {
-    const known = this.schemas.get(title) ?? schema;
+  #toReference(title: string, schema: object): object {
+    const existing = this.schemas.get(title) ?? schema;
     // Two plugins can use the same title for different schemas, so the second stays inline.
-    if (JSON.stringify(known) !== JSON.stringify(schema)) return schema;
+    if (JSON.stringify(existing) !== JSON.stringify(schema)) return schema;
 
     this.schemas.set(title, schema);
     return { $ref: `#/components/schemas/${title}` };

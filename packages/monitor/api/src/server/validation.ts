@@ -44,27 +44,27 @@ function describeError(error: ErrorObject): string {
   if (error.keyword === 'required') {
     const name = error.params.missingProperty as string;
     const expected = describeValues(schema.properties?.[name] ?? {}) ?? 'given';
-    return `${nameValue([...path, name])} must be ${expected}`;
+    return `${formatPath([...path, name])} must be ${expected}`;
   }
   if (error.keyword === 'additionalProperties') {
     const names = Object.keys(schema.properties ?? {}).join(', ');
-    return `${nameValue(path)} can have only these properties: ${names}`;
+    return `${formatPath(path)} can have only these properties: ${names}`;
   }
 
   const isDescribed = schema[EXPECTED] !== undefined || DESCRIBED_KEYWORDS.has(error.keyword);
   const expected = isDescribed ? describeValues(schema) : undefined;
   const problem = expected === undefined ? error.message : `must be ${expected}`;
-  return `${nameValue(path)} ${problem ?? 'is not valid'}`;
+  return `${formatPath(path)} ${problem ?? 'is not valid'}`;
 }
 
 /** Keywords that {@link describeValues} covers. For the others, ajv has the better message. */
 const DESCRIBED_KEYWORDS = new Set(['type', 'enum', 'anyOf', 'minimum', 'maximum', 'maxItems']);
 
 /** Returns a name such as `limit` or `each item of sessionIds`. */
-function nameValue(path: readonly string[]): string {
+function formatPath(path: readonly string[]): string {
   if (path.length === 0) return 'the body';
   const isItem = /^\d+$/.test(path.at(-1) ?? '');
-  return isItem ? `each item of ${nameValue(path.slice(0, -1))}` : path.join('.');
+  return isItem ? `each item of ${formatPath(path.slice(0, -1))}` : path.join('.');
 }
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {

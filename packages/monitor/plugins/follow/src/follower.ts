@@ -31,21 +31,21 @@ const LOG_FILES: Principal = {
 };
 
 /** How far each log in a folder has been ingested. */
-interface Saved {
+interface SavedPositions {
   readonly logs: LogPositions;
 }
 
-export function positionsOf(folder: string): StateDefinition<Saved> {
+export function positionsOf(folder: string): StateDefinition<SavedPositions> {
   return {
     name: `follow-${hash('sha256', folder).slice(0, 16)}`,
-    schema: (value): value is Saved => isLogPositions(own(value, 'logs')),
+    schema: (value): value is SavedPositions => isLogPositions(own(value, 'logs')),
     ifLost: `The logs in ${folder} are read again from the start. No Event is stored twice.`,
   };
 }
 
 export interface FollowerOptions {
   readonly folder: string;
-  readonly positions: State<Saved>;
+  readonly positions: State<SavedPositions>;
   readonly hub: Pick<Hub, 'ingest'>;
   readonly log: Log;
   readonly ignored: Ignored;
@@ -58,7 +58,7 @@ export class Follower {
   skipped = 0;
   readonly #options: FollowerOptions;
   readonly #queue: IngestQueue;
-  readonly #stop = new AbortController();
+  readonly #controller = new AbortController();
   readonly #warnedAt = new Map<string, number>();
   #running: Promise<void> | undefined;
 
@@ -70,12 +70,12 @@ export class Follower {
       onRejected: (error) => {
         this.skipped += 1;
         const reason = `rejected: ${errorCode(error) ?? 'internal-error'}`;
-        this.#count({ unit: 'Event', reason, remedy: "The collector's log has the details." });
+        this.#recordIgnored({ unit: 'Event', reason, remedy: "The collector's log has the details." });
         this.#warn('skipped a logged Event that was rejected', errorCode(error), {
           err: error,
         });
       },
-      signal: this.#stop.signal,
+      signal: this.#controller.signal,
     });
   }
 
@@ -86,7 +86,7 @@ export class Follower {
 
   /** Resolves when the Events that were read are stored, and their positions are saved. */
   async stop(): Promise<void> {
-    this.#stop.abort();
+    this.#controller.abort();
     await this.#running;
   }
 
@@ -96,7 +96,7 @@ export class Follower {
         const reason = (error as Error).message;
         this.#warn('cannot follow the folder; trying again', errorCode(error), { reason });
       });
-    } while (await delay(systemTimers, RETRY_MS, this.#stop.signal));
+    } while (await delay(systemTimers, RETRY_MS, this.#controller.signal));
   }
 
   async #follow(): Promise<void> {
@@ -105,7 +105,7 @@ export class Follower {
     const events = followLogs(folder, {
       from: 'oldest',
       maxLineBytes,
-      signal: this.#stop.signal,
+      signal: this.#controller.signal,
       positions: {
         load: () => Promise.resolve(positions.value?.logs ?? {}),
         save: (logs) => this.#save(logs),
@@ -125,7 +125,7 @@ export class Follower {
     if (note.type === 'bad' || note.type === 'tail' || note.type === 'skipped-version') {
       const code = note.type === 'bad' ? note.code : note.type;
       this.skipped += 1;
-      this.#count({
+      this.#recordIgnored({
         unit: 'line',
         reason: `skipped: not an Event (${code})`,
         example: `${example}:${note.line}`,
@@ -137,19 +137,19 @@ export class Follower {
       });
     } else if (note.type === 'lost' || note.type === 'truncated') {
       const remedy = 'Events may be missing. Rotate logs by renaming them.';
-      this.#count({ unit: 'log', reason: 'cut or replaced', example, remedy });
+      this.#recordIgnored({ unit: 'log', reason: 'cut or replaced', example, remedy });
       this.#warn('a log was cut or replaced, so Events may be missing', note.type, { path });
     } else if (note.type === 'unreadable') {
       const reason = `skipped: unreadable (${note.error.errno ?? note.error.code})`;
-      this.#count({ unit: 'path', reason, example, remedy: 'Let your user read it.' });
+      this.#recordIgnored({ unit: 'path', reason, example, remedy: 'Let your user read it.' });
       this.#warn('cannot read a log', note.error.errno, { path });
     } else if (note.type === 'left-out') {
       const reason = 'skipped: not a .jsonl file, a broken link, or a link to a parent folder';
-      this.#count({ unit: 'path', reason, example });
+      this.#recordIgnored({ unit: 'path', reason, example });
     }
   }
 
-  #count(input: Omit<IgnoredInput, 'sender'>): void {
+  #recordIgnored(input: Omit<IgnoredInput, 'sender'>): void {
     const { ignored, folder } = this.#options;
     ignored.add({ sender: senderOf(LOG_FILES), origin: folder, ...input });
   }

@@ -70,14 +70,14 @@ export const uplinkPlugin = definePlugin({
         remedy: 'Ask its owner to run: aep access move OLD NEW. The uplink then sends them again.',
       };
     }
-    const left = `${formatCount(uplink.waiting, 'Event')} to send`;
+    const backlog = `${formatCount(uplink.waiting, 'Event')} to send`;
     if (uplink.error === null) {
-      yield { level: 'ok', text: `${uplink.url} answers, ${left}` };
+      yield { level: 'ok', text: `${uplink.url} answers, ${backlog}` };
       return;
     }
     yield {
       level: 'problem',
-      text: `cannot send to ${uplink.url}: ${uplink.error} (${left})`,
+      text: `cannot send to ${uplink.url}: ${uplink.error} (${backlog})`,
       remedy:
         'Make sure that the central collector is running, and check the uplink and uplink-token-file settings. Events are queued until then.',
     };

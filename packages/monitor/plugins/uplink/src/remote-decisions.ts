@@ -15,7 +15,7 @@ import type { UplinkSettings } from './settings.js';
 import { readSentOffset } from './uploader.js';
 
 /** Beyond this many open requests, the central collector can no longer answer the oldest. */
-const MAX_OPEN = 100;
+const MAX_OPEN_REQUESTS = 100;
 const CENTRAL_COLLECTOR: Principal = {
   name: 'uplink',
   // No token can have this name.
@@ -42,7 +42,7 @@ export async function readSentRequests(
   const rows = await history.rows('requests', {
     outcomes: ['open'],
     order: 'descending',
-    limit: MAX_OPEN,
+    limit: MAX_OPEN_REQUESTS,
   });
   const requests: WireEvent[] = [];
   for (const { sessionId, event } of rows.toReversed()) {
@@ -63,7 +63,7 @@ export async function readSentRequests(
  */
 export class RemoteDecisions {
   /** Open requests that the central collector has stored and may answer, by {@link toKey}. */
-  readonly #open = new BoundedMap<WireEvent>(MAX_OPEN);
+  readonly #openRequests = new BoundedMap<WireEvent>(MAX_OPEN_REQUESTS);
   readonly #host: Pick<Host, 'hub' | 'log'>;
   readonly #socket: SocketClient;
 
@@ -78,7 +78,7 @@ export class RemoteDecisions {
       retryRejected: true,
       onCommand: (command) => void this.#receive(command),
       onStatus: (status) => {
-        if (status.type === 'open') this.#claim([...this.#open.values()]);
+        if (status.type === 'open') this.#claim([...this.#openRequests.values()]);
         // With `retryRejected`, a rejection is a closed connection with an HTTP status. It repeats
         // with each attempt, so log only the first one.
         const isRejected =
@@ -103,12 +103,12 @@ export class RemoteDecisions {
       // People must see what they allow. The uplink cannot redact, so it lowers a `full` request
       // to `metadata` if `uplink-capture` is `redacted`.
       if (acceptsRespond(wire) && (capture === 'redacted' || capture === 'full')) {
-        this.#open.set(toKey(session, id), wire);
+        this.#openRequests.set(toKey(session, id), wire);
       } else if (type === 'attention.resolved' || type === 'attention.timeout') {
-        this.#open.delete(toKey(session, subject));
+        this.#openRequests.delete(toKey(session, subject));
       }
     }
-    this.#claim(events.filter(({ event }) => this.#open.has(toKey(event.session, event.id))));
+    this.#claim(events.filter(({ event }) => this.#openRequests.has(toKey(event.session, event.id))));
   }
 
   close(): Promise<void> {
@@ -123,7 +123,7 @@ export class RemoteDecisions {
   async #receive(command: WireEvent): Promise<void> {
     // Only accept decisions on requests in `#openRequests`, whatever the central collector sends.
     const { type, session, subject = '' } = command.event;
-    if (type !== RESPOND || !this.#open.has(toKey(session, subject))) return;
+    if (type !== RESPOND || !this.#openRequests.has(toKey(session, subject))) return;
     try {
       await this.#host.hub.ingest([command], {
         principal: CENTRAL_COLLECTOR,

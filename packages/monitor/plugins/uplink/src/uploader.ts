@@ -39,7 +39,7 @@ export async function readSentOffset(
 }
 
 /** Names the checkpoint that counts skipped Events. */
-function leftOutName(url: string): string {
+function skippedCheckpoint(url: string): string {
   return `left out for ${url}`;
 }
 
@@ -55,9 +55,9 @@ export class UplinkUploader {
   readonly #sentOffset: SentOffset;
   readonly #forwarder: Forwarder;
   /** Offset of the last Event that the central collector has acknowledged. */
-  #sent = 0;
-  #leftOut = 0;
-  #checking: Promise<string | null> | undefined;
+  #ackedOffset = 0;
+  #skippedCount = 0;
+  #pendingCheck: Promise<string | null> | undefined;
 
   constructor(deps: UploaderDeps) {
     const { settings, id, history, log } = deps;
@@ -74,7 +74,7 @@ export class UplinkUploader {
         url: settings.url,
         batch: BATCH,
         readOffset: () => readSentOffset(history, settings),
-        agree: (offset) => this.#agreeOnOffset(offset),
+        agree: (offset) => this.#reconcileOffset(offset),
         // To store a command, the token would need the right to send commands to all agents of the
         // team.
         select: (stored) =>
@@ -87,19 +87,19 @@ export class UplinkUploader {
   get state(): UplinkState {
     const { url, capture } = this.#deps.settings;
     const { waiting, error } = this.#forwarder;
-    return { url, capture, waiting, leftOut: this.#leftOut, error };
+    return { url, capture, waiting, leftOut: this.#skippedCount, error };
   }
 
   /** Probes the central collector first, since an idle uplink may not have noticed an outage. */
   async check(): Promise<UplinkState> {
-    this.#checking ??= this.#central
+    this.#pendingCheck ??= this.#central
       .offset()
       .then(() => null, describeSendError)
       .finally(() => {
-        this.#checking = undefined;
+        this.#pendingCheck = undefined;
       });
     const error = await Promise.race([
-      this.#checking,
+      this.#pendingCheck,
       sleep(CHECK_MS, 'the request timed out', { ref: false }),
     ]);
     return { ...this.state, error: error ?? this.#forwarder.error };
@@ -117,18 +117,18 @@ export class UplinkUploader {
   }
 
   /** Returns the lower of the two sides' offsets. */
-  async #agreeOnOffset(sent: number): Promise<number> {
+  async #reconcileOffset(localOffset: number): Promise<number> {
     const { history, settings, log } = this.#deps;
-    this.#sent = sent;
-    this.#leftOut = (await history.checkpoint(leftOutName(settings.url))) ?? 0;
+    this.#ackedOffset = localOffset;
+    this.#skippedCount = (await history.checkpoint(skippedCheckpoint(settings.url))) ?? 0;
     const offset = await this.#central.offset();
-    if (offset >= this.#sent) return this.#sent;
+    if (offset >= this.#ackedOffset) return this.#ackedOffset;
     log.warn(
-      { uplink: settings.url, events: this.#sent - offset },
+      { uplink: settings.url, events: this.#ackedOffset - offset },
       'the central collector lacks Events that it had acknowledged, so the uplink sends them again',
     );
-    if (offset === 0) await this.#saveLeftOut(0);
-    await this.#save(offset);
+    if (offset === 0) await this.#saveSkippedCount(0);
+    await this.#saveOffset(offset);
     return offset;
   }
 
@@ -150,10 +150,10 @@ export class UplinkUploader {
     if (first === undefined) return;
     const events = batch.map(({ wire }) => wire);
     try {
-      const range = { after: this.#sent, through, isKeyless: !isTrusted(first.sender) };
+      const range = { after: this.#ackedOffset, through, isKeyless: !isTrusted(first.sender) };
       const stored = await this.#central.send(events, range);
-      if (stored.length < events.length) await this.#countLeftOut(events.length - stored.length);
-      await this.#save(through);
+      if (stored.length < events.length) await this.#recordSkipped(events.length - stored.length);
+      await this.#saveOffset(through);
       if (!range.isKeyless) this.#deps.onSent?.(stored);
     } catch (error) {
       if (!(error instanceof CentralError && error.code === 'events-rejected')) throw error;
@@ -165,7 +165,7 @@ export class UplinkUploader {
   /** Bisects a batch to isolate the rejected Event. */
   async #sendInHalves(batch: readonly Outgoing[], through: number): Promise<void> {
     const half = batch.slice(0, Math.floor(batch.length / 2));
-    await this.#send(half, half.at(-1)?.offset ?? this.#sent);
+    await this.#send(half, half.at(-1)?.offset ?? this.#ackedOffset);
     await this.#send(batch.slice(half.length), through);
   }
 
@@ -174,8 +174,8 @@ export class UplinkUploader {
     through: number,
     error: CentralError,
   ): Promise<void> {
-    const reduced = [gate(rejected.wire, 'metadata'), gate(rejected.wire, 'none')];
-    const wire = reduced.find(({ json }) => json !== rejected.wire.json);
+    const fallbacks = [gate(rejected.wire, 'metadata'), gate(rejected.wire, 'none')];
+    const wire = fallbacks.find(({ json }) => json !== rejected.wire.json);
     // There's nothing left to strip, so report the error and retry. Later Events have to wait.
     if (wire === undefined) throw error;
 
@@ -186,23 +186,23 @@ export class UplinkUploader {
     await this.#send([{ ...rejected, wire }], through);
   }
 
-  async #save(offset: number): Promise<void> {
+  async #saveOffset(offset: number): Promise<void> {
     await this.#sentOffset.save(offset);
-    this.#sent = offset;
+    this.#ackedOffset = offset;
   }
 
-  async #countLeftOut(events: number): Promise<void> {
-    if (this.#leftOut === 0) {
+  async #recordSkipped(events: number): Promise<void> {
+    if (this.#skippedCount === 0) {
       this.#deps.log.warn(
         { uplink: this.#deps.settings.url },
         'the central collector leaves out sessions that belong to another token. Its owner can move them with: aep access move',
       );
     }
-    await this.#saveLeftOut(this.#leftOut + events);
+    await this.#saveSkippedCount(this.#skippedCount + events);
   }
 
-  async #saveLeftOut(events: number): Promise<void> {
-    await this.#deps.history.setCheckpoint(leftOutName(this.#deps.settings.url), events);
-    this.#leftOut = events;
+  async #saveSkippedCount(events: number): Promise<void> {
+    await this.#deps.history.setCheckpoint(skippedCheckpoint(this.#deps.settings.url), events);
+    this.#skippedCount = events;
   }
 }

@@ -51,14 +51,14 @@ export const apiPlugin = definePlugin({
     // History queries run on the main thread and hold up other requests, so share it fairly.
     const reads = new FairQueue();
     const api: AddRoute = (contract, handler, options) => {
-      const reported: typeof handler = async (input, caller, c) => {
+      const notifyingHandler: typeof handler = async (input, caller, c) => {
         const result = await handler(input, caller, c);
         for (const listener of listeners) await listener({ contract, input, result, caller });
         return result;
       };
-      const queued: typeof handler = (input, caller, c) =>
+      const queuedHandler: typeof handler = (input, caller, c) =>
         reads.run(caller, async () => await handler(input, caller, c));
-      const handle = createRouteHandler(contract, contract.method === 'GET' ? queued : reported);
+      const handle = createRouteHandler(contract, contract.method === 'GET' ? queuedHandler : notifyingHandler);
       host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };

@@ -10,13 +10,13 @@ import type { Finding } from '@aepkit/plugin';
 import { tokenFile } from '@aepkit/storage/data-folder';
 import { ignoreErrors } from '@aepkit/utils';
 
-interface Values {
+interface Settings {
   readonly data?: string | undefined;
   readonly token?: string | undefined;
   readonly 'token-file'?: string | undefined;
 }
 
-export async function* checkReadableRights(values: Values): AsyncGenerator<Finding> {
+export async function* checkExposedCredentials(values: Settings): AsyncGenerator<Finding> {
   const data = resolve(values.data ?? '');
   const isTemporary = ['/tmp', tmpdir()].some((folder) => isInFolder(data, folder));
   if (isTemporary && !isInFolder(data, homedir())) {
@@ -31,9 +31,9 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
   const text = await readFile(file, 'utf8').catch(() => '');
   // The settings check reports an invalid file.
   const entries = ignoreErrors(() => parseTokenFile(text)) ?? [];
-  const controlling = entries.filter(({ scopes }) => scopes.includes('control'));
+  const controlTokens = entries.filter(({ scopes }) => scopes.includes('control'));
   // Parsed entries are always hashed. If the hash isn't in the file, the token is in plain text.
-  for (const { name } of controlling.filter(({ token }) => !text.includes(token))) {
+  for (const { name } of controlTokens.filter(({ token }) => !text.includes(token))) {
     yield {
       level: 'warning',
       text: `${file} stores the token ${name} in plain text. An agent that reads it could answer its own requests`,
@@ -42,10 +42,10 @@ export async function* checkReadableRights(values: Values): AsyncGenerator<Findi
   }
 
   // Tokens from the settings file are hashed, so a plain one must come from the environment.
-  const plain = values.token?.startsWith('sha256:') === false ? values.token : undefined;
-  if (plain === undefined) return;
-  const created = entries.find(({ token }) => token === `sha256:${hash('sha256', plain)}`);
-  if (created === undefined || controlling.includes(created)) {
+  const plainToken = values.token?.startsWith('sha256:') === false ? values.token : undefined;
+  if (plainToken === undefined) return;
+  const entry = entries.find(({ token }) => token === `sha256:${hash('sha256', plainToken)}`);
+  if (entry === undefined || controlTokens.includes(entry)) {
     yield {
       level: 'warning',
       text: 'agents that you start here inherit AEP_TOKEN. If it has the control scope, they could answer their own requests',

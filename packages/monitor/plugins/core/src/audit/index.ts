@@ -5,7 +5,7 @@ import { BoundedMap, serial } from '@aepkit/utils';
 
 import { API, API_CALLS } from '../api/index.js';
 import { describeCall, describeCaller, identifyStart } from './describe.js';
-import { checkReadableRights } from './doctor.js';
+import { checkExposedCredentials } from './doctor.js';
 import { appendAudit, type NewAuditEntry, readAudit } from './log.js';
 
 /** Rejections are logged at most this often per route. */
@@ -16,7 +16,7 @@ const MAX_REMEMBERED_STARTS = 1000;
 export const auditPlugin = definePlugin({
   name: 'audit',
   needs: { api: API, onCall: API_CALLS, onRejected: ROUTE_REJECTIONS, data: DATA_FOLDER },
-  doctor: (values) => checkReadableRights(values),
+  doctor: (values) => checkExposedCredentials(values),
   setup(host, { plugins }, { api, onCall, onRejected, data }) {
     const inOrder = serial();
     // The action has already happened, so a full disk must not turn its response into an error.

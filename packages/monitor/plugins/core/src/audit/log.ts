@@ -38,15 +38,15 @@ export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
 /**
  * Appends a timestamped entry. File system errors, such as a missing folder, are passed through.
  */
-export async function appendAudit(data: string, entry: NewAuditEntry): Promise<void> {
+export async function appendAudit(dataFolder: string, entry: NewAuditEntry): Promise<void> {
   const log = chooseLog(entry);
-  const file = join(data, log.file);
+  const file = join(dataFolder, log.file);
   const stats = await orMissing(stat(file));
   if (stats !== undefined && stats.size >= MAX_FILE_BYTES) {
     // Carry a quiet caller's entries over, however often a noisy one forces a rotation.
-    const kept = await readLatest(data, log);
+    const recentEntries = await readLatest(dataFolder, log);
     await renameWithRetries(file, `${file}.old`);
-    await appendFile(file, kept.map(toLine).join(''), APPEND);
+    await appendFile(file, recentEntries.map(toLine).join(''), APPEND);
   }
   await appendFile(file, toLine({ ...entry, at: Date.now() }), APPEND);
 }
@@ -62,8 +62,8 @@ function toLine({ at, by, text }: Omit<AuditEntry, 'outcome'>): string {
 }
 
 /** Returns up to 100 entries from each log, newest first. */
-export async function readAudit(data: string): Promise<AuditEntry[]> {
-  const logs = await Promise.all(Object.values(LOGS).map((log) => readLatest(data, log)));
+export async function readAudit(dataFolder: string): Promise<AuditEntry[]> {
+  const logs = await Promise.all(Object.values(LOGS).map((log) => readLatest(dataFolder, log)));
   return logs
     .flat()
     .reverse()
@@ -71,8 +71,8 @@ export async function readAudit(data: string): Promise<AuditEntry[]> {
 }
 
 /** Returns the latest entries in order. If there are too many, the callers get equal shares. */
-async function readLatest(data: string, { file, outcome }: AuditLog): Promise<AuditEntry[]> {
-  const lines = ((await orMissing(readFile(join(data, file), 'utf8'))) ?? '').split('\n');
+async function readLatest(dataFolder: string, { file, outcome }: AuditLog): Promise<AuditEntry[]> {
+  const lines = ((await orMissing(readFile(join(dataFolder, file), 'utf8'))) ?? '').split('\n');
   const entries = lines.flatMap((line) => {
     // A full disk can truncate a line, leaving the next entry appended to it.
     const json = line.slice(Math.max(0, line.lastIndexOf('{"at":')));
@@ -80,13 +80,13 @@ async function readLatest(data: string, { file, outcome }: AuditLog): Promise<Au
     const at = own(parsed, 'at');
     const by = ownString(parsed, 'by');
     const text = ownString(parsed, 'text');
-    const isWhole = typeof at === 'number' && by !== undefined && text !== undefined;
-    return isWhole ? { at, outcome, by, text } : [];
+    const isValid = typeof at === 'number' && by !== undefined && text !== undefined;
+    return isValid ? { at, outcome, by, text } : [];
   });
 
   const ranked = [...Map.groupBy(entries, ({ by }) => by).values()]
-    .flatMap((ofCaller) => ofCaller.reverse().map((entry, rank) => ({ entry, rank })))
+    .flatMap((callerEntries) => callerEntries.reverse().map((entry, rank) => ({ entry, rank })))
     .sort((a, b) => a.rank - b.rank || b.entry.at - a.entry.at);
-  const chosen = new Set(ranked.slice(0, MAX_READ).map(({ entry }) => entry));
-  return entries.filter((entry) => chosen.has(entry));
+  const selection = new Set(ranked.slice(0, MAX_READ).map(({ entry }) => entry));
+  return entries.filter((entry) => selection.has(entry));
 }

@@ -11,13 +11,13 @@ import * as Type from 'typebox';
 import { evictFairly, type Grant, Nonces, Secrets } from './secrets.js';
 
 /** How long a pairing link stays valid. */
-const CODE_MS = 3_600_000;
+const CODE_TTL_MS = 3_600_000;
 /** Shorter for phones, since their code is shown on a screen where others may see it. */
-const PHONE_CODE_MS = 600_000;
+const PHONE_CODE_TTL_MS = 600_000;
 /** A token in a shared database outlives its collector, so it has to expire. */
-const SHARED_TOKEN_MS = 3_600_000;
+const SHARED_TOKEN_TTL_MS = 3_600_000;
 /** `usedAt` is saved at most this often, so most sign-ins don't wait for the disk. */
-const USED_MS = 3_600_000;
+const TOUCH_INTERVAL_MS = 3_600_000;
 const MAX_KEYS = 100;
 
 /** The key that a browser signs in with. The private half never leaves the browser. */
@@ -63,7 +63,7 @@ export interface SignIn {
   readonly signature: string;
 }
 
-interface Parts {
+interface Stores {
   readonly keys: State<readonly BrowserKey[]>;
   readonly codes: Secrets;
   readonly tokens: Secrets;
@@ -72,10 +72,10 @@ interface Parts {
 }
 
 export class BrowserKeys {
-  readonly #parts: Parts;
+  readonly #stores: Stores;
 
-  private constructor(parts: Parts) {
-    this.#parts = parts;
+  private constructor(stores: Stores) {
+    this.#stores = stores;
   }
 
   static async load({ state, store }: Host): Promise<BrowserKeys> {
@@ -90,12 +90,12 @@ export class BrowserKeys {
 
   /** Resolves when the keys include the changes of other replicas. */
   sync(): Promise<void> {
-    return this.#parts.keys.sync();
+    return this.#stores.keys.sync();
   }
 
   /** Returns all keys, oldest first. */
   list(): readonly BrowserKey[] {
-    return this.#parts.keys.value ?? [];
+    return this.#stores.keys.value ?? [];
   }
 
   get(id: string | undefined): BrowserKey | undefined {
@@ -104,9 +104,9 @@ export class BrowserKeys {
 
   /** Creates a one-time pairing code. */
   async createCode(grant: Grant): Promise<{ readonly code: string; readonly expiresAt: number }> {
-    const expiresAt = Date.now() + (grant.origin === undefined ? CODE_MS : PHONE_CODE_MS);
+    const expiresAt = Date.now() + (grant.origin === undefined ? CODE_TTL_MS : PHONE_CODE_TTL_MS);
     // Only 16 bytes, since people copy it as part of a URL.
-    return { code: await this.#parts.codes.create(grant, expiresAt, 16), expiresAt };
+    return { code: await this.#stores.codes.create(grant, expiresAt, 16), expiresAt };
   }
 
   /** Registers a key. Returns undefined if it's invalid, or the code is wrong, used or expired. */
@@ -114,25 +114,25 @@ export class BrowserKeys {
     code: string,
     { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>,
   ): Promise<BrowserKey | undefined> {
-    const grant = isPublicKey(publicKey) ? await this.#parts.codes.take(code) : undefined;
+    const grant = isPublicKey(publicKey) ? await this.#stores.codes.take(code) : undefined;
     if (grant === undefined || (grant.origin ?? origin) !== origin) return undefined;
     const { token, creator } = grant;
     const now = Date.now();
-    const added = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
-    await this.#parts.keys.update((all = []) => {
-      const isRevoked = creator !== undefined && !all.some(({ id }) => id === creator);
-      return isRevoked ? all : evictFairly([...all, added], MAX_KEYS);
+    const newKey = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
+    await this.#stores.keys.update((stored = []) => {
+      const isRevoked = creator !== undefined && !stored.some(({ id }) => id === creator);
+      return isRevoked ? stored : evictFairly([...stored, newKey], MAX_KEYS);
     });
-    return this.get(added.id);
+    return this.get(newKey.id);
   }
 
   createNonce(): Promise<string> {
-    return this.#parts.nonces.create();
+    return this.#stores.nonces.create();
   }
 
   /** Returns a token for the browser that signed, or undefined if the proof is wrong. */
   async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
-    const { keys, nonces, tokens, isShared } = this.#parts;
+    const { keys, nonces, tokens, isShared } = this.#stores;
     await keys.sync();
     const browserKey = this.get(id);
     if (browserKey?.origin !== origin) return undefined;
@@ -140,25 +140,25 @@ export class BrowserKeys {
     if (!(await nonces.take(nonce))) return undefined;
 
     const usedAt = Date.now();
-    if (usedAt - browserKey.usedAt >= USED_MS) {
+    if (usedAt - browserKey.usedAt >= TOUCH_INTERVAL_MS) {
       // Ignore write errors: the owner needs the page most when the disk is full.
       await keys
-        .update((all) => all?.map((each) => (each.id === id ? { ...each, usedAt } : each)))
+        .update((stored) => stored?.map((key) => (key.id === id ? { ...key, usedAt } : key)))
         .catch(() => undefined);
     }
-    const expiresAt = isShared ? usedAt + SHARED_TOKEN_MS : Infinity;
+    const expiresAt = isShared ? usedAt + SHARED_TOKEN_TTL_MS : Infinity;
     return await tokens.create({ token: browserKey.token, creator: id }, expiresAt);
   }
 
   /** Returns the browser key that a sign-in token was issued to. */
   find(token: string): BrowserKey | undefined {
-    return this.get(this.#parts.tokens.find(token)?.creator);
+    return this.get(this.#stores.tokens.find(token)?.creator);
   }
 
   /** Revokes the matching keys, and returns whether there were any. */
   async remove(matches: (browserKey: BrowserKey) => boolean): Promise<boolean> {
-    const before = await this.#parts.keys.update((all) =>
-      all?.some(matches) === true ? all.filter((each) => !matches(each)) : all,
+    const before = await this.#stores.keys.update((stored) =>
+      stored?.some(matches) === true ? stored.filter((key) => !matches(key)) : stored,
     );
     return before?.some(matches) === true;
   }

@@ -18,7 +18,7 @@ import { type BrowserKey, BrowserKeys } from './browser-keys.js';
 import type { Grant } from './secrets.js';
 
 /** Prefixes a browser's principal name. Token names can't collide with it. */
-const BROWSER = 'browser:';
+const BROWSER_PREFIX = 'browser:';
 const MAX_NAME_CHARS = 100;
 
 /** Browsers that have the owner's rights, and whose origin is still served. */
@@ -47,19 +47,19 @@ export const browserKeysPlugin = definePlugin({
     const browserKeys = await BrowserKeys.load(host);
     const origins = new PageOrigins(publicUrls);
 
-    function findRights(browserKey: BrowserKey | undefined): Principal | undefined {
+    function resolvePrincipal(browserKey: BrowserKey | undefined): Principal | undefined {
       // This way, removing an address from `public-url` also ends its browsers' open streams.
       if (browserKey === undefined || !origins.has(browserKey.origin)) return undefined;
       return toPrincipal(browserKey, access);
     }
     access.addTokens(
-      (token) => findRights(browserKeys.find(token)),
-      (name) => findRights(browserKeys.list().find(({ id }) => name === `${BROWSER}${id}`)),
+      (token) => resolvePrincipal(browserKeys.find(token)),
+      (name) => resolvePrincipal(browserKeys.list().find(({ id }) => name === `${BROWSER_PREFIX}${id}`)),
     );
 
     function getOwnerBrowser(id: string | undefined): BrowserKeyInfo | undefined {
-      const found = browserKeys.get(id);
-      return found?.token === null && origins.has(found.origin) ? viewBrowserKey(found) : undefined;
+      const browserKey = browserKeys.get(id);
+      return browserKey?.token === null && origins.has(browserKey.origin) ? viewBrowserKey(browserKey) : undefined;
     }
     const listeners: RemovalListener[] = [];
     host.provide(OWNER_BROWSERS, {
@@ -77,7 +77,7 @@ export const browserKeysPlugin = definePlugin({
     // A service worker that another program left at our origin could use that browser's key.
     // Anyone on this machine can fake the report, so keys at other origins stay.
     workers.onForeign(async (hostHeader) => {
-      if (!(await browserKeys.remove(({ origin }) => isAt(origin, hostHeader)))) return;
+      if (!(await browserKeys.remove(({ origin }) => matchesHost(origin, hostHeader)))) return;
       await host.notices.add({
         id: 'foreign-worker',
         text: "Another program seems to have used the page's address while aepkit was off, so the browsers on this machine were signed out.",
@@ -94,7 +94,7 @@ export const browserKeysPlugin = definePlugin({
   },
 });
 
-function isAt(origin: string, hostHeader: string): boolean {
+function matchesHost(origin: string, hostHeader: string): boolean {
   return URL.parse(`${new URL(origin).protocol}//${hostHeader}`)?.origin === origin;
 }
 
@@ -102,14 +102,14 @@ function isAt(origin: string, hostHeader: string): boolean {
 class PageOrigins {
   publicUrls: readonly string[];
   /** The address at which the collector listens. */
-  #ownUrl: string | undefined;
+  #listenUrl: string | undefined;
 
   constructor(publicUrls: readonly string[]) {
     this.publicUrls = publicUrls;
   }
 
   start(url: string): void {
-    this.#ownUrl = localUrl(url);
+    this.#listenUrl = localUrl(url);
   }
 
   has(origin: string): boolean {
@@ -121,20 +121,20 @@ class PageOrigins {
    * could relay what a browser signs there.
    */
   check(c: Context): string {
-    if (this.#ownUrl === undefined) {
+    if (this.#listenUrl === undefined) {
       throw new RouteError(503, 'unavailable', 'the collector is starting. Try again in a moment');
     }
 
     const origin = c.req.header('origin') ?? '';
     if (this.has(origin)) return origin;
     const advice =
-      adviseOnTunnel(URL.parse(origin), new URL(this.#ownUrl)) ??
+      tunnelAdvice(URL.parse(origin), new URL(this.#listenUrl)) ??
       `open the page at ${this.#addresses.join(' or ')}, or add its address to public-url`;
     throw new RouteError(403, 'wrong-address', advice);
   }
 
   get #addresses(): readonly string[] {
-    return this.#ownUrl === undefined ? this.publicUrls : [...this.publicUrls, this.#ownUrl];
+    return this.#listenUrl === undefined ? this.publicUrls : [...this.publicUrls, this.#listenUrl];
   }
 }
 
@@ -142,17 +142,17 @@ class PageOrigins {
  * A loopback origin with another port is usually an SSH tunnel. It can't get a key, because any
  * site that is later served on that port could sign with it while the collector runs.
  */
-function adviseOnTunnel(given: URL | null, own: URL): string | undefined {
-  if (!given?.port || given.port === own.port || !isLoopbackHost(given.hostname)) return undefined;
-  const tunnel = (port: string): string => `ssh -L ${port}:${own.hostname}:${port} HOST`;
+function tunnelAdvice(requestUrl: URL | null, listenUrl: URL): string | undefined {
+  if (!requestUrl?.port || requestUrl.port === listenUrl.port || !isLoopbackHost(requestUrl.hostname)) return undefined;
+  const tunnel = (port: string): string => `ssh -L ${port}:${listenUrl.hostname}:${port} HOST`;
   return (
-    `pairing needs the same port on both ends. Connect with "${tunnel(own.port)}" and open the link unchanged. ` +
-    `If that port is taken, start aepkit with AEP_PORT=${given.port} and use "${tunnel(given.port)}"`
+    `pairing needs the same port on both ends. Connect with "${tunnel(listenUrl.port)}" and open the link unchanged. ` +
+    `If that port is taken, start aepkit with AEP_PORT=${requestUrl.port} and use "${tunnel(requestUrl.port)}"`
   );
 }
 
 function findBrowserId({ name }: Principal): string | undefined {
-  return name.startsWith(BROWSER) ? name.slice(BROWSER.length) : undefined;
+  return name.startsWith(BROWSER_PREFIX) ? name.slice(BROWSER_PREFIX.length) : undefined;
 }
 
 function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {
@@ -167,7 +167,7 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
     (_input, caller) => {
       // Otherwise a browser could pair a second key, and keep its rights after being revoked.
       if (findBrowserId(caller) !== undefined) throw notAllowed();
-      return createPath({ token: findGrantingToken(caller) });
+      return createPath({ token: requireGrantingToken(caller) });
     },
     { obeysSenders: true },
   );
@@ -178,7 +178,7 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
       // The owner's browser may pair a phone, but a phone may not pair another.
       const creator = findBrowserId(caller);
       if (creator !== undefined && !caller.scopes.has('owner')) throw notAllowed();
-      const token = findGrantingToken(caller);
+      const token = requireGrantingToken(caller);
 
       // A key created at a loopback address would get the `owner` scope.
       const url = origins.publicUrls.find((each) => !isLoopbackHost(new URL(each).hostname));
@@ -194,7 +194,7 @@ function codeRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigin
 }
 
 /** Returns the id of the token whose rights a new browser inherits, or null for the owner. */
-function findGrantingToken(caller: Principal): string | null {
+function requireGrantingToken(caller: Principal): string | null {
   if (caller.needsProof === true) throw proofNeeded();
   if (!caller.authenticated) throw notAllowed();
   if (caller.scopes.has('owner')) return null;
@@ -216,8 +216,8 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
   api(ROUTES['POST /api/browser-keys'], async ({ body }, _caller, c) => {
     const origin = origins.check(c);
     const name = body.name.slice(0, MAX_NAME_CHARS);
-    const added = await browserKeys.add(body.code, { name, origin, publicKey: body.publicKey });
-    if (added !== undefined) return { id: added.id };
+    const browserKey = await browserKeys.add(body.code, { name, origin, publicKey: body.publicKey });
+    if (browserKey !== undefined) return { id: browserKey.id };
 
     throw new RouteError(
       403,
@@ -268,7 +268,7 @@ function ownerRoutes(
       if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
     } finally {
       // Even if the write fails, the key is gone from memory, so the owner can't retry.
-      for (const listener of listeners) await listener(`${BROWSER}${id}`);
+      for (const listener of listeners) await listener(`${BROWSER_PREFIX}${id}`);
     }
     throw new RouteError(
       404,
@@ -289,12 +289,12 @@ function viewBrowserKey(browserKey: BrowserKey): BrowserKeyInfo {
  * never needs. Returns undefined if that token has been revoked.
  */
 function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
-  const name = `${BROWSER}${id}`;
+  const name = `${BROWSER_PREFIX}${id}`;
   if (token !== null) {
-    const rights = access.findPrincipal(token);
-    if (rights === undefined) return undefined;
-    const scopes = new Set([...rights.scopes].filter((scope) => scope !== 'emit'));
-    return { ...rights, name, sender: rights.name, scopes };
+    const grantor = access.findPrincipal(token);
+    if (grantor === undefined) return undefined;
+    const scopes = new Set([...grantor.scopes].filter((scope) => scope !== 'emit'));
+    return { ...grantor, name, sender: grantor.name, scopes };
   }
 
   // Behind a transparent proxy, a phone looks local. So the `owner` scope depends on the origin

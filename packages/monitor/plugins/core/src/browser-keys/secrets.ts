@@ -8,7 +8,7 @@ import type { State, StateStore } from '@aepkit/plugin';
 import * as Type from 'typebox';
 
 const MAX_SECRETS = 1000;
-const NONCE_MS = 60_000;
+const NONCE_TTL_MS = 60_000;
 const NONCE_PART_BYTES = 16;
 const MAX_USED_NONCES = 1000;
 const EPHEMERAL = {
@@ -27,12 +27,12 @@ export interface Grant {
   readonly creator?: string | undefined;
 }
 
-interface Issued extends Grant {
+interface StoredSecret extends Grant {
   readonly digest: string;
   readonly expiresAt: number;
 }
 
-const ISSUED = Type.Object({
+const STORED_SECRET = Type.Object({
   token: Type.Union([Type.String(), Type.Null()]),
   origin: Type.Optional(Type.String()),
   creator: Type.Optional(Type.String()),
@@ -42,45 +42,45 @@ const ISSUED = Type.Object({
 
 /** Random strings that each stand for a grant. Only their hashes are kept. */
 export class Secrets {
-  readonly #state: State<readonly Issued[]>;
+  readonly #state: State<readonly StoredSecret[]>;
 
-  private constructor(state: State<readonly Issued[]>) {
+  private constructor(state: State<readonly StoredSecret[]>) {
     this.#state = state;
   }
 
   static async load(store: StateStore, name: string): Promise<Secrets> {
-    const schema = standardSchema(Type.Array(ISSUED));
-    return new Secrets(await store.open<readonly Issued[]>({ ...EPHEMERAL, name, schema }));
+    const schema = standardSchema(Type.Array(STORED_SECRET));
+    return new Secrets(await store.open<readonly StoredSecret[]>({ ...EPHEMERAL, name, schema }));
   }
 
   async create(grant: Grant, expiresAt: number, bytes?: number): Promise<string> {
     const secret = createSecret(bytes);
-    const issued = { ...grant, digest: hash('sha256', secret), expiresAt };
-    await this.#state.update((all) => evictFairly([...unexpired(all), issued], MAX_SECRETS));
+    const entry = { ...grant, digest: hash('sha256', secret), expiresAt };
+    await this.#state.update((entries) => evictFairly([...unexpired(entries), entry], MAX_SECRETS));
     return secret;
   }
 
   find(secret: string): Grant | undefined {
-    return findIssued(this.#state.value, secret);
+    return findSecret(this.#state.value, secret);
   }
 
   /** Like `find`, but succeeds only once, across all replicas. */
   async take(secret: string): Promise<Grant | undefined> {
-    const before = await this.#state.update((all) => {
-      const found = findIssued(all, secret);
-      return found === undefined ? all : all?.filter((each) => each !== found);
+    const before = await this.#state.update((entries) => {
+      const match = findSecret(entries, secret);
+      return match === undefined ? entries : entries?.filter((entry) => entry !== match);
     });
-    return findIssued(before, secret);
+    return findSecret(before, secret);
   }
 }
 
-function findIssued(all: readonly Issued[] | undefined, secret: string): Issued | undefined {
-  const wanted = hash('sha256', secret);
-  return all?.find(({ digest, expiresAt }) => digest === wanted && Date.now() < expiresAt);
+function findSecret(entries: readonly StoredSecret[] | undefined, secret: string): StoredSecret | undefined {
+  const secretDigest = hash('sha256', secret);
+  return entries?.find(({ digest, expiresAt }) => digest === secretDigest && Date.now() < expiresAt);
 }
 
-function unexpired<T extends { readonly expiresAt: number }>(all: readonly T[] = []): T[] {
-  return all.filter(({ expiresAt }) => Date.now() < expiresAt);
+function unexpired<T extends { readonly expiresAt: number }>(entries: readonly T[] = []): T[] {
+  return entries.filter(({ expiresAt }) => Date.now() < expiresAt);
 }
 
 /**
@@ -88,14 +88,14 @@ function unexpired<T extends { readonly expiresAt: number }>(all: readonly T[] =
  * most, so a guest can't push out the owner's.
  */
 export function evictFairly<T extends Grant & { readonly usedAt?: number }>(
-  all: readonly T[],
+  entries: readonly T[],
   max: number,
 ): readonly T[] {
-  if (all.length <= max) return all;
-  const groups = [...Map.groupBy(all, ({ token }) => token).values()];
+  if (entries.length <= max) return entries;
+  const groups = [...Map.groupBy(entries, ({ token }) => token).values()];
   const largest = groups.reduce((a, b) => (b.length > a.length ? b : a));
   const [evicted] = largest.sort((a, b) => (a.usedAt ?? 0) - (b.usedAt ?? 0));
-  return all.filter((each) => each !== evicted);
+  return entries.filter((entry) => entry !== evicted);
 }
 
 const ROUND = Type.Object({
@@ -127,10 +127,10 @@ export class Nonces {
   }
 
   async create(): Promise<string> {
-    const next = { prefix: createSecret(NONCE_PART_BYTES), expiresAt: Date.now() + NONCE_MS, used: [] };
-    const isFresh = ({ expiresAt }: Round): boolean => next.expiresAt - expiresAt < NONCE_MS / 2;
-    const before = await this.#state.update((all = []) =>
-      all.some(isFresh) ? all : [...unexpired(all), next],
+    const next = { prefix: createSecret(NONCE_PART_BYTES), expiresAt: Date.now() + NONCE_TTL_MS, used: [] };
+    const isFresh = ({ expiresAt }: Round): boolean => next.expiresAt - expiresAt < NONCE_TTL_MS / 2;
+    const before = await this.#state.update((entries = []) =>
+      entries.some(isFresh) ? entries : [...unexpired(entries), next],
     );
     return (before?.find(isFresh) ?? next).prefix + createSecret(NONCE_PART_BYTES);
   }
@@ -140,9 +140,9 @@ export class Nonces {
     const digest = hash('sha256', nonce);
     const accepts = ({ prefix, expiresAt, used }: Round): boolean =>
       nonce.startsWith(prefix) && Date.now() < expiresAt && !used.includes(digest);
-    const before = await this.#state.update((all) => {
-      if (all?.some(accepts) !== true) return all;
-      return all
+    const before = await this.#state.update((entries) => {
+      if (entries?.some(accepts) !== true) return entries;
+      return entries
         .map((round) => (accepts(round) ? { ...round, used: [...round.used, digest] } : round))
         .filter(({ used }) => used.length < MAX_USED_NONCES);
     });

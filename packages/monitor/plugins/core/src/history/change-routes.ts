@@ -9,7 +9,7 @@ import { RouteError } from '@aepkit/utils/http';
 import { limitHistory, type People, selectSenders } from './limited-history.js';
 import type { CatalogReader } from './sessions/catalog.js';
 import { findWriters } from './sessions/conflicts.js';
-import { findInConflict, viewRows } from './sessions/rows.js';
+import { findInConflict, viewSessions } from './sessions/rows.js';
 
 /** Minimum interval between updates to one client. */
 const UPDATE_MS = 250;
@@ -41,7 +41,7 @@ export function changeRoutes(
     ROUTES['GET /api/changes'],
     ({ after, person }, caller, c) => {
       const senders = selectSenders(caller, person, readPeople());
-      const visible = senders === undefined ? history : limitHistory(history, senders);
+      const scopedHistory = senders === undefined ? history : limitHistory(history, senders);
       if (!budget.take(caller)) {
         throw new RouteError(
           503,
@@ -58,10 +58,10 @@ export function changeRoutes(
 
       const client = new AbortController();
       clients.add(client);
-      return async function* (left) {
-        left.addEventListener('abort', () => client.abort());
+      return async function* (disconnectSignal) {
+        disconnectSignal.addEventListener('abort', () => client.abort());
         try {
-          yield* updates(visible, { after: revision, caller }, client.signal);
+          yield* streamUpdates(scopedHistory, { after: revision, caller }, client.signal);
         } finally {
           clients.delete(client);
           budget.release(caller);
@@ -78,7 +78,7 @@ export function changeRoutes(
   };
 }
 
-async function* updates(
+async function* streamUpdates(
   history: History & CatalogReader,
   subscription: Subscription,
   signal: AbortSignal,
@@ -124,14 +124,14 @@ async function readChanges(
   const changes = await history.changes(after, MAX_SESSIONS);
 
   // A change to one session can also start or end another session's conflict.
-  const current = await findInConflict(history);
-  const unchanged = new Set([...reported, ...current]);
-  for (const summary of changes.sessions) unchanged.delete(summary.sessionId);
+  const conflictIds = await findInConflict(history);
+  const resendIds = new Set([...reported, ...conflictIds]);
+  for (const summary of changes.sessions) resendIds.delete(summary.sessionId);
   reported.clear();
-  for (const id of current) reported.add(id);
-  const sessionIds = [...unchanged];
+  for (const id of conflictIds) reported.add(id);
+  const sessionIds = [...resendIds];
   const affected = sessionIds.length === 0 ? [] : await history.sessions({ sessionIds });
 
-  const sessions = await viewRows(history, [...changes.sessions, ...affected], caller);
+  const sessions = await viewSessions(history, [...changes.sessions, ...affected], caller);
   return { now, revision: changes.revision, sessions, deleted: changes.deleted };
 }

@@ -51,28 +51,28 @@ export class Calendar {
     const date = this.formatDate(time);
     const second = Math.floor(time / 1000);
     // Most days last 24 hours, and most searches start at midnight.
-    const usual = (second + DAY_MS / 1000) * 1000;
-    if (this.formatDate(usual - 1000) === date && this.formatDate(usual) !== date) return usual;
+    const guess = (second + DAY_MS / 1000) * 1000;
+    if (this.formatDate(guess - 1000) === date && this.formatDate(guess) !== date) return guess;
 
     // A binary search for midnight, in seconds after `time`.
-    let same = 0;
-    let other = LONGEST_DAY_S;
-    while (other - same > 1) {
-      const middle = Math.floor((same + other) / 2);
-      if (this.formatDate((second + middle) * 1000) === date) same = middle;
-      else other = middle;
+    let low = 0;
+    let high = LONGEST_DAY_S;
+    while (high - low > 1) {
+      const middle = Math.floor((low + high) / 2);
+      if (this.formatDate((second + middle) * 1000) === date) low = middle;
+      else high = middle;
     }
-    return (second + other) * 1000;
+    return (second + high) * 1000;
   }
 
   /** Returns the start of the day that contains `time`, moved back by `daysBefore` days. */
   startOfDay(time: number, daysBefore = 0): number {
     const midnight = Date.parse(`${this.formatDate(time)}T00:00:00Z`) - daysBefore * DAY_MS;
-    const wanted = new Date(midnight).toISOString().slice(0, 10);
+    const targetDate = new Date(midnight).toISOString().slice(0, 10);
 
     // Starts before that day in every time zone, and walks forward.
     let start = midnight - LONGEST_DAY_S * 1000;
-    while (this.formatDate(start) < wanted) start = this.nextDay(start);
+    while (this.formatDate(start) < targetDate) start = this.nextDay(start);
     return start;
   }
 
@@ -92,7 +92,7 @@ export class Calendar {
 }
 
 /** Returns the index of the day that contains `time`, or -1. */
-export function findDay(days: readonly Day[], time: number): number {
+export function findDayIndex(days: readonly Day[], time: number): number {
   // Days differ so little in length that this guess is close.
   const guess = Math.floor((time - (days[0]?.since ?? 0)) / DAY_MS);
   for (let index = Math.max(0, guess - 1); index <= guess + 2; index += 1) {

@@ -35,7 +35,7 @@ const CLI_DISPATCHER = {
 };
 
 /** A decision, and who made it. */
-export interface GivenDecision {
+export interface DecisionInput {
   readonly history: History;
   readonly hub: Hub;
   readonly principal: Principal;
@@ -55,16 +55,16 @@ export interface GivenDecision {
  * @throws {@link RouteError} if the decision can't be delivered: `unknown-request`, `settled`,
  * `invalid-answer`, `not-shown`, `ambiguous` or `not-accepted`.
  */
-export async function decideRequest(given: GivenDecision): Promise<CommandOutcome> {
-  const request = await findOpenRequest(given);
-  const verdict = checkAnswer(request, given.decision);
+export async function decideRequest(input: DecisionInput): Promise<CommandOutcome> {
+  const request = await requireOpenRequest(input);
+  const verdict = checkAnswer(request, input.decision);
   if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
   // The agent's side checks this too, but at the `metadata` level its rejection can't say why.
-  const problem = findAllowProblem(shownIn(request.data), mayReadContent(given.principal));
+  const problem = findAllowProblem(shownIn(request.data), mayReadContent(input.principal));
   if (needsWholeText(request.data, verdict.answer.option) && problem !== undefined) {
     throw new RouteError(409, 'not-shown', problem);
   }
-  if (await hasLookalike(given.history, request)) {
+  if (await hasLookalike(input.history, request)) {
     throw new RouteError(
       409,
       'ambiguous',
@@ -72,8 +72,8 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
     );
   }
 
-  const outcome = await sendCommand({ ...given, session: request.session ?? '' }, (dispatcher) =>
-    dispatcher.respond(request, given.decision),
+  const outcome = await sendCommand({ ...input, session: request.session ?? '' }, (dispatcher) =>
+    dispatcher.respond(request, input.decision),
   );
   if (outcome.type === 'accepted') return outcome;
   throw new RouteError(
@@ -81,7 +81,7 @@ export async function decideRequest(given: GivenDecision): Promise<CommandOutcom
     'not-accepted',
     explainFailure(outcome),
     {},
-    { outcome, first: await findFirstDecision(request, given) },
+    { outcome, first: await findFirstDecision(request, input) },
   );
 }
 
@@ -96,29 +96,29 @@ function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>):
 }
 
 /** Rejects with an `unknown-request` or `settled` RouteError unless the request is open. */
-async function findOpenRequest(given: GivenDecision): Promise<AepEvent> {
-  const { history, sessionId } = given;
-  const request = (await findEvent(history, sessionId, given.event))?.event;
+async function requireOpenRequest(input: DecisionInput): Promise<AepEvent> {
+  const { history, sessionId } = input;
+  const request = (await findEvent(history, sessionId, input.event))?.event;
   if (request?.type !== 'attention.requested') {
     throw new RouteError(404, 'unknown-request', 'the session has no such request');
   }
 
   const summary = await findSummary(history, sessionId);
-  const waiting = summary?.activity && findWaitingRequests(summary.activity, Date.now());
-  if (waiting?.some(({ event }) => event === request.id)) return request;
+  const openRequests = summary?.activity && findWaitingRequests(summary.activity, Date.now());
+  if (openRequests?.some(({ event }) => event === request.id)) return request;
   throw new RouteError(
     409,
     'settled',
     'this request was already answered in the terminal or elsewhere, or is no longer open',
     {},
-    { first: await findFirstDecision(request, given) },
+    { first: await findFirstDecision(request, input) },
   );
 }
 
 /** Returns how a request was settled, or undefined if that hasn't been recorded yet. */
 async function findFirstDecision(
   request: AepEvent,
-  { history, sessionId, principal }: GivenDecision,
+  { history, sessionId, principal }: DecisionInput,
 ): Promise<FirstDecision | undefined> {
   const rows = await history.rows('requests', {
     sessionId,
@@ -154,18 +154,18 @@ async function hasLookalike(
   if (sessions.length === MAX_SOURCES) return true;
 
   const others = sessions.filter((other) => other.source !== source);
-  const found = await Promise.all(others.map((other) => history.has(other.source, id)));
-  return found.includes(true);
+  const hasCopy = await Promise.all(others.map((other) => history.has(other.source, id)));
+  return hasCopy.includes(true);
 }
 
 /** Sends a command as a connected client would, and waits for the agent's ack. */
 export async function sendCommand(
-  given: Pick<GivenDecision, 'hub' | 'principal' | 'name' | 'cliCommand'> & {
+  input: Pick<DecisionInput, 'hub' | 'principal' | 'name' | 'cliCommand'> & {
     readonly session: string;
   },
   create: (dispatcher: Dispatcher) => ReturnType<Dispatcher['command']>,
 ): Promise<CommandOutcome> {
-  const { hub, principal, name, cliCommand, session } = given;
+  const { hub, principal, name, cliCommand, session } = input;
   const dispatcher = createDispatcher(
     cliCommand === undefined
       ? { source: `aep://${name}/console`, agent: name }

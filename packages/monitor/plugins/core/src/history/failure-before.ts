@@ -22,17 +22,17 @@ export async function findFailureBefore(
     limit: RECENT_CALLS,
   });
 
-  const passed: Call[] = [];
-  const failed: Call[] = [];
+  const successes: Call[] = [];
+  const failures: Call[] = [];
   for (const call of calls.filter((each) => each.turn === turn)) {
-    const hasPassedSince = passed.some((later) => isSameCall(later, call));
-    if (call.outcome === 'completed') passed.push(call);
-    if (call.outcome === 'failed' && !hasPassedSince) failed.push(call);
+    const hasPassedSince = successes.some((later) => isSameCall(later, call));
+    if (call.outcome === 'completed') successes.push(call);
+    if (call.outcome === 'failed' && !hasPassedSince) failures.push(call);
   }
 
-  const [last] = failed;
+  const [last] = failures;
   if (last === undefined) return null;
-  const times = failed.filter((call) => call === last || isSameCall(call, last)).length;
+  const times = failures.filter((call) => call === last || isSameCall(call, last)).length;
   return { tool: last.tool, text: last.text, times };
 }
 

@@ -55,15 +55,15 @@ export function importRoutes(
   const hub: Pick<Hub, 'ingest' | 'info'> = {
     info: () => host.hub.info(),
     async ingest(events, { principal }) {
-      checkCommands(events, principal);
+      assertMayImportCommands(events, principal);
       const request = requests.getStore();
       const range =
         request?.uplink === undefined ? undefined : parseUplinkRange(request.uplink, principal);
-      if (range !== undefined) await checkNoneMissing(history, range);
+      if (range !== undefined) await assertNoGap(history, range);
 
-      const from = findImporter(principal, request?.isKeyless === true);
+      const from = toImportPrincipal(principal, request?.isKeyless === true);
       const leftOut = range === undefined ? undefined : request?.leftOut;
-      const receipt = await ingestOwn(host.hub, events, { principal: from, via: 'link' }, leftOut);
+      const receipt = await ingestBatch(host.hub, events, { principal: from, via: 'link' }, leftOut);
       // Store the offset after the Events, so that no backup has the offset without them.
       if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
 
@@ -106,7 +106,7 @@ export function importRoutes(
  * Stores a batch. If `leftOut` is given, Events for other senders' sessions are skipped instead of
  * failing the batch, and their indexes are added to it.
  */
-async function ingestOwn(
+async function ingestBatch(
   hub: Hub,
   events: readonly WireEvent[],
   from: Ingress,
@@ -118,13 +118,13 @@ async function ingestOwn(
     const isTaken = error instanceof HubError && error.code === 'session-taken';
     if (!isTaken || leftOut === undefined) throw error;
 
-    const taken = new Set<string | undefined>(error.sessions);
-    const own: WireEvent[] = [];
+    const foreignSessions = new Set<string | undefined>(error.sessions);
+    const acceptedEvents: WireEvent[] = [];
     for (const [index, wire] of events.entries()) {
-      if (taken.has(wire.event.session)) leftOut.push(index);
-      else own.push(wire);
+      if (foreignSessions.has(wire.event.session)) leftOut.push(index);
+      else acceptedEvents.push(wire);
     }
-    return await hub.ingest(own, from);
+    return await hub.ingest(acceptedEvents, from);
   }
 }
 
@@ -132,7 +132,7 @@ async function ingestOwn(
  * An owner who has proved their rights restores their own history, and its sessions have to be
  * resumable afterwards. That gives them nothing new: they can also move any session to themselves.
  */
-function findImporter(caller: Principal, isKeyless: boolean): Principal {
+function toImportPrincipal(caller: Principal, isKeyless: boolean): Principal {
   if (isKeyless) return { ...caller, sender: toKeylessSender(emitsAs(caller)) };
   return caller.scopes.has('owner') ? { ...caller, isHook: true } : caller;
 }
@@ -142,7 +142,7 @@ function findImporter(caller: Principal, isKeyless: boolean): Principal {
  * agent. Unauthenticated callers are exempt: they're always local, and the history rejects their
  * commands for other senders' sessions.
  */
-function checkCommands(events: readonly WireEvent[], sender: Principal): void {
+function assertMayImportCommands(events: readonly WireEvent[], sender: Principal): void {
   if (!sender.authenticated || sender.scopes.has('control')) return;
 
   const index = events.findIndex(({ event }) => isCommand(event.type));
@@ -173,9 +173,9 @@ function parseUplinkRange(header: string, sender: Principal): UplinkRange {
   };
 }
 
-async function checkNoneMissing(history: History, range: UplinkRange): Promise<void> {
-  const arrived = (await history.checkpoint(range.checkpoint)) ?? 0;
-  if (range.after > arrived) {
+async function assertNoGap(history: History, range: UplinkRange): Promise<void> {
+  const receivedOffset = (await history.checkpoint(range.checkpoint)) ?? 0;
+  if (range.after > receivedOffset) {
     throw new RouteError(409, 'events-missing', 'earlier Events are missing here. Send them first');
   }
 }

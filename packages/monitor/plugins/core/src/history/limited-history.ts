@@ -10,7 +10,7 @@ import type { CatalogReader } from './sessions/catalog.js';
 export type People = ReadonlyMap<string, string | undefined>;
 
 /** Number of sender lists whose handlers, and their caches, are kept in memory. */
-const MAX_LISTS = 100;
+const MAX_CACHED_SCOPES = 100;
 
 /** Returns the senders that a request is limited to, or undefined for no limit. */
 export function selectSenders(
@@ -21,14 +21,14 @@ export function selectSenders(
   if (person === undefined) return only?.sender;
   const tokens = [...people.keys()].filter((name) => people.get(name) === person);
   // `person` can also be a sender's name, unless that token belongs to someone else.
-  const wanted =
+  const senders =
     tokens.length > 0 && people.get(person) !== undefined ? tokens : [person, ...tokens];
-  return wanted.filter((sender) => only?.sender?.includes(sender) ?? true);
+  return senders.filter((sender) => only?.sender?.includes(sender) ?? true);
 }
 
 /** Returns a view of the history that only contains these senders' sessions. */
 export function limitHistory<H extends CatalogReader>(history: H, senders: readonly string[]): H {
-  const isOwn = async (query: { session: string } | { sessionId: number }): Promise<boolean> =>
+  const isVisible = async (query: { session: string } | { sessionId: number }): Promise<boolean> =>
     (await history.sessions({ ...query, senders, limit: 1 })).length > 0;
 
   // Every method is listed, so a new one won't compile until it's restricted too.
@@ -51,7 +51,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     waits: (query) => history.waits({ ...query, senders }),
     notableCalls: (query) => history.notableCalls({ ...query, senders }),
     search: (query) => history.search({ ...query, senders }),
-    gaps: async (sessionId) => ((await isOwn({ sessionId })) ? history.gaps(sessionId) : []),
+    gaps: async (sessionId) => ((await isVisible({ sessionId })) ? history.gaps(sessionId) : []),
     deletedPosition: () => Promise.resolve(undefined),
     async senders() {
       return (await history.senders()).filter(({ sender }) => senders.includes(sender));
@@ -66,7 +66,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     async event(source, id) {
       const stored = await history.event(source, id);
       const session = stored?.event.session;
-      return session !== undefined && (await isOwn({ session })) ? stored : undefined;
+      return session !== undefined && (await isVisible({ session })) ? stored : undefined;
     },
   };
   return { ...history, ...reader };
@@ -81,27 +81,27 @@ export function addLimitedRoutes<H extends CatalogReader>(
   { history, readPeople }: { readonly history: H; readonly readPeople: () => People },
   addRoutes: (api: AddRoute, history: H) => void,
 ): void {
-  const lists = new BoundedMap<ReadonlyMap<Contract, unknown>>(MAX_LISTS);
+  const handlerCache = new BoundedMap<ReadonlyMap<Contract, unknown>>(MAX_CACHED_SCOPES);
 
-  function findHandler<C extends Contract>(contract: C, senders: readonly string[]): Handler<C> {
+  function getHandler<C extends Contract>(contract: C, senders: readonly string[]): Handler<C> {
     const key = JSON.stringify(senders);
-    let handlers = lists.touch(key);
+    let handlers = handlerCache.touch(key);
     if (handlers === undefined) {
-      const added = new Map<Contract, unknown>();
-      addRoutes((each, handler) => added.set(each, handler), limitHistory(history, senders));
-      lists.set(key, added);
-      handlers = added;
+      const newHandlers = new Map<Contract, unknown>();
+      addRoutes((route, handler) => newHandlers.set(route, handler), limitHistory(history, senders));
+      handlerCache.set(key, newHandlers);
+      handlers = newHandlers;
     }
     return handlers.get(contract) as Handler<C>;
   }
 
   addRoutes((contract, handler) => {
-    const limited: typeof handler = (input, caller, c) => {
+    const scopedHandler: typeof handler = (input, caller, c) => {
       const { person } = input as { readonly person?: string };
       const senders = selectSenders(caller, person, readPeople());
-      const handle = senders === undefined ? handler : findHandler(contract, senders);
+      const handle = senders === undefined ? handler : getHandler(contract, senders);
       return handle(input, caller, c);
     };
-    api(contract, limited, { obeysSenders: true });
+    api(contract, scopedHandler, { obeysSenders: true });
   }, history);
 }

@@ -25,23 +25,23 @@ export interface Spelling {
 }
 
 /** Returns the names under which a model may be listed, the most exact one first. */
-export function findSpellings(name: string): readonly Spelling[] {
+export function listSpellings(name: string): readonly Spelling[] {
   const model = name.toLowerCase();
-  const routed = { model: model.replace(/^openrouter\//, ''), providerId: 'openrouter' };
-  if (model.endsWith(':free')) return [routed];
+  const openRouter = { model: model.replace(/^openrouter\//, ''), providerId: 'openrouter' };
+  if (model.endsWith(':free')) return [openRouter];
 
-  const last = model.slice(model.lastIndexOf('/') + 1);
-  const family = SAME_PRICE_SERIES.exec(last)?.[0];
-  const plain =
+  const baseName = model.slice(model.lastIndexOf('/') + 1);
+  const family = SAME_PRICE_SERIES.exec(baseName)?.[0];
+  const canonicalNames =
     family === undefined ? [] : [family, withVersionLast(family.replace(VARIANT_SUFFIX, ''))];
   return [
     { model },
     // By the name alone, the library finds neither `codex-mini-latest` nor `us.anthropic.…`.
     { model, providerId: 'openai' },
     { model, providerId: 'aws' },
-    ...plain.map((each) => ({ model: each })),
-    routed,
-    { model: last },
+    ...canonicalNames.map((each) => ({ model: each })),
+    openRouter,
+    { model: baseName },
   ];
 }
 
@@ -68,21 +68,21 @@ interface ParsedName {
  * Returns the newest listed model of the same family, such as `claude-opus-5-5` for
  * `claude-opus-5-6`. A new family gets the newest model of its series.
  */
-export function findRelative(model: string, listed: readonly string[]): string | undefined {
-  const wanted = parseName(model);
-  if (wanted === undefined) return undefined;
-  const newestFirst = listed
+export function findRelative(model: string, listedModels: readonly string[]): string | undefined {
+  const target = parseName(model);
+  if (target === undefined) return undefined;
+  const newestFirst = listedModels
     .flatMap((name) => parseName(name) ?? [])
-    .filter(({ series }) => series === wanted.series)
+    .filter(({ series }) => series === target.series)
     .sort((a, b) => b.version - a.version);
-  return (newestFirst.find(({ family }) => family === wanted.family) ?? newestFirst[0])?.name;
+  return (newestFirst.find(({ family }) => family === target.family) ?? newestFirst[0])?.name;
 }
 
 function parseName(name: string): ParsedName | undefined {
-  const plain = SERIES.exec(name.toLowerCase())?.[0].replace(DATE_OR_TAG, '') ?? '';
-  const [, major, minor = '0'] = VERSION.exec(plain) ?? [];
+  const bareName = SERIES.exec(name.toLowerCase())?.[0].replace(DATE_OR_TAG, '') ?? '';
+  const [, major, minor = '0'] = VERSION.exec(bareName) ?? [];
   if (major === undefined) return undefined;
-  const words = plain.replace(VERSION, '').split('-');
+  const words = bareName.replace(VERSION, '').split('-');
   const family = words.filter((word) => !FILLER.test(word)).join('-');
   return { name, series: words[0] ?? '', family, version: Number(`${major}.${minor}`) };
 }

@@ -38,17 +38,17 @@ export async function readTimeline(
     columns: ['number', 'askedAt', 'settledAt'],
   });
 
-  const busy = turns.map(({ startedAt, endedAt, outcome }): Span => {
+  const turnSpans = turns.map(({ startedAt, endedAt, outcome }): Span => {
     const endIfOpen = outcome === 'working' ? end : startedAt;
     return [startedAt, endedAt ?? endIfOpen];
   });
-  if (busy.length === 0) {
+  if (turnSpans.length === 0) {
     const lastAt = Math.max(0, calls.at(-1)?.startedAt ?? 0, requests.at(-1)?.askedAt ?? 0);
-    busy.push([calls[0]?.startedAt ?? lastAt, lastAt]);
+    turnSpans.push([calls[0]?.startedAt ?? lastAt, lastAt]);
   }
 
-  const waiting = requests.map(({ askedAt, settledAt }): Span => [askedAt, settledAt ?? end]);
-  const axis = buildAxis(busy, waiting);
+  const waitSpans = requests.map(({ askedAt, settledAt }): Span => [askedAt, settledAt ?? end]);
+  const axis = buildAxis(turnSpans, waitSpans);
   return {
     axis,
     bars: BARS,
@@ -71,7 +71,7 @@ function countByBar(
     // Calls of subagents can come out of order.
     while (segment > 0 && startOf(segment) > startedAt) segment -= 1;
 
-    const index = Math.min(BARS - 1, Math.floor(locate(axis, segment, startedAt) * BARS));
+    const index = Math.min(BARS - 1, Math.floor(interpolate(axis, segment, startedAt) * BARS));
     const bar = bars.get(index) ?? { calls: 0, failed: 0 };
     bar.calls += 1;
     if (outcome === 'failed') bar.failed += 1;
@@ -81,7 +81,7 @@ function countByBar(
 }
 
 /** Interpolates a time within a segment to a position on the axis, from 0 to 1. */
-function locate(axis: readonly Point[], segment: number, time: number): number {
+function interpolate(axis: readonly Point[], segment: number, time: number): number {
   const [fromTime, fromX] = axis[segment] ?? [0, 0];
   const [toTime, toX] = axis[segment + 1] ?? [0, 1];
   const fraction = (time - fromTime) / Math.max(1, toTime - fromTime);
@@ -91,17 +91,17 @@ function locate(axis: readonly Point[], segment: number, time: number): number {
 /** Builds an axis from 0 to 1 that compresses the time between turns and spent waiting. */
 export function buildAxis(turns: readonly Span[], waits: readonly Span[]): readonly Point[] {
   const sortedWaits = waits.toSorted(byStart);
-  const working = mergeSpans(turns.flatMap((turn) => withoutWaits(turn, sortedWaits)));
-  const workedMs = working.reduce((sum, [from, to]) => sum + to - from, 0);
+  const workSpans = mergeSpans(turns.flatMap((turn) => withoutWaits(turn, sortedWaits)));
+  const workedMs = workSpans.reduce((sum, [from, to]) => sum + to - from, 0);
   // On a log scale, an overnight pause takes little room, yet longer pauses are still wider.
   const unit = workedMs * PAUSE_FRACTION;
-  const shorten = (ms: number): number => unit * Math.log1p(ms / unit);
+  const compress = (ms: number): number => unit * Math.log1p(ms / unit);
 
   const points: Point[] = [];
   let x = 0;
   let lastTime: number | undefined;
-  for (const [from, to] of working) {
-    x += shorten(from - (lastTime ?? from));
+  for (const [from, to] of workSpans) {
+    x += compress(from - (lastTime ?? from));
     points.push([from, x]);
     x += to - from;
     points.push([to, x]);
@@ -110,7 +110,7 @@ export function buildAxis(turns: readonly Span[], waits: readonly Span[]): reado
 
   const end = [...turns, ...waits].reduce((latest, span) => Math.max(latest, span[1]), 0);
   if (lastTime !== undefined && end > lastTime) {
-    x += shorten(end - lastTime);
+    x += compress(end - lastTime);
     points.push([end, x]);
   }
   return points.map(([time, at]) => [time, at / x]);

@@ -18,16 +18,16 @@ const KINDS = new Map([
   ['cache-write-1h', 'cache_write_1h_mtok'],
 ]);
 
-const entries = list({
+const baseSetting = list({
   help: 'Custom prices in US dollars per million tokens, such as "acme-large input=3 output=15 cache-read=0.3", or "my-deployment like=gpt-5.4". They override list prices.',
 });
 
 export const PRICE_SETTINGS: { readonly prices: Setting<readonly string[]> } = {
   prices: {
-    ...entries,
+    ...baseSetting,
     expected: 'a list of entries such as "acme-large input=3 output=15" or "acme like=gpt-5.4"',
     isValid: (value) =>
-      entries.isValid(value) &&
+      baseSetting.isValid(value) &&
       (value as string[]).every((entry) => parseCustomPrice(entry) !== undefined),
   },
 };
@@ -50,11 +50,11 @@ export function parseCustomPrice(entry: string): CustomPrice | undefined {
 
 /** Returns the first entry that matches a model. */
 export function findCustomPrice(
-  own: readonly CustomPrice[],
+  customPrices: readonly CustomPrice[],
   name: string,
 ): CustomPrice | undefined {
-  const wanted = name.toLowerCase();
-  return own.find(({ model }) =>
-    model.endsWith('*') ? wanted.startsWith(model.slice(0, -1)) : wanted === model,
+  const lowerName = name.toLowerCase();
+  return customPrices.find(({ model }) =>
+    model.endsWith('*') ? lowerName.startsWith(model.slice(0, -1)) : lowerName === model,
   );
 }

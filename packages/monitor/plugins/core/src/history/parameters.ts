@@ -26,7 +26,7 @@ export function toChangedPaths(path: string): readonly string[] {
 }
 
 /** Abbreviates the home folder to `~`. Sessions captured at `full` store absolute paths. */
-export function shorten(path: string | null): string | null {
+export function abbreviateHome(path: string | null): string | null {
   return path === null ? null : withTilde(path);
 }
 

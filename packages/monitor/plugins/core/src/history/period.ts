@@ -23,7 +23,7 @@ export async function resolvePeriod(
   const calendar = new Calendar(parameters.zone);
   const until = parameters.until ?? Date.now();
   const since =
-    parameters.since ?? (await findStart(history, calendar, { sessionId, until, days }));
+    parameters.since ?? (await defaultStart(history, calendar, { sessionId, until, days }));
   if (since >= until) throw invalidParameter('since must be before until');
 
   const sessionIds = await selectSessionIds(history, parameters, caller);
@@ -32,7 +32,7 @@ export async function resolvePeriod(
 }
 
 /** A period starts on its session's first day or, without a session, `days` before its end. */
-async function findStart(
+async function defaultStart(
   history: HistoryReader,
   calendar: Calendar,
   { sessionId, until, days }: { sessionId: number | undefined; until: number; days: number },
@@ -52,7 +52,7 @@ export function findFirstTime(entries: readonly Pick<Entry, 'firstTime'>[], unti
 }
 
 /** A session can switch branches, so filtering by session isn't enough. */
-export async function* onBranches(
+export async function* filterByBranch(
   usages: AsyncIterable<TurnUsage>,
   branches: readonly string[] | undefined,
 ): AsyncGenerator<TurnUsage> {

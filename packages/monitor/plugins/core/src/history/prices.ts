@@ -2,7 +2,7 @@ import { BoundedMap } from '@aepkit/utils';
 import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
 import { DAY_MS } from './days.js';
-import { findRelative, findSpellings, findTierInName, VENDORS } from './model-names.js';
+import { findRelative, listSpellings, findTierInName, VENDORS } from './model-names.js';
 import { findCustomPrice, parseCustomPrice } from './own-prices.js';
 
 /** Token usage for one model. Compatible with `Usage` from `@aepkit/activity`. */
@@ -64,10 +64,10 @@ export type Prices = () => Promise<EstimateCost>;
  * @param entries the `prices` setting
  */
 export function createPrices(entries: readonly string[] = []): Prices {
-  let loaded: Promise<EstimateCost> | undefined;
+  let estimator: Promise<EstimateCost> | undefined;
   return () => {
-    loaded ??= loadPrices(entries);
-    return loaded;
+    estimator ??= loadPrices(entries);
+    return estimator;
   };
 }
 
@@ -80,12 +80,12 @@ async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
   const customPrices = entries.flatMap((entry) => parseCustomPrice(entry) ?? []);
   return (usage) => {
     if (usage.model === null) return undefined;
-    const own = findCustomPrice(customPrices, usage.model);
-    const model = own?.like ?? usage.model;
-    const isListed = own === undefined || own.like !== undefined;
-    const exact = isListed ? list.findPrices(model, usage.time) : own.prices;
-    const pricedLike = exact === undefined ? list.findRelative(model) : undefined;
-    const prices = pricedLike === undefined ? exact : list.findPrices(pricedLike, usage.time);
+    const customPrice = findCustomPrice(customPrices, usage.model);
+    const model = customPrice?.like ?? usage.model;
+    const isListed = customPrice === undefined || customPrice.like !== undefined;
+    const exactPrices = isListed ? list.findPrices(model, usage.time) : customPrice.prices;
+    const pricedLike = exactPrices === undefined ? list.findRelative(model) : undefined;
+    const prices = pricedLike === undefined ? exactPrices : list.findPrices(pricedLike, usage.time);
     if (prices === undefined) return undefined;
 
     // A custom price for a name like `…-fast` already includes the tier.
@@ -119,8 +119,8 @@ class PriceList {
 
   /** Returns the standard prices of a model at a time. */
   findPrices(model: string, time: number): ModelPrice | undefined {
-    const found = this.#findInPeriod(model, time, DAY_MS);
-    if (found === null || !dependsOnTimeOfDay(found.model)) return found?.model_price;
+    const calculation = this.#findInPeriod(model, time, DAY_MS);
+    if (calculation === null || !dependsOnTimeOfDay(calculation.model)) return calculation?.model_price;
     return this.#findInPeriod(model, time, HALF_HOUR_MS)?.model_price;
   }
 
@@ -146,21 +146,21 @@ class PriceList {
   #findInPeriod(model: string, time: number, periodMs: number): PriceCalculation | null {
     const period = Math.floor(time / periodMs);
     const key = `${periodMs} ${period} ${model}`;
-    let found = this.#prices.get(key);
-    if (found === undefined) {
-      found = this.#lookUp(model, period * periodMs);
-      this.#prices.set(key, found);
+    let calculation = this.#prices.get(key);
+    if (calculation === undefined) {
+      calculation = this.#lookUp(model, period * periodMs);
+      this.#prices.set(key, calculation);
     }
-    return found;
+    return calculation;
   }
 
   /** Returns the prices of a model, and the cost of a short request. */
   #lookUp(name: string, time: number, tier = 'default'): PriceCalculation | null {
     if (name.length > MAX_NAME_CHARS) return null;
     const request = { timestamp: new Date(time), priceContext: { service_tier: tier } };
-    for (const { model, ...provider } of findSpellings(name)) {
-      const found = this.#calcPrice({ input_tokens: 1000 }, model, { ...request, ...provider });
-      if (found !== null) return found;
+    for (const { model, ...provider } of listSpellings(name)) {
+      const calculation = this.#calcPrice({ input_tokens: 1000 }, model, { ...request, ...provider });
+      if (calculation !== null) return calculation;
     }
     return null;
   }

@@ -10,35 +10,35 @@ import type { History, StoredRow } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
 import { BoundedMap, ownString } from '@aepkit/utils';
 
-import { decideRequest, type GivenDecision, MAX_PER_MILLISECOND } from './decisions.js';
+import { decideRequest, type DecisionInput, MAX_PER_MILLISECOND } from './decisions.js';
 import { findFailureBefore } from './failure-before.js';
 import { findSession, SETTLED, viewEvent, viewRequest } from './views.js';
 
 /** Number of idempotency keys to remember. */
-const MAX_REMEMBERED = 1000;
+const MAX_IDEMPOTENCY_KEYS = 1000;
 
 export function requestsRoute(api: AddRoute, history: History): void {
   api(ROUTES['GET /api/requests'], async (query, caller) => {
     const { rows, next } = await readRequestPage(history, query);
     const now = Date.now();
     // An agent that was killed does not report that its request has expired.
-    const listed = rows.filter(
+    const visibleRows = rows.filter(
       (row) => query.state !== 'open' || computeOutcome(row, now) === 'open',
     );
     const requests = await Promise.all(
-      listed.map((row) => viewSessionRequest(history, row, caller)),
+      visibleRows.map((row) => viewSessionRequest(history, row, caller)),
     );
     return { now, next, requests: requests.sort((a, b) => b.askedAt - a.askedAt) };
   });
 }
 
 export function decisionRoute(api: AddRoute, history: History, hub: Hub): void {
-  const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
-  const deciding = ROUTES['POST /api/sessions/{sessionId}/requests/{event}/decision'];
-  api(deciding, async ({ sessionId, event, body }, principal, c) => {
+  const outcomes = new BoundedMap<Promise<CommandOutcome>>(MAX_IDEMPOTENCY_KEYS);
+  const contract = ROUTES['POST /api/sessions/{sessionId}/requests/{event}/decision'];
+  api(contract, async ({ sessionId, event, body }, principal, c) => {
     const decision = body.decision as JsonObject;
     const { cliCommand } = body;
-    const given = {
+    const input = {
       history,
       hub,
       principal,
@@ -51,7 +51,7 @@ export function decisionRoute(api: AddRoute, history: History, hub: Hub): void {
 
     const idempotencyKey = c.req.header('idempotency-key') ?? '';
     const outcome =
-      idempotencyKey === '' ? decideRequest(given) : decideOnce(remembered, idempotencyKey, given);
+      idempotencyKey === '' ? decideRequest(input) : decideOnce(outcomes, idempotencyKey, input);
     return { outcome: await outcome };
   });
 }
@@ -100,17 +100,17 @@ async function readRequestPage(history: History, { state, before, limit }: Reque
  * retry: "deny" must not inherit the success of "allow".
  */
 function decideOnce(
-  remembered: BoundedMap<Promise<CommandOutcome>>,
+  outcomes: BoundedMap<Promise<CommandOutcome>>,
   idempotencyKey: string,
-  given: GivenDecision,
+  input: DecisionInput,
 ): Promise<CommandOutcome> {
-  const { principal, sessionId, event, decision } = given;
+  const { principal, sessionId, event, decision } = input;
   const identity = JSON.stringify([idempotencyKey, principal.name, sessionId, event, decision]);
 const digest = hash('sha256', identity);
 
-  const outcome = remembered.get(digest) ?? decideRequest(given);
-  remembered.set(digest, outcome);
-  outcome.catch(() => remembered.delete(digest));
+  const outcome = outcomes.get(digest) ?? decideRequest(input);
+  outcomes.set(digest, outcome);
+  outcome.catch(() => outcomes.delete(digest));
   return outcome;
 }
 
@@ -126,7 +126,7 @@ async function viewSessionRequest(
 
   return {
     ...viewRequest(row),
-    askedAt: Math.min(row.askedAt, await findFirstAsked(history, stored)),
+    askedAt: Math.min(row.askedAt, await readFirstAskedAt(history, stored)),
     failedBefore: row.outcome === 'open' ? await findFailureBefore(history, row) : null,
     agent: session?.agent,
     session: session?.session,
@@ -139,11 +139,11 @@ async function viewSessionRequest(
 }
 
 /** An expired request is reissued in the terminal, so its wait counts from the original one. */
-async function findFirstAsked(history: History, stored: WireEvent | undefined): Promise<number> {
+async function readFirstAskedAt(history: History, stored: WireEvent | undefined): Promise<number> {
   const request = stored?.event;
-  const replaced = ownString(request?.data, 'replaces');
-  if (request === undefined || replaced === undefined) return Infinity;
-  const first = await history.event(request.source, replaced);
+  const replacedId = ownString(request?.data, 'replaces');
+  if (request === undefined || replacedId === undefined) return Infinity;
+  const first = await history.event(request.source, replacedId);
   return first === undefined ? Infinity : timeMs(first.event.time);
 }
 

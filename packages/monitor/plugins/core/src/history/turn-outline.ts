@@ -48,20 +48,20 @@ export async function readOutline(
   if (summary?.activity === undefined) return { calls: [], firsts: new Map(), firstOpen: 0 };
 
   const query = { sessionId: summary.sessionId, turn, columns: COLUMNS };
-  const known = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
-  const last = known.at(-1);
+  const settledCalls = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
+  const last = settledCalls.at(-1);
   let firsts = new Map<string, CallOutline>();
   if (earlier !== undefined && last !== undefined) {
     // A late Event can change earlier calls, so reread the last one and start over if it differs.
-    const [again] = await history.rows('calls', { ...query, after: last.number - 1, limit: 1 });
-    const hasChanged = COLUMNS.some((name) => again?.[name] !== last[name]);
+    const [freshRow] = await history.rows('calls', { ...query, after: last.number - 1, limit: 1 });
+    const hasChanged = COLUMNS.some((name) => freshRow?.[name] !== last[name]);
     if (hasChanged) return await readOutline(history, { summary, turn });
     firsts = earlier.firsts;
   }
 
-  const later = await readAll(history, 'calls', { ...query, after: last?.number });
-  linkRepeated(later, firsts);
-  return { calls: known.concat(later), firsts, firstOpen: findFirstOpen(summary.activity, turn) };
+  const newCalls = await readAll(history, 'calls', { ...query, after: last?.number });
+  linkRepeated(newCalls, firsts);
+  return { calls: settledCalls.concat(newCalls), firsts, firstOpen: findFirstOpen(summary.activity, turn) };
 }
 
 function findFirstOpen(activity: SessionActivity, turn: number): number {

@@ -21,7 +21,7 @@ const TARGET_CALLS = 5000;
 type GapOrRequest = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
 
 /** Returns a turn's settled requests and Event gaps, sorted by time. */
-export async function gapsAndRequests(
+export async function readGapsAndRequests(
   history: HistoryReader,
   summary: SessionSummary,
   turn: number,
@@ -29,7 +29,7 @@ export async function gapsAndRequests(
   const { sessionId } = summary;
   const query = { sessionId, turn, outcomes: SETTLED, limit: Infinity };
   const requests = await history.rows('requests', query);
-  const settled = requests.map((request): GapOrRequest => ({
+  const requestRows = requests.map((request): GapOrRequest => ({
     kind: 'request',
     at: request.askedAt,
     until: request.settledAt ?? request.askedAt,
@@ -38,7 +38,7 @@ export async function gapsAndRequests(
 
   // Most sessions have no gap to look for: one epoch, and an Event for each `seq` up to the last.
   const [epoch, seq] = summary.activity?.last ?? [0, 0];
-  if (epoch === 0 && seq < summary.count) return settled;
+  if (epoch === 0 && seq < summary.count) return requestRows;
 
   const [row] = await history.rows('turns', { sessionId, after: turn - 1, limit: 1 });
   const startedAt = row?.startedAt ?? 0;
@@ -46,14 +46,14 @@ export async function gapsAndRequests(
   const gaps = (await history.gaps(sessionId))
     .filter(({ since, until }) => until >= startedAt && since <= endedAt)
     .map(({ since, until, events }): GapOrRequest => ({ kind: 'gap', at: since, until, events }));
-  return [...settled, ...gaps].sort(byTime);
+  return [...requestRows, ...gaps].sort(byTime);
 }
 
 function byTime(a: TurnRow, b: TurnRow): number {
   return a.at - b.at;
 }
 
-const PASSES: Readonly<Record<RowFilter, (call: CallOutline) => boolean>> = {
+const FILTERS: Readonly<Record<RowFilter, (call: CallOutline) => boolean>> = {
   failed: ({ outcome }) => outcome === 'failed',
   repeated: ({ firstSame }) => firstSame !== undefined,
   slow: ({ ms }) => (ms ?? 0) >= SLOW_MS,
@@ -63,13 +63,13 @@ const PASSES: Readonly<Record<RowFilter, (call: CallOutline) => boolean>> = {
 /** Returns how many calls pass each filter. */
 export function countRows(calls: readonly CallOutline[]): TurnRows['counts'] {
   return {
-    failed: calls.filter(PASSES.failed).length,
-    repeated: calls.filter(PASSES.repeated).length,
-    slow: calls.filter(PASSES.slow).length,
+    failed: calls.filter(FILTERS.failed).length,
+    repeated: calls.filter(FILTERS.repeated).length,
+    slow: calls.filter(FILTERS.slow).length,
   };
 }
 
-interface RowChoice {
+interface RowOptions {
   /** A row must match at least one of these filters. */
   readonly only?: readonly RowFilter[] | undefined;
   /** Expanded folds, each identified by its first call's number. */
@@ -84,62 +84,62 @@ interface RowChoice {
  */
 export function buildRows(
   calls: readonly CallOutline[],
-  others: readonly GapOrRequest[],
-  { only, open }: RowChoice,
+  markers: readonly GapOrRequest[],
+  { only, open }: RowOptions,
 ): readonly TurnRow[] {
-  if (only === undefined) return foldRows(calls, others, new Set(open));
+  if (only === undefined) return foldRows(calls, markers, new Set(open));
 
-  const passed = calls.filter((call) => only.some((filter) => PASSES[filter](call))).map(toCallRow);
-  if (!only.includes('asks')) return passed;
-  const requests = others.filter(({ kind }) => kind === 'request');
-  return [...requests, ...passed].sort(byTime);
+  const callRows = calls.filter((call) => only.some((filter) => FILTERS[filter](call))).map(toCallRow);
+  if (!only.includes('asks')) return callRows;
+  const requests = markers.filter(({ kind }) => kind === 'request');
+  return [...requests, ...callRows].sort(byTime);
 }
 
 function foldRows(
   calls: readonly CallOutline[],
-  others: readonly GapOrRequest[],
+  markers: readonly GapOrRequest[],
   open: ReadonlySet<number>,
 ): readonly TurnRow[] {
   const rows: TurnRow[] = [];
-  const requests = findRequestsByCall(calls, others);
-  const waiting = others.filter(
-    (other) => other.kind !== 'request' || requests.get(other.request.call) !== other.request,
+  const requests = mapRequestsByCall(calls, markers);
+  const pendingMarkers = markers.filter(
+    (marker) => marker.kind !== 'request' || requests.get(marker.request.call) !== marker.request,
   );
-  let similar: CallOutline[] = [];
+  let run: CallOutline[] = [];
   let lastAt: number | undefined;
 
   for (const call of calls) {
-    const earlier = takeUntil(waiting, call.startedAt);
+    const dueMarkers = takeUntil(pendingMarkers, call.startedAt);
     const request = requests.get(call.number);
-    if (earlier.length > 0 || request !== undefined || !continues(similar.at(-1), call)) {
-      addSimilar(rows, similar, open);
-      similar = [];
+    if (dueMarkers.length > 0 || request !== undefined || !extendsRun(run.at(-1), call)) {
+      pushRun(rows, run, open);
+      run = [];
     }
 
-    for (const other of earlier) {
-      rows.push(other);
-      lastAt = Math.max(lastAt ?? 0, other.until);
+    for (const marker of dueMarkers) {
+      rows.push(marker);
+      lastAt = Math.max(lastAt ?? 0, marker.until);
     }
     if (lastAt !== undefined && call.startedAt - lastAt >= PAUSE_MS) {
       rows.push({ kind: 'pause', at: lastAt, ms: call.startedAt - lastAt });
     }
 
-    if (request === undefined) similar.push(call);
+    if (request === undefined) run.push(call);
     else rows.push({ kind: 'call', at: call.startedAt, number: call.number, request });
     lastAt = Math.max(lastAt ?? 0, call.endedAt ?? call.startedAt);
   }
 
-  addSimilar(rows, similar, open);
-  return [...rows, ...waiting];
+  pushRun(rows, run, open);
+  return [...rows, ...pendingMarkers];
 }
 
 /** Maps each call's number to its last request. */
-function findRequestsByCall(
+function mapRequestsByCall(
   calls: readonly CallOutline[],
-  others: readonly GapOrRequest[],
+  markers: readonly GapOrRequest[],
 ): ReadonlyMap<number | null, Request> {
   const numbers = new Set<number | null>(calls.map(({ number }) => number));
-  const requests = others.flatMap((other) => (other.kind === 'request' ? other.request : []));
+  const requests = markers.flatMap((marker) => (marker.kind === 'request' ? marker.request : []));
   return new Map(requests.filter(({ call }) => numbers.has(call)).map((each) => [each.call, each]));
 }
 
@@ -150,30 +150,30 @@ function takeUntil(rows: GapOrRequest[], time: number): GapOrRequest[] {
 }
 
 /** Adds the rows for a run of similar calls: a fold, the calls themselves, or both. */
-function addSimilar(
+function pushRun(
   rows: TurnRow[],
-  similar: readonly CallOutline[],
+  run: readonly CallOutline[],
   open: ReadonlySet<number>,
 ): void {
-  const [first] = similar;
+  const [first] = run;
   if (first === undefined) return;
 
-  const isFolded = similar.length >= MIN_FOLD;
-  if (isFolded) rows.push(toFoldRow(first, similar));
+  const isFolded = run.length >= MIN_FOLD;
+  if (isFolded) rows.push(toFoldRow(first, run));
   if (isFolded && !open.has(first.number)) return;
-  for (const call of similar) rows.push(toCallRow(call));
+  for (const call of run) rows.push(toCallRow(call));
 }
 
-function toFoldRow(first: CallOutline, similar: readonly CallOutline[]): TurnRow {
-  const inputs = new Set(similar.map((call) => (call.firstSame ?? call).number));
+function toFoldRow(first: CallOutline, run: readonly CallOutline[]): TurnRow {
+  const inputs = new Set(run.map((call) => (call.firstSame ?? call).number));
   return {
     kind: 'fold',
     at: first.startedAt,
     number: first.number,
-    count: similar.length,
+    count: run.length,
     different: inputs.size,
-    ms: similar.reduce((sum, call) => sum + (call.ms ?? 0), 0),
-    until: similar.at(-1)?.endedAt ?? first.startedAt,
+    ms: run.reduce((sum, call) => sum + (call.ms ?? 0), 0),
+    until: run.at(-1)?.endedAt ?? first.startedAt,
     // `withCalls` adds the calls, for the rows in view only.
     calls: [],
   };
@@ -187,7 +187,7 @@ function isQuick({ outcome, ms, tool }: CallOutline): boolean {
   return outcome === 'completed' && (ms ?? 0) < SLOW_MS && !COMMANDS.test(tool);
 }
 
-function continues(before: CallOutline | undefined, next: CallOutline): boolean {
+function extendsRun(before: CallOutline | undefined, next: CallOutline): boolean {
   return (
     before !== undefined &&
     isQuick(before) &&

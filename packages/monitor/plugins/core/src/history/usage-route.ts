@@ -3,12 +3,12 @@ import { ROUTES, type UsageReport, type UsageRow } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { HistoryReader, PeriodQuery, TurnUsage } from '@aepkit/history';
 
-import { type Calendar, type Day, findDay, MAX_LISTED_MS } from './days.js';
-import { shorten } from './parameters.js';
-import { findFirstTime, onBranches, resolvePeriod } from './period.js';
+import { type Calendar, type Day, findDayIndex, MAX_LISTED_MS } from './days.js';
+import { abbreviateHome } from './parameters.js';
+import { findFirstTime, filterByBranch, resolvePeriod } from './period.js';
 import type { Prices } from './prices.js';
-import { type CatalogReader, findProjectNames } from './sessions/catalog.js';
-import { byCost, UsageAccumulator, type UsageGroup, usageTable } from './usage-table.js';
+import { type CatalogReader, buildProjectNames } from './sessions/catalog.js';
+import { byCost, UsageAccumulator, type UsageGroup, buildUsageTable } from './usage-table.js';
 import { findSession, requireContentAccess } from './views.js';
 
 /** A `since` of 0 means all time, whose days begin with the first session. */
@@ -25,7 +25,7 @@ export function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices
     const { period, calendar } = await resolvePeriod(history, parameters, caller);
     const days = by === 'day' ? await listDays(history, calendar, period) : [];
 
-    const table = await usageTable(onBranches(history.usage(period), parameters.branch), {
+    const table = await buildUsageTable(filterByBranch(history.usage(period), parameters.branch), {
       groupKey: (usage) => toGroupKey(usage, by, days),
       estimateCost: await prices(),
       withModels: by !== 'turn',
@@ -49,13 +49,13 @@ export function usageRoute(api: AddRoute, history: CatalogReader, prices: Prices
 
     // Usage without a turn gets no row in a report by turn, but it counts in the total.
     const groups = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
-    const shown = groups.slice(0, limit);
+    const topGroups = groups.slice(0, limit);
     if (isByProject) {
-      const names = findProjectNames(await history.catalog.entries());
-      const rows = shown.map((group) => viewProjectGroup(group, by, names));
+      const names = buildProjectNames(await history.catalog.entries());
+      const rows = topGroups.map((group) => viewProjectGroup(group, by, names));
       return { ...report, groups: groups.length, rows };
     }
-    const rows = shown.map((group) => viewGroup(history, group, { by, caller }));
+    const rows = topGroups.map((group) => viewGroup(history, group, { by, caller }));
     return { ...report, groups: groups.length, rows: await Promise.all(rows) };
   });
 }
@@ -65,11 +65,11 @@ function toGroupKey(
   by: UsageReport['by'],
   days: readonly Day[],
 ): UsageGroup['key'] {
-  if (by === 'day') return days[findDay(days, usage.time)]?.key ?? null;
+  if (by === 'day') return days[findDayIndex(days, usage.time)]?.key ?? null;
   if (by === 'turn') return `${usage.sessionId} ${usage.turn}`;
-  if (by === 'folder' || by === 'project') return shorten(usage[by]);
+  if (by === 'folder' || by === 'project') return abbreviateHome(usage[by]);
   // Most projects have a branch called main.
-  if (by === 'branch') return JSON.stringify([shorten(usage.project), usage.branch]);
+  if (by === 'branch') return JSON.stringify([abbreviateHome(usage.project), usage.branch]);
   return by === 'session' ? usage.sessionId : usage[by];
 }
 
@@ -85,7 +85,7 @@ function viewProjectGroup(
   by: 'project' | 'branch',
   names: ReadonlyMap<string, string>,
 ): UsageRow {
-  const project = shorten(group.example.project);
+  const project = abbreviateHome(group.example.project);
   const key = by === 'project' ? project : group.example.branch;
   return { key, ...viewSums(group), project, name: names.get(project ?? '') };
 }

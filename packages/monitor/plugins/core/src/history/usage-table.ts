@@ -35,7 +35,7 @@ interface TableOptions {
  *
  * @param usages sorted by session and turn, as from `History.usage`
  */
-export async function usageTable(
+export async function buildUsageTable(
   usages: AsyncIterable<TurnUsage>,
   { groupKey, estimateCost, withModels }: TableOptions,
 ) {

@@ -3,7 +3,7 @@ import type { Insights } from '@aepkit/api';
 import type { HistoryReader, PeriodQuery, Wait } from '@aepkit/history';
 
 import { median } from './aggregate.js';
-import { type Day, findDay } from './days.js';
+import { type Day, findDayIndex } from './days.js';
 
 type WaitSums = Pick<Insights['waiting'], 'requests' | 'waitedMs' | 'answered' | 'medianMs'>;
 type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
@@ -34,7 +34,7 @@ export async function readWaits(
   days: readonly Day[],
 ): Promise<{ total: WaitSums; rows: (Day & WaitSums)[]; sessionIds: ReadonlySet<number> }> {
   const waits = await Array.fromAsync(history.waits(period));
-  const byDay = Map.groupBy(waits, ({ askedAt }) => findDay(days, askedAt));
+  const byDay = Map.groupBy(waits, ({ askedAt }) => findDayIndex(days, askedAt));
   const now = Date.now();
   return {
     total: sumWaits(waits, now),

@@ -77,14 +77,14 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
     name: 'page',
     needs: { commandName: optional(COMMAND_NAME), workers: SERVICE_WORKERS },
     setup(host, _values, { commandName, workers }) {
-      let own: URL | undefined;
+      let listenUrl: URL | undefined;
       for (const [path, file] of Object.entries(VIEWS)) {
         host.route(
           path,
           METHODS,
           'open',
           async (c) =>
-            redirectToAddress(c, own) ?? serveFile(c, folder, file, await commandName?.()),
+            redirectToAddress(c, listenUrl) ?? serveFile(c, folder, file, await commandName?.()),
         );
       }
       host.route('/assets/:name', METHODS, 'open', (c) =>
@@ -96,7 +96,7 @@ export function createPagePlugin(folder: string): Plugin<Empty> {
       workers.allow(`/${WORKER}`);
       return {
         start(url) {
-          own = new URL(localUrl(url));
+          listenUrl = new URL(localUrl(url));
         },
       };
     },
@@ -114,10 +114,10 @@ export function serveDemo(c: Context, folder: string): Promise<Response> {
  * different loopback address, and `localhost` could send the page's requests there. With HTTPS, the
  * certificate already prevents that.
  */
-function redirectToAddress(c: Context, own: URL | undefined): Response | undefined {
+function redirectToAddress(c: Context, listenUrl: URL | undefined): Response | undefined {
   const url = new URL(c.req.url);
-  if (own?.protocol !== 'http:' || url.host !== `localhost:${own.port}`) return undefined;
-  url.hostname = own.hostname;
+  if (listenUrl?.protocol !== 'http:' || url.host !== `localhost:${listenUrl.port}`) return undefined;
+  url.hostname = listenUrl.hostname;
   return new Response(null, { status: 302, headers: { location: url.href } });
 }
 
@@ -139,12 +139,12 @@ async function serveFile(
   }
 
   // Larger files are precompressed by the build.
-  const accepted = c.req.header('accept-encoding')?.split(/, */) ?? [];
+  const acceptedEncodings = c.req.header('accept-encoding')?.split(/, */) ?? [];
   const encoding = ['br', 'gzip'].find(
-    (each) => command === 'aep' && accepted.includes(each) && existsSync(`${path}.${each}`),
+    (each) => command === 'aep' && acceptedEncodings.includes(each) && existsSync(`${path}.${each}`),
   );
-  const stored = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
-  const bytes = command === 'aep' ? stored : withCommand(stored, command);
+  const contents = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
+  const bytes = command === 'aep' ? contents : withCommand(contents, command);
 
   const etag = `"${hash('sha256', bytes, 'base64url')}"`;
   const headers: Record<string, string> = { ...HEADERS, 'content-type': type, etag };

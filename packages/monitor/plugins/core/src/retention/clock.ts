@@ -24,7 +24,7 @@ export interface Reading {
 }
 
 /** Returns the last clock reading, falling back to the latest arrival. */
-export async function findLastUse(history: History): Promise<number> {
+export async function readLastUse(history: History): Promise<number> {
   const seenAt = await history.checkpoint(SEEN_AT);
   if (seenAt !== undefined) return seenAt;
   const arrivals = (await history.senders()).map(({ arrivedAt }) => arrivedAt);
@@ -48,14 +48,14 @@ export async function readClock(
   const now = Date.now();
   // `SEEN_AT` is read first and written last, so another collector can't see a jump as settled.
   const seenAt = (await history.checkpoint(SEEN_AT)) ?? lastUse;
-  const before = (await history.checkpoint(TRUSTED_AT)) ?? seenAt;
+  const previousTrusted = (await history.checkpoint(TRUSTED_AT)) ?? seenAt;
   const hasJumped = Math.abs(now - seenAt) > Math.min(keepMs, MAX_STEP_MS);
-  const advanced = Math.min(now, hasJumped ? before : before + now - seenAt);
-  if (hasJumped) await history.setCheckpoint(JUMPED_AT, advanced);
+  const nextTrusted = Math.min(now, hasJumped ? previousTrusted : previousTrusted + now - seenAt);
+  if (hasJumped) await history.setCheckpoint(JUMPED_AT, nextTrusted);
 
   // By then, all sessions from before the jump have expired whichever date was right.
-  const isSettled = advanced - ((await history.checkpoint(JUMPED_AT)) ?? 0) > keepMs;
-  const trusted = isConfirmed || isSettled ? now : advanced;
+  const isSettled = nextTrusted - ((await history.checkpoint(JUMPED_AT)) ?? 0) > keepMs;
+  const trusted = isConfirmed || isSettled ? now : nextTrusted;
   await history.setCheckpoint(TRUSTED_AT, trusted);
   await history.setCheckpoint(SEEN_AT, now);
   return { now, trusted, hasJumped };

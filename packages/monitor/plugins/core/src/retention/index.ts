@@ -8,7 +8,7 @@ import { serial } from '@aepkit/utils';
 import { API } from '../api/index.js';
 import { DAY_MS } from '../history/days.js';
 import { forgetDeleted } from '../history/deletion-routes.js';
-import { findLastUse, readClock } from './clock.js';
+import { readLastUse, readClock } from './clock.js';
 
 const MB = 1024 ** 2;
 const INTERVAL_MS = 3_600_000;
@@ -51,11 +51,11 @@ export const retentionPlugin = definePlugin({
     const offsetReaders: (() => Promise<number>)[] = [];
     let timer: NodeJS.Timeout | undefined;
 
-    const lastUse = await findLastUse(history);
+    const lastUse = await readLastUse(history);
     const inOrder = serial();
 
     /** Returns the expiry cutoff, or undefined if there is no age limit. */
-    async function findCutoff({ isConfirmed = false } = {}): Promise<number | undefined> {
+    async function computeCutoff({ isConfirmed = false } = {}): Promise<number | undefined> {
       const keepMs = days === 0 ? Infinity : days * DAY_MS;
       const { now, trusted, hasJumped } = await readClock(history, {
         keepMs,
@@ -76,7 +76,7 @@ export const retentionPlugin = definePlugin({
 
     async function prune({ isConfirmed = false } = {}): Promise<Deleted> {
       // A full disk keeps the clock from being saved, but that's when `keep-mb` is needed most.
-      const before = await inOrder(() => findCutoff({ isConfirmed })).catch((error: unknown) => {
+      const before = await inOrder(() => computeCutoff({ isConfirmed })).catch((error: unknown) => {
         if (megabytes === 0) throw error;
         return undefined;
       });
@@ -95,8 +95,8 @@ export const retentionPlugin = definePlugin({
 
     /** The clock is read even without a limit, since one can be set at any time. */
     function tick(): void {
-      const done = hasLimit() ? prune() : inOrder(() => findCutoff());
-      done.catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
+      const task = hasLimit() ? prune() : inOrder(() => computeCutoff());
+      task.catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
     }
 
     function restartTimer(): void {
@@ -129,8 +129,8 @@ export const retentionPlugin = definePlugin({
         restartTimer();
       },
       // A new limit deletes nothing for an hour, which leaves time to fix a typo.
-      reload(changed) {
-        ({ 'keep-days': days, 'keep-mb': megabytes } = changed);
+      reload(newValues) {
+        ({ 'keep-days': days, 'keep-mb': megabytes } = newValues);
         restartTimer();
       },
       async stop() {

@@ -6,7 +6,7 @@ import { tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { checkReadableRights } from '../../src/audit/doctor.js';
+import { checkExposedCredentials } from '../../src/audit/doctor.js';
 import { appendAudit, readAudit } from '../../src/audit/log.js';
 
 it('a flood of rejections does not push a change out of the log, and a cut line is skipped', async () => {
@@ -56,7 +56,7 @@ it('doctor warns of tokens with the scope control that an agent can read, and of
   ];
   await writeFile(dir.file('tokens'), lines.join('\n'));
   const check = async (values: object) => {
-    const findings = await Array.fromAsync(checkReadableRights({ data: dir.path, ...values }));
+    const findings = await Array.fromAsync(checkExposedCredentials({ data: dir.path, ...values }));
     return findings.map(({ text }) => /token \w+|AEP_TOKEN|sandboxes/.exec(text)?.[0]);
   };
 

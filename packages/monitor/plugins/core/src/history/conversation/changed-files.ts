@@ -48,34 +48,34 @@ export function countChars({ hunks }: Pick<Diff, 'hunks'>): number {
 
 /** `maxLines` is shared across all the diffs. If it's 0, none are returned. */
 export function viewDiffs(diffs: readonly DiffText[], maxLines: number): Diff[] {
-  let left = maxLines;
+  let remainingLines = maxLines;
   return (maxLines === 0 ? [] : diffs).map((diff) => {
-    const view = viewDiff(diff, left);
-    left = Math.max(0, left - view.lines);
+    const view = viewDiff(diff, remainingLines);
+    remainingLines = Math.max(0, remainingLines - view.lines);
     return view;
   });
 }
 
 export function viewDiff(diff: DiffText, maxLines: number): Diff {
-  const all = diff.hunks.map((hunk) => (diff.form.startsWith('replace') ? trimEnd(hunk) : hunk));
-  const lines = all.flatMap((hunk) => hunk.lines);
-  const noDiff = findNoDiff(diff.form, lines);
+  const allHunks = diff.hunks.map((hunk) => (diff.form.startsWith('replace') ? trimEnd(hunk) : hunk));
+  const lines = allHunks.flatMap((hunk) => hunk.lines);
+  const noDiff = noDiffReason(diff.form, lines);
   if (noDiff !== null) return { hunks: [], lines: 0, noDiff, caveat: null, isRedacted: false };
 
   const hunks: Hunk[] = [];
-  let left = maxLines;
-  for (const hunk of all) {
-    const shown = hunk.lines
-      .slice(0, left)
+  let remainingLines = maxLines;
+  for (const hunk of allHunks) {
+    const visibleLines = hunk.lines
+      .slice(0, remainingLines)
       .map((line) => cutText(line, MAX_LINE_CHARS).toWellFormed());
-    if (shown.length > 0) hunks.push({ ...hunk, lines: shown });
-    left -= shown.length;
+    if (visibleLines.length > 0) hunks.push({ ...hunk, lines: visibleLines });
+    remainingLines -= visibleLines.length;
   }
   const isRedacted = lines.some((line) => line.includes('[REDACTED:'));
   return { hunks, lines: lines.length, noDiff, caveat: CAVEATS[diff.form] ?? null, isRedacted };
 }
 
-function findNoDiff(form: DiffForm, lines: readonly string[]): Diff['noDiff'] {
+function noDiffReason(form: DiffForm, lines: readonly string[]): Diff['noDiff'] {
   if (form === 'secret') return 'secret-file';
   if (form === 'unlisted') return 'not-reported';
   return lines.some((line) => BINARY.test(line)) ? 'binary' : null;

@@ -4,7 +4,7 @@ import type { AddRoute } from '@aepkit/api/server';
 import { RouteError } from '@aepkit/utils/http';
 
 import type { CatalogReader } from '../sessions/catalog.js';
-import { viewRows } from '../sessions/rows.js';
+import { viewSessions } from '../sessions/rows.js';
 import { findTarget } from '../turn-rows.js';
 import { requireContentAccess, unknownCall, unknownSession } from '../views.js';
 import { createChangesReader, editRoutes } from './edit-routes.js';
@@ -20,16 +20,16 @@ const MAX_WINDOW_CHARS = 8_000_000;
 const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
 
 export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
-  const open = createSessionOpener(history);
+  const openSession = createSessionOpener(history);
   const readChanges = createChangesReader(history);
-  editRoutes(api, open, readChanges);
+  editRoutes(api, openSession, readChanges);
 
   api(ROUTES['GET /api/sessions/{sessionId}/conversation'], async (input, caller) => {
     const { sessionId, at, count } = input;
-    const session = await open(sessionId, caller);
+    const session = await openSession(sessionId, caller);
     const { entries, textState } = session;
-    const wanted = at === undefined ? input : await findTarget(history, { sessionId, event: at });
-    const target = findEntry(session, wanted);
+    const locator = at === undefined ? input : await findTarget(history, { sessionId, event: at });
+    const target = findEntryIndex(session, locator);
     const start =
       target === undefined ? (input.from ?? entries.length - count) : target - input.lead;
     const from = Math.max(0, start);
@@ -47,29 +47,29 @@ export function conversationRoutes(api: AddRoute, history: CatalogReader): void 
 
   api(ROUTES['GET /api/sessions/{sessionId}/conversation/{item}/calls'], async (input, caller) => {
     const { sessionId, item, from, count } = input;
-    const session = await open(sessionId, caller);
+    const session = await openSession(sessionId, caller);
     const entry = session.entries.find(({ id }) => id === item);
     if (entry === undefined) throw unknownItem();
 
-    const all = listCalls(entry);
-    const numbers = all.slice(from, from + count).map(({ number }) => number);
+    const entryCalls = listCalls(entry);
+    const numbers = entryCalls.slice(from, from + count).map(({ number }) => number);
     const rows = await session.readRows('calls', numbers);
     const calls = numbers.flatMap((number) => rows.get(number) ?? []);
-    return { total: all.length, calls: calls.map((call) => viewSessionCall(session, call)) };
+    return { total: entryCalls.length, calls: calls.map((call) => viewSessionCall(session, call)) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/markdown'], async ({ sessionId, turn }, caller) => {
     requireContentAccess(caller);
-    const session = await open(sessionId, caller);
-    const [about] = await viewRows(history, await history.sessions({ sessionId }), caller);
-    if (about === undefined) throw unknownSession();
+    const session = await openSession(sessionId, caller);
+    const [summary] = await viewSessions(history, await history.sessions({ sessionId }), caller);
+    if (summary === undefined) throw unknownSession();
 
     const entries = session.entries.filter((entry) => turn === undefined || entry.turn === turn);
     if (turn !== undefined && entries.length === 0) throw unknownTurn();
     const items = readItems(session, entries, WHOLE_TEXT_CHARS);
     const todos = turn === undefined ? viewTodos(await readTodos(session)) : [];
     const changes = await readChanges(session, { turn, ...EXPORTED_CHANGES });
-    return { markdown: await toMarkdown(about, items, { changes, todos }) };
+    return { markdown: await toMarkdown(summary, items, { changes, todos }) };
   });
 }
 
@@ -86,27 +86,27 @@ interface Target {
 /**
  * Returns the target's index, or undefined if no target was given. Throws a 404 if it's missing.
  */
-function findEntry(
+function findEntryIndex(
   session: OpenSession,
   { item, turn, call, event, time }: Target,
 ): number | undefined {
   const { entries, rows } = session;
-  const find = (matches: (entry: Entry) => boolean, error: () => RouteError): number => {
+  const requireIndex = (matches: (entry: Entry) => boolean, error: () => RouteError): number => {
     const index = entries.findIndex(matches);
     if (index < 0) throw error();
     return index;
   };
-  if (item !== undefined) return find(({ id }) => id === item, unknownItem);
-  if (turn !== undefined) return find((entry) => entry.turn === turn, unknownTurn);
+  if (item !== undefined) return requireIndex(({ id }) => id === item, unknownItem);
+  if (turn !== undefined) return requireIndex((entry) => entry.turn === turn, unknownTurn);
   if (call !== undefined) {
     const row = rows.calls.get(call);
     // To-do list updates have no entry of their own.
-    if (row !== undefined && changesTodos(row)) return findEntry(session, { time: row.startedAt });
-    return find((entry) => hasCall(entry, call), unknownCall);
+    if (row !== undefined && changesTodos(row)) return findEntryIndex(session, { time: row.startedAt });
+    return requireIndex((entry) => hasCall(entry, call), unknownCall);
   }
   if (time === undefined) return undefined;
 
-  const exact = entries.findIndex((entry) => event !== undefined && findEvent(entry) === event);
+  const exact = entries.findIndex((entry) => event !== undefined && textEventId(entry) === event);
   if (exact >= 0) return exact;
   const last = entries.findLastIndex((entry) => entry.time <= time);
   return Math.max(0, last);
@@ -118,7 +118,7 @@ function hasCall(entry: Entry, call: number): boolean {
 }
 
 /** Returns the id of the Event that holds an entry's text. */
-function findEvent(entry: Entry): string | null | undefined {
+function textEventId(entry: Entry): string | null | undefined {
   if ('calls' in entry) return entry.work?.report?.event;
   if (entry.kind === 'commit') return undefined;
   return 'event' in entry.row ? entry.row.event : entry.row.startEvent;

@@ -28,7 +28,7 @@ const MAX_RESPONSE_CHARS = 4_000_000;
 /** The limit for commits and pull requests combined. The latest are kept. */
 const MAX_COMMITS = 1000;
 /** Number of files whose net line counts are cached. */
-const MAX_KNOWN_FILES = 20_000;
+const MAX_CACHED_FILES = 20_000;
 
 /** A row with the turn of its call. */
 type InTurn<Row> = Row & { readonly turn: number | null };
@@ -48,40 +48,40 @@ type ChangesReader = (session: OpenSession, query: ChangesQuery) => Promise<Chan
 
 /** Creates a caching reader for a session's net changes. */
 export function createChangesReader(history: HistoryReader): ChangesReader {
-  const known: KnownFiles = new BoundedMap(MAX_KNOWN_FILES);
+  const cache: NetChangeCache = new BoundedMap(MAX_CACHED_FILES);
 
   return async (session, { turn, after, until, path, lines, from, count }) => {
     const { rows, textState } = session;
-    const all = listDone(rows);
-    const start = countUpTo(all, after) ?? 0;
-    const edits = all
-      .slice(start, countUpTo(all, until))
+    const allEdits = listCompletedEdits(rows);
+    const start = countUpTo(allEdits, after) ?? 0;
+    const edits = allEdits
+      .slice(start, countUpTo(allEdits, until))
       .filter((edit) => (turn ?? edit.turn) === edit.turn);
-    const isWanted = ({ file }: NetFile) =>
+    const matchesPath = ({ file }: NetFile) =>
       path === undefined || [file.path, file.name].includes(path);
 
     const calls = [...rows.calls.values()].filter((call) => (turn ?? call.turn) === call.turn);
-    const changed = await combineFiles(
+    const netFiles = await combineFiles(
       session,
       listChangedFiles(rows.activity, edits, calls),
-      known,
+      cache,
     );
-    const files = changed.filter(isWanted);
+    const files = netFiles.filter(matchesPath);
     // Without content access, the sort order would leak information about the names.
     if (textState === 'shown') {
       files.sort((a, b) => ((a.file.name ?? '') < (b.file.name ?? '') ? -1 : 1));
     }
 
-    const reportsShellEdits = changed.some(({ file }) => file.byCommand);
-    const since = all[start - 1]?.time ?? -Infinity;
+    const reportsShellEdits = netFiles.some(({ file }) => file.byCommand);
+    const since = allEdits[start - 1]?.time ?? -Infinity;
     const isInScope = (row: InTurn<{ time: number }>) =>
       row.time >= since && (turn ?? row.turn) === row.turn;
-    const made = withTurns(
+    const gitResults = withTurns(
       rows,
       await readAll(history, 'commits', { sessionId: rows.sessionId }),
     ).filter(isInScope);
-    const ofKind = (wanted: string) =>
-      made.slice(-MAX_COMMITS).filter(({ kind }) => kind === wanted);
+    const ofKind = (resultKind: string) =>
+      gitResults.slice(-MAX_COMMITS).filter(({ kind }) => kind === resultKind);
     return {
       total: files.length,
       ...sumLines(files.map(({ file }) => file)),
@@ -101,23 +101,23 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
   };
 }
 
-export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: ChangesReader): void {
+export function editRoutes(api: AddRoute, openSession: SessionOpener, readChanges: ChangesReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
     if (input.path !== undefined) requireContentAccess(caller);
-    return readChanges(await open(input.sessionId, caller), input);
+    return readChanges(await openSession(input.sessionId, caller), input);
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/edits'], async (input, caller) => {
     const { sessionId, call, from, count } = input;
-    const session = await open(sessionId, caller);
+    const session = await openSession(sessionId, caller);
     // A move is one edit here, though it has a row for each of its paths.
-    const all = listDone(session.rows).filter(
+    const allEdits = listCompletedEdits(session.rows).filter(
       (edit, index, list) =>
         !(edit.change === 'deleted' && list[index + 1]?.movedFrom === edit.path) &&
         (call ?? edit.call) === edit.call,
     );
-    const edits = await readEdits(session, all.slice(from, from + count), input.lines);
-    return { total: all.length, edits };
+    const edits = await readEdits(session, allEdits.slice(from, from + count), input.lines);
+    return { total: allEdits.length, edits };
   });
 }
 
@@ -125,7 +125,7 @@ function viewCommit({ time, turn, call, title }: InTurn<StoredRow<'commits'>>) {
   return { time, turn, call, title };
 }
 
-function listDone({ edits, calls }: SessionRows): DoneEdit[] {
+function listCompletedEdits({ edits, calls }: SessionRows): DoneEdit[] {
   return listEdits({ edits: [...edits.values()], calls: [...calls.values()] });
 }
 
@@ -176,24 +176,24 @@ interface NetFile {
 }
 
 /** Net changes without diffs, keyed by a digest of the file's edits. Null if they cancel out. */
-type KnownFiles = BoundedMap<(Omit<NetChange, 'diffs'> & { diffs: [] }) | null>;
+type NetChangeCache = BoundedMap<(Omit<NetChange, 'diffs'> & { diffs: [] }) | null>;
 
 /** The page asks again after every Event, so only files with new edits are read and combined. */
 async function combineFiles(
   session: OpenSession,
   histories: readonly FileHistory<DoneEdit>[],
-  known: KnownFiles,
+  cache: NetChangeCache,
 ): Promise<NetFile[]> {
   const reader = new DiffReader();
   const { activity } = session.rows;
   const files: NetFile[] = [];
   for (const history of histories) {
     const key = digest(JSON.stringify(history));
-    if (!known.has(key)) {
+    if (!cache.has(key)) {
       const change = await session.readDiffs(reader.combine(history), 'counts');
-      known.set(key, change && { ...change, diffs: [] });
+      cache.set(key, change && { ...change, diffs: [] });
     }
-    const net = known.get(key) ?? null;
+    const net = cache.get(key) ?? null;
     if (net === null) continue;
     files.push({ history, file: { ...sumFile(history, activity.folder), ...net } });
   }
@@ -202,14 +202,14 @@ async function combineFiles(
 
 async function addDiffs(
   session: OpenSession,
-  wanted: readonly NetFile[],
+  netFiles: readonly NetFile[],
   maxLines: number,
 ): Promise<ChangedFile[]> {
-  if (maxLines === 0) return wanted.map(({ file }) => file);
+  if (maxLines === 0) return netFiles.map(({ file }) => file);
   const reader = new DiffReader();
   const files: ChangedFile[] = [];
   let chars = 0;
-  for (const { file, history } of wanted) {
+  for (const { file, history } of netFiles) {
     const change = await session.readDiffs(reader.combine(history), 'lines');
     const diffs = viewDiffs(change?.diffs ?? [], maxLines);
     files.push({ ...file, diffs });

@@ -3,7 +3,7 @@ import { findToolAction, isRewound } from '@aepkit/activity';
 import type { StoredRow } from '@aepkit/history';
 
 import type { CallRow, SessionRows, TurnRow } from './session-rows.js';
-import { findSubagents, type Subagents, type SubagentWork } from './subagents.js';
+import { linkSubagents, type Subagents, type SubagentWork } from './subagents.js';
 
 type MessageRow = StoredRow<'messages'>;
 type RequestRow = StoredRow<'requests'>;
@@ -12,7 +12,7 @@ type CommitRow = StoredRow<'commits'>;
 /** Number of steps in a row that are always shown. */
 const MAX_OPEN_STEPS = 8;
 
-interface Place {
+interface EntryBase {
   readonly id: string;
   readonly time: number;
   readonly turn: number | null;
@@ -20,7 +20,7 @@ interface Place {
 }
 
 /** An entry for one or more calls. */
-export interface CallsEntry extends Place {
+export interface CallsEntry extends EntryBase {
   readonly kind: 'calls' | 'edits' | 'call' | 'plan' | 'question' | 'subagent';
   readonly calls: [CallRow, ...CallRow[]];
   /** The permission prompt or form. An entry with a request has only one call. */
@@ -31,13 +31,13 @@ export interface CallsEntry extends Place {
 /** A conversation item, represented by its underlying rows. */
 export type Entry =
   | CallsEntry
-  | (Place & { readonly kind: 'start' | 'taken-back' | 'end'; readonly row: TurnRow })
-  | (Place & { readonly kind: 'message'; readonly row: MessageRow })
-  | (Place & { readonly kind: 'commit'; readonly row: CommitRow })
-  | (Place & { readonly kind: 'request'; readonly row: RequestRow });
+  | (EntryBase & { readonly kind: 'start' | 'taken-back' | 'end'; readonly row: TurnRow })
+  | (EntryBase & { readonly kind: 'message'; readonly row: MessageRow })
+  | (EntryBase & { readonly kind: 'commit'; readonly row: CommitRow })
+  | (EntryBase & { readonly kind: 'request'; readonly row: RequestRow });
 
 /** A message, call or request, to be sorted by time within its turn. */
-type Moment = { readonly time: number; readonly turn: number | null } & (
+type TimedRow = { readonly time: number; readonly turn: number | null } & (
   { readonly message: MessageRow } | { readonly call: CallRow } | { readonly request: RequestRow }
 );
 
@@ -51,49 +51,49 @@ interface CallInfo {
 
 /** Returns a session's entries in reading order. */
 export function buildEntries(rows: SessionRows): readonly Entry[] {
-  const asked = rows.requests.filter(({ outcome }) => outcome !== 'auto');
+  const promptedRequests = rows.requests.filter(({ outcome }) => outcome !== 'auto');
   const info: CallInfo = {
-    subagents: findSubagents(rows),
-    requests: new Map(asked.map((request) => [request.call, request])),
+    subagents: linkSubagents(rows),
+    requests: new Map(promptedRequests.map((request) => [request.call, request])),
     editing: new Set(Array.from(rows.edits.values(), ({ call }) => call)),
     commits: Map.groupBy(rows.commits.values(), ({ call }) => call),
   };
-  const byTurn = Map.groupBy(listMoments(rows, info), (moment) => findTurn(rows.turns, moment));
+  const byTurn = Map.groupBy(listTimedRows(rows, info), (timedRow) => findTurn(rows.turns, timedRow));
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const builder = new TurnBuilder(turn, info);
     if (turn && isRewound(rows.activity, turn.startedAt)) builder.markRewound(turn);
     // The sort is stable, so a message stays ahead of a call with the same timestamp.
-    const moments = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
-    for (const moment of moments) builder.add(moment);
+    const timedRows = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
+    for (const timedRow of timedRows) builder.add(timedRow);
     return builder.finish();
   });
 }
 
-function listMoments({ messages, calls, requests }: SessionRows, info: CallInfo): Moment[] {
+function listTimedRows({ messages, calls, requests }: SessionRows, info: CallInfo): TimedRow[] {
   const { byId } = info.subagents;
   // A call's `startedAt` excludes its wait for approval, but it belongs where it was requested.
-  const findTime = ({ number, startedAt }: CallRow): number =>
+  const requestedAt = ({ number, startedAt }: CallRow): number =>
     Math.min(startedAt, info.requests.get(number)?.askedAt ?? startedAt);
   const isInSubagent = ({ subagent }: CallRow | MessageRow): boolean => byId.has(subagent ?? '');
-  const said = [...messages.values()].filter(
+  const mainMessages = [...messages.values()].filter(
     (message) => message.kind !== 'delegation' && !isInSubagent(message),
   );
   // A request that has a call is shown with that call.
-  const answered = requests.filter(({ call, answer }) => call === null && answer !== null);
+  const standaloneRequests = requests.filter(({ call, answer }) => call === null && answer !== null);
   return [
-    ...said.map((message) => ({ time: message.time, turn: message.turn, message })),
+    ...mainMessages.map((message) => ({ time: message.time, turn: message.turn, message })),
     ...[...calls.values()]
       .filter((call) => !isInSubagent(call))
-      .map((call) => ({ time: findTime(call), turn: call.turn, call })),
-    ...answered.map((request) => ({ time: request.askedAt, turn: request.turn, request })),
+      .map((call) => ({ time: requestedAt(call), turn: call.turn, call })),
+    ...standaloneRequests.map((request) => ({ time: request.askedAt, turn: request.turn, request })),
   ];
 }
 
 /** Returns a row's turn number, falling back to the last turn that started before it. */
 export function findTurn(
   turns: readonly TurnRow[],
-  { turn, time }: Pick<Moment, 'turn' | 'time'>,
+  { turn, time }: Pick<TimedRow, 'turn' | 'time'>,
 ): number | null {
   return turn ?? turns.findLast(({ startedAt }) => startedAt <= time)?.number ?? null;
 }
@@ -113,21 +113,21 @@ class TurnBuilder {
     this.#entries.push({
       kind: 'start',
       row: turn,
-      ...this.#place('turn', turn.number, turn.startedAt),
+      ...this.#createBase('turn', turn.number, turn.startedAt),
     });
   }
 
   markRewound(row: TurnRow): void {
     const kind = 'taken-back';
-    this.#entries.push({ kind, row, ...this.#place(kind, row.number, row.startedAt) });
+    this.#entries.push({ kind, row, ...this.#createBase(kind, row.number, row.startedAt) });
   }
 
-  add(moment: Moment): void {
-    if ('call' in moment) this.#addCall(moment.call);
-    else if ('message' in moment) this.#addMessage(moment.message);
+  add(timedRow: TimedRow): void {
+    if ('call' in timedRow) this.#addCall(timedRow.call);
+    else if ('message' in timedRow) this.#addMessage(timedRow.message);
     else {
-      const { request: row, time } = moment;
-      this.#entries.push({ kind: 'request', row, ...this.#place('request', row.number, time) });
+      const { request: row, time } = timedRow;
+      this.#entries.push({ kind: 'request', row, ...this.#createBase('request', row.number, time) });
     }
   }
 
@@ -143,7 +143,7 @@ class TurnBuilder {
     if (row.kind === 'text' && row.fingerprint === this.#lastText) return;
     if (row.kind === 'text') this.#lastText = row.fingerprint;
     if (row.kind === 'prompt') this.#lastText = null;
-    this.#entries.push({ kind: 'message', row, ...this.#place('message', row.number, row.time) });
+    this.#entries.push({ kind: 'message', row, ...this.#createBase('message', row.number, row.time) });
   }
 
   #addCall(call: CallRow): void {
@@ -156,7 +156,7 @@ class TurnBuilder {
     this.#addToEntry(kind, call, request);
     if (kind === 'call' && this.#hasEdited(call)) this.#addToEntry('edits', call, undefined);
     for (const row of this.#info.commits.get(call.number) ?? []) {
-      this.#entries.push({ kind: 'commit', row, ...this.#place('commit', row.number, row.time) });
+      this.#entries.push({ kind: 'commit', row, ...this.#createBase('commit', row.number, row.time) });
     }
   }
 
@@ -180,11 +180,11 @@ class TurnBuilder {
       return;
     }
     const work = this.#info.subagents.byCall.get(call.number);
-    const place = this.#place(kind, call.number, call.startedAt);
-    this.#entries.push({ kind, calls: [call], request, work, ...place });
+    const base = this.#createBase(kind, call.number, call.startedAt);
+    this.#entries.push({ kind, calls: [call], request, work, ...base });
   }
 
-  #place(name: string, number: number, time: number): Place {
+  #createBase(name: string, number: number, time: number): EntryBase {
     return { id: `${name}-${number}`, time, turn: this.#turn?.number ?? null };
   }
 }
@@ -215,21 +215,21 @@ export function toEnd(row: TurnRow): Entry {
 /** Folds long runs of steps, except for those that a reader must not miss. */
 function foldSteps(entries: readonly Entry[]): void {
   let steps = 0;
-  let stretch: Entry[] = [];
-  const close = (): void => {
-    const [first] = stretch;
+  let foldable: Entry[] = [];
+  const flushFold = (): void => {
+    const [first] = foldable;
     // A fold would take as much room as a single step.
-    if (first !== undefined && stretch.length > 1) {
-      for (const entry of stretch) entry.fold = { id: first.id, steps: stretch.length };
+    if (first !== undefined && foldable.length > 1) {
+      for (const entry of foldable) entry.fold = { id: first.id, steps: foldable.length };
     }
-    stretch = [];
+    foldable = [];
   };
   for (const entry of entries) {
     steps = isStep(entry) ? steps + 1 : 0;
-    if (steps > MAX_OPEN_STEPS && !standsOut(entry)) stretch.push(entry);
-    else close();
+    if (steps > MAX_OPEN_STEPS && !isNotable(entry)) foldable.push(entry);
+    else flushFold();
   }
-  close();
+  flushFold();
 }
 
 function isStep(entry: Entry): boolean {
@@ -237,7 +237,7 @@ function isStep(entry: Entry): boolean {
   return ['calls', 'edits', 'call', 'subagent', 'commit'].includes(entry.kind);
 }
 
-function standsOut(entry: Entry): boolean {
+function isNotable(entry: Entry): boolean {
   if (!('calls' in entry)) return entry.kind === 'commit';
   return entry.calls.some(({ outcome, tests }) => outcome !== 'completed' || tests !== null);
 }

@@ -46,30 +46,30 @@ export async function readRecap(
   requireContentAccess(caller);
   const session = await createSessionOpener(history)(sessionId, caller);
   const { activity } = session.rows;
-  const takenBack = session.entries.flatMap(({ kind, turn }) =>
+  const rewoundTurns = session.entries.flatMap(({ kind, turn }) =>
     kind === 'taken-back' ? turn : [],
   );
   const entries = session.entries
-    .filter(({ turn }) => !takenBack.includes(turn))
+    .filter(({ turn }) => !rewoundTurns.includes(turn))
     .filter(
       (entry) =>
         entry.kind === 'start' ||
         (entry.kind === 'message' && ['prompt', 'text'].includes(entry.row.kind)),
     );
 
-  const opening = await readMessages(session, entries.slice(0, MAX_ENTRIES));
-  const prompts = opening.filter(({ kind }) => kind === 'prompt');
+  const firstMessages = await readMessages(session, entries.slice(0, MAX_ENTRIES));
+  const prompts = firstMessages.filter(({ kind }) => kind === 'prompt');
   const request = prompts.find(({ time }) => time === activity.firstPrompt?.time) ?? prompts[0];
 
-  const later = entries.slice(entries.findIndex(({ id }) => id === request?.id) + 1);
-  const turns = [...new Set(later.map(({ turn }) => turn))].slice(-MAX_TURNS);
-  const recent = later.filter(
-    (entry, index) => turns.includes(entry.turn) && !(isText(entry) && isText(later[index + 1])),
+  const laterEntries = entries.slice(entries.findIndex(({ id }) => id === request?.id) + 1);
+  const turns = [...new Set(laterEntries.map(({ turn }) => turn))].slice(-MAX_TURNS);
+  const recentEntries = laterEntries.filter(
+    (entry, index) => turns.includes(entry.turn) && !(isText(entry) && isText(laterEntries[index + 1])),
   );
   return {
     activity,
     request: request?.text,
-    messages: await readMessages(session, recent.slice(-MAX_ENTRIES)),
+    messages: await readMessages(session, recentEntries.slice(-MAX_ENTRIES)),
     todos: await readTodos(session),
     changes: await createChangesReader(history)(session, { lines: 0, from: 0, count: MAX_FILES }),
   };

@@ -40,39 +40,39 @@ type Session = Pick<SessionRows, 'sessionId' | 'activity'>;
 export async function readSessionRows(
   history: HistoryReader,
   { sessionId, activity }: Session,
-  earlier?: SessionRows,
+  previous?: SessionRows,
 ): Promise<SessionRows> {
-  const before = earlier?.activity;
+  const previousActivity = previous?.activity;
   // A transcript may still report that an unclear call has failed.
-  const unclearCalls = before?.unclearCalls.map(([_id, number]) => number) ?? [];
-  const openCalls = before?.openCalls.map(({ number }) => number) ?? [];
-  const background = before?.background.map(({ call }) => call.number) ?? [];
-  const openEdits = before?.openEdits.map(({ number }) => number) ?? [];
+  const unclearCalls = previousActivity?.unclearCalls.map(([_id, number]) => number) ?? [];
+  const openCalls = previousActivity?.openCalls.map(({ number }) => number) ?? [];
+  const background = previousActivity?.background.map(({ call }) => call.number) ?? [];
+  const openEdits = previousActivity?.openEdits.map(({ number }) => number) ?? [];
 
   const [turns, requests, calls, messages, edits, commits] = await Promise.all([
     readAll(history, 'turns', { sessionId, columns: TURN_COLUMNS }),
     readAll(history, 'requests', { sessionId }),
     readIncrementally(history, 'calls', {
       query: { sessionId, columns: CALL_COLUMNS },
-      cached: earlier?.calls,
+      cached: previous?.calls,
       openNumbers: [...openCalls, ...unclearCalls, ...background],
       last: activity.calls,
     }),
     readIncrementally(history, 'messages', {
       query: { sessionId },
-      cached: earlier?.messages,
+      cached: previous?.messages,
       openNumbers: [],
       last: activity.messages,
     }),
     readIncrementally(history, 'edits', {
       query: { sessionId },
-      cached: earlier?.edits,
+      cached: previous?.edits,
       openNumbers: openEdits,
       last: activity.edits,
     }),
     readIncrementally(history, 'commits', {
       query: { sessionId },
-      cached: earlier?.commits,
+      cached: previous?.commits,
       openNumbers: [],
       last: activity.commits,
     }),
@@ -87,7 +87,7 @@ type Row<Table extends GrowingTable, Column extends keyof StoredRow<Table>> = Pi
   Column | 'number'
 >;
 
-interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Table>> {
+interface IncrementalQuery<Table extends GrowingTable, Column extends keyof StoredRow<Table>> {
   readonly query: { readonly sessionId: number; readonly columns?: readonly (Column | 'number')[] };
   readonly cached: ReadonlyMap<number, Row<Table, Column>> | undefined;
   /** Numbers of cached rows that may have changed. */
@@ -99,16 +99,16 @@ interface Progress<Table extends GrowingTable, Column extends keyof StoredRow<Ta
 async function readIncrementally<Table extends GrowingTable, Column extends keyof StoredRow<Table>>(
   history: HistoryReader,
   table: Table,
-  { query, cached, openNumbers, last }: Progress<Table, Column>,
+  { query, cached, openNumbers, last }: IncrementalQuery<Table, Column>,
 ): Promise<ReadonlyMap<number, Row<Table, Column>>> {
   const rows = new Map(cached);
-  let closed = rows.size;
-  while (openNumbers.includes(closed)) closed -= 1;
-  const again = await readNumbered(history, table, query, rows.size === 0 ? [] : [closed, ...openNumbers]);
+  let lastClosed = rows.size;
+  while (openNumbers.includes(lastClosed)) lastClosed -= 1;
+  const freshRows = await readNumbered(history, table, query, rows.size === 0 ? [] : [lastClosed, ...openNumbers]);
 
   // An out-of-order Event renumbers the rows, which shows up as a change to a closed row.
-  if (JSON.stringify(again.get(closed)) !== JSON.stringify(rows.get(closed))) rows.clear();
-  for (const [number, row] of again) {
+  if (JSON.stringify(freshRows.get(lastClosed)) !== JSON.stringify(rows.get(lastClosed))) rows.clear();
+  for (const [number, row] of freshRows) {
     if (rows.has(number)) rows.set(number, row);
   }
 

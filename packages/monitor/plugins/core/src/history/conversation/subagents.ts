@@ -23,13 +23,13 @@ export interface Subagents {
  * A call's result normally names its subagent. If there's no stored result, a new subagent is
  * assigned to the latest call that doesn't have one yet.
  */
-export function findSubagents({ calls, messages }: SessionRows): Subagents {
-  const named = findNamedSubagents(messages.values());
+export function linkSubagents({ calls, messages }: SessionRows): Subagents {
+  const idsByCall = mapSubagentIds(messages.values());
   const byCall = new Map<number, SubagentWork>();
   const byId = new Map<string, SubagentWork>();
-  const unnamed: SubagentWork[] = [];
+  const unassignedWork: SubagentWork[] = [];
   for (const call of calls.values()) {
-    const owner = call.subagent === null ? undefined : (byId.get(call.subagent) ?? unnamed.pop());
+    const owner = call.subagent === null ? undefined : (byId.get(call.subagent) ?? unassignedWork.pop());
     if (owner !== undefined && call.subagent !== null) byId.set(call.subagent, owner);
     owner?.calls.push(call);
     if (!startsSubagent(call)) continue;
@@ -37,8 +37,8 @@ export function findSubagents({ calls, messages }: SessionRows): Subagents {
     // Nested subagents count toward the outer one.
     const work = owner ?? { calls: [] };
     if (owner === undefined) byCall.set(call.number, work);
-    const id = named.get(call.number);
-    if (id === undefined) unnamed.push(work);
+    const id = idsByCall.get(call.number);
+    if (id === undefined) unassignedWork.push(work);
     else byId.set(id, work);
     // Some agents name a subagent after its call.
     if (call.callId !== null) byId.set(call.callId, work);
@@ -49,12 +49,12 @@ export function findSubagents({ calls, messages }: SessionRows): Subagents {
 }
 
 /** Maps call numbers to the subagent ids named in their results. */
-function findNamedSubagents(messages: Iterable<MessageRow>): ReadonlyMap<number | null, string> {
-  const named = new Map<number | null, string>();
+function mapSubagentIds(messages: Iterable<MessageRow>): ReadonlyMap<number | null, string> {
+  const idsByCall = new Map<number | null, string>();
   for (const { kind, call, subagent } of messages) {
-    if (kind === 'delegation' && subagent !== null) named.set(call, subagent);
+    if (kind === 'delegation' && subagent !== null) idsByCall.set(call, subagent);
   }
-  return named;
+  return idsByCall;
 }
 
 function addReports(byId: Subagents['byId'], messages: Iterable<MessageRow>): void {

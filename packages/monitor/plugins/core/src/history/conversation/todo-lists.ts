@@ -27,12 +27,12 @@ export async function readTodos(session: OpenSession): Promise<readonly Todo[]> 
 async function readChange(session: OpenSession, number: number): Promise<TodoChange | undefined> {
   const { todoChanges, rows } = session;
   // A rebuild can renumber calls, so the cache key includes the start time.
-  const name = `${number} ${rows.calls.get(number)?.startedAt}`;
-  if (todoChanges.has(name)) return todoChanges.get(name);
+  const cacheKey = `${number} ${rows.calls.get(number)?.startedAt}`;
+  if (todoChanges.has(cacheKey)) return todoChanges.get(cacheKey);
 
   const call = (await session.readRows('calls', [number])).get(number);
   const payload = call && (await session.readPayload(call));
   const change = payload && findTodoChange(payload.input, payload.result);
-  todoChanges.set(name, change);
+  todoChanges.set(cacheKey, change);
   return change;
 }

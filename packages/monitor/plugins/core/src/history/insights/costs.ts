@@ -3,29 +3,29 @@ import type { Cost, CostFinding, Insights } from '@aepkit/api';
 import type { TurnUsage } from '@aepkit/history';
 
 import { getOrCreate } from '../aggregate.js';
-import { findDay } from '../days.js';
+import { findDayIndex } from '../days.js';
 import type { EstimateCost } from '../prices.js';
 import { findCost, noCost, toCostSums } from '../usage-table.js';
 import type { Report } from './report.js';
 
-type Subject = Pick<TurnUsage, 'project' | 'branch' | 'model'>;
+type Dimensions = Pick<TurnUsage, 'project' | 'branch' | 'model'>;
 
 interface Tally {
-  readonly dimensions: Subject;
+  readonly dimensions: Dimensions;
   readonly cost: Cost;
   readonly previous: Cost;
   readonly dailyUsd: number[];
   readonly sessionIds: Set<number>;
 }
 
-const NO_SUBJECT: Subject = { project: null, branch: null, model: null };
+const NO_DIMENSIONS: Dimensions = { project: null, branch: null, model: null };
 
 /** Adds up the cost of a period and the one before it by day, project, model and branch. */
 export class Costs {
   readonly #report: Report;
   readonly #estimateCost: EstimateCost;
   readonly #total: Tally;
-  readonly #days: readonly Cost[];
+  readonly #dailyCosts: readonly Cost[];
   readonly #projects = new Map<string, Tally>();
   readonly #models = new Map<string, Tally>();
   readonly #branches = new Map<string, Tally>();
@@ -34,51 +34,51 @@ export class Costs {
     this.#report = report;
     this.#estimateCost = estimateCost;
     this.#total = this.#createTally({});
-    this.#days = report.days.map(noCost);
+    this.#dailyCosts = report.days.map(noCost);
   }
 
   add(usage: TurnUsage): void {
-    const cost = this.#price(usage);
+    const cost = this.#computeCost(usage);
     if (cost === undefined) return;
-    const day = findDay(this.#report.days, usage.time);
-    const ofDay = this.#days[day];
-    if (ofDay !== undefined) addCost(ofDay, cost);
-    for (const { cost: sums, dailyUsd, sessionIds } of this.#findTallies(usage)) {
+    const dayIndex = findDayIndex(this.#report.days, usage.time);
+    const dayCost = this.#dailyCosts[dayIndex];
+    if (dayCost !== undefined) addCost(dayCost, cost);
+    for (const { cost: sums, dailyUsd, sessionIds } of this.#getTallies(usage)) {
       addCost(sums, cost);
       sessionIds.add(usage.sessionId);
-      if (ofDay !== undefined) dailyUsd[day] = (dailyUsd[day] ?? 0) + (cost.usd ?? 0);
+      if (dayCost !== undefined) dailyUsd[dayIndex] = (dailyUsd[dayIndex] ?? 0) + (cost.usd ?? 0);
     }
   }
 
   addPrevious(usage: TurnUsage): void {
-    const cost = this.#price(usage);
+    const cost = this.#computeCost(usage);
     if (cost === undefined) return;
-    for (const { previous } of this.#findTallies(usage)) addCost(previous, cost);
+    for (const { previous } of this.#getTallies(usage)) addCost(previous, cost);
   }
 
   view(): Insights['cost'] {
     const report = this.#report;
     const { cost, previous, sessionIds } = this.#total;
-    const isKnown = (tallies: Map<string, Tally>, name: keyof Subject): boolean =>
+    const hasDimension = (tallies: Map<string, Tally>, name: keyof Dimensions): boolean =>
       report.mayRead && [...tallies.values()].some(({ dimensions }) => dimensions[name] !== null);
     return {
       ...report.link('cost', ['all'], sessionIds),
       total: cost,
       previous: report.previous && previous,
-      days: report.days.map((day, index) => ({ ...day, cost: this.#days[index] ?? noCost() })),
-      byProject: this.#viewTable(isKnown(this.#projects, 'project') ? this.#projects : []),
+      days: report.days.map((day, index) => ({ ...day, cost: this.#dailyCosts[index] ?? noCost() })),
+      byProject: this.#viewTable(hasDimension(this.#projects, 'project') ? this.#projects : []),
       byModel: this.#viewTable(this.#models),
-      byBranch: this.#viewTable(isKnown(this.#branches, 'branch') ? this.#branches : []),
+      byBranch: this.#viewTable(hasDimension(this.#branches, 'branch') ? this.#branches : []),
     };
   }
 
   /** Returns undefined for a turn without tokens. */
-  #price(usage: TurnUsage): Cost | undefined {
+  #computeCost(usage: TurnUsage): Cost | undefined {
     const cost = toCostSums(usage, findCost(usage, this.#estimateCost));
     return cost.usd === null && cost.unpricedTokens === 0 ? undefined : cost;
   }
 
-  #findTallies({ sessionId, branch, model }: TurnUsage): Tally[] {
+  #getTallies({ sessionId, branch, model }: TurnUsage): Tally[] {
     const project = this.#report.sessionInfo(sessionId).project;
     return [
       this.#total,
@@ -91,18 +91,18 @@ export class Costs {
     ];
   }
 
-  #createTally(dimensions: Partial<Subject>): Tally {
+  #createTally(dimensions: Partial<Dimensions>): Tally {
     const sums = { cost: noCost(), previous: noCost(), dailyUsd: [] };
-    return { dimensions: { ...NO_SUBJECT, ...dimensions }, ...sums, sessionIds: new Set() };
+    return { dimensions: { ...NO_DIMENSIONS, ...dimensions }, ...sums, sessionIds: new Set() };
   }
 
   #viewTable(tallies: Iterable<readonly [key: string, tally: Tally]>): Insights['cost']['byModel'] {
     const report = this.#report;
-    const sorted = [...tallies].sort(([, a], [, b]) => compare(a, b));
+    const sorted = [...tallies].sort(([, a], [, b]) => byCostDescending(a, b));
     // The "others" row is identified by its first member, so its link doesn't depend on the limit.
     const othersKeys = sorted.map(([key]) => `from ${key}`);
-    const target = othersKeys.findIndex((key) => report.isTarget('cost', key));
-    const end = target < 0 ? report.limit : target;
+    const targetIndex = othersKeys.findIndex((key) => report.isTarget('cost', key));
+    const end = targetIndex < 0 ? report.limit : targetIndex;
     const rows = sorted.slice(0, end).map(([key, tally]) => this.#viewRow(key, tally));
     const othersKey = othersKeys[end];
     if (othersKey === undefined) return { rows, others: null };
@@ -135,7 +135,7 @@ export class Costs {
   }
 }
 
-function compare(a: Tally, b: Tally): number {
+function byCostDescending(a: Tally, b: Tally): number {
   return (
     (b.cost.usd ?? 0) - (a.cost.usd ?? 0) ||
     b.cost.unpricedTokens - a.cost.unpricedTokens ||

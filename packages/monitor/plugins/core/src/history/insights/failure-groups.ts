@@ -54,13 +54,13 @@ export async function groupFailures(
   const slices = new Slices();
   const files = groupByFile(failures);
   await slices.next();
-  const withError = without(failures, files).filter(
+  const withError = excludeGrouped(failures, files).filter(
     ({ pattern, isToolMiss }) => pattern !== '' && !isToolMiss,
   );
   const variants = await mergeVariants(groupBy(withError, errorKey), slices);
   const errors = mergeAcrossNames(variants).filter(isRecurring);
   await slices.next();
-  const unexplained = without(failures, [...files, ...errors]).filter(
+  const unexplained = excludeGrouped(failures, [...files, ...errors]).filter(
     ({ action, name }) => action === 'command' && failsMostly(name),
   );
   const commands = groupBy(unexplained, ({ name }) => `command ${name}`).filter(isRecurring);
@@ -85,13 +85,13 @@ function errorKey({ action, name, pattern }: Failure): string {
 
 /** If edits fail evenly across many files, none of them is the cause. */
 function groupByFile(failures: readonly Failure[]): FailureGroup[] {
-  return (['edit', 'read'] as const).flatMap((wanted) => {
+  return (['edit', 'read'] as const).flatMap((fileAction) => {
     const files = groupBy(
-      failures.filter(({ action }) => action === wanted),
-      ({ project, name }) => JSON.stringify([wanted, project, name, 'file']),
+      failures.filter(({ action }) => action === fileAction),
+      ({ project, name }) => JSON.stringify([fileAction, project, name, 'file']),
     );
-    const typical = files.length < MANY_FILES ? 0 : (median(files.map(sizeOf)) ?? 0);
-    return files.filter((file) => isRecurring(file) && sizeOf(file) >= typical * STANDOUT_FACTOR);
+    const medianSize = files.length < MANY_FILES ? 0 : (median(files.map(sizeOf)) ?? 0);
+    return files.filter((file) => isRecurring(file) && sizeOf(file) >= medianSize * STANDOUT_FACTOR);
   });
 }
 
@@ -112,12 +112,12 @@ async function mergeVariants(
   const candidates = [...templates.values()].filter(({ length }) => length >= MIN_VARIANTS);
   for (const variants of candidates.sort((a, b) => b.length - a.length)) {
     const limit = variants.reduce((sum, each) => sum + sizeOf(each), 0) * OWN_CAUSE_SHARE;
-    const minor = variants.filter(
+    const minorVariants = variants.filter(
       (variant) => unmerged.has(variant) && !(isRecurring(variant) && sizeOf(variant) > limit),
     );
-    if (minor.length < 2) continue;
-    for (const variant of minor) unmerged.delete(variant);
-    merged.push(merge(minor));
+    if (minorVariants.length < 2) continue;
+    for (const variant of minorVariants) unmerged.delete(variant);
+    merged.push(mergeGroups(minorVariants));
   }
   return [...unmerged, ...merged];
 }
@@ -126,10 +126,10 @@ async function mergeVariants(
 function listTemplates({ failures: [first] }: FailureGroup): string[] {
   if (first === undefined) return [];
   const words = first.pattern.split(' ');
-  const fixed = new Set(words.filter((word) => word !== VARIABLE));
-  if (fixed.size <= MIN_FIXED_WORDS) return [];
+  const fixedWords = new Set(words.filter((word) => word !== VARIABLE));
+  if (fixedWords.size <= MIN_FIXED_WORDS) return [];
   // A name with a digit or a slash is a variable already, so the error itself is a template too.
-  return [VARIABLE, ...fixed].map((omitted) => {
+  return [VARIABLE, ...fixedWords].map((omitted) => {
     const template = words.map((word) => (word === omitted ? VARIABLE : word));
     return `${first.action} ${first.name}\n${template.join(' ')}`;
   });
@@ -140,18 +140,18 @@ function listTemplates({ failures: [first] }: FailureGroup): string[] {
  * command may always fail on port 5432 and another on 6379.
  */
 function mergeAcrossNames(groups: readonly FailureGroup[]): FailureGroup[] {
-  const described = groups.map((group) => {
+  const summaries = groups.map((group) => {
     return { group, ...mostCommon(group.failures.map(({ line }) => line)) };
   });
-  const constant = new Set(
-    described
+  const constantLines = new Set(
+    summaries
       .filter(({ group, share }) => isRecurring(group) && share >= CONSTANT_SHARE)
       .map(({ value }) => value),
   );
-  const alike = Map.groupBy(described, ({ group: { failures }, value: line }) =>
-    JSON.stringify([failures[0]?.action, failures[0]?.pattern, constant.has(line) && line]),
+  const byPattern = Map.groupBy(summaries, ({ group: { failures }, value: line }) =>
+    JSON.stringify([failures[0]?.action, failures[0]?.pattern, constantLines.has(line) && line]),
   );
-  return Array.from(alike.values(), (members) => merge(members.map(({ group }) => group)));
+  return Array.from(byPattern.values(), (members) => mergeGroups(members.map(({ group }) => group)));
 }
 
 function groupBy(failures: readonly Failure[], toKey: (each: Failure) => string): FailureGroup[] {
@@ -160,7 +160,7 @@ function groupBy(failures: readonly Failure[], toKey: (each: Failure) => string)
   });
 }
 
-function merge(groups: readonly FailureGroup[]): FailureGroup {
+function mergeGroups(groups: readonly FailureGroup[]): FailureGroup {
   const sorted = groups.toSorted(bySize);
   return {
     hasOneError: true,
@@ -169,9 +169,9 @@ function merge(groups: readonly FailureGroup[]): FailureGroup {
   };
 }
 
-function without(failures: readonly Failure[], groups: readonly FailureGroup[]): Failure[] {
-  const taken = new Set(groups.flatMap((group) => group.failures));
-  return failures.filter((failure) => !taken.has(failure));
+function excludeGrouped(failures: readonly Failure[], groups: readonly FailureGroup[]): Failure[] {
+  const groupedFailures = new Set(groups.flatMap((group) => group.failures));
+  return failures.filter((failure) => !groupedFailures.has(failure));
 }
 
 function isRecurring({ failures }: FailureGroup): boolean {

@@ -6,7 +6,7 @@ import type { NotableCall } from '@aepkit/history';
 import { findMissingProgram, toPattern } from './error-patterns.js';
 import { type Failure, type FailureGroup, groupFailures, mostCommon } from './failure-groups.js';
 import { isOrdinary, isToolMiss } from './ordinary-work.js';
-import type { Place, Report } from './report.js';
+import type { SessionInfo, Report } from './report.js';
 
 /** A leading log timestamp, which would push the error out of a narrow column. */
 const TIMESTAMP = /^\[?\d[\dTZ:.,/+ -]{6,34}[\dZ]\]? (?=\S)/;
@@ -45,21 +45,21 @@ export class RecurringFailures {
 }
 
 /** Returns undefined for ordinary work, and for a call whose text wasn't stored. */
-function toFailure(call: NotableCall, { project, worktree }: Place): Failure | undefined {
+function toFailure(call: NotableCall, { project, worktree }: SessionInfo): Failure | undefined {
   const { sessionId, turn, number, startedAt: time, text, errorLine } = call;
   if ((text ?? errorLine) === null) return undefined;
   const common = { sessionId, turn, call: number, time, text, project, isToolMiss: isToolMiss(call) };
-  const missing = errorLine === null ? undefined : findMissingProgram(errorLine);
-  if (missing !== undefined) {
-    const line = `command not found: ${missing}`;
-    return { ...common, action: 'command', name: missing, line, pattern: missing };
+  const missingProgram = errorLine === null ? undefined : findMissingProgram(errorLine);
+  if (missingProgram !== undefined) {
+    const line = `command not found: ${missingProgram}`;
+    return { ...common, action: 'command', name: missingProgram, line, pattern: missingProgram };
   }
   if (isOrdinary(call)) return undefined;
   const line = errorLine === null ? null : shortenPaths(errorLine.replace(TIMESTAMP, ''), worktree);
-  return { ...common, ...nameCall(call, worktree), line, pattern: toPattern(line ?? '') };
+  return { ...common, ...identifyTarget(call, worktree), line, pattern: toPattern(line ?? '') };
 }
 
-function nameCall(call: NotableCall, worktree: string | null): Pick<Failure, 'action' | 'name'> {
+function identifyTarget(call: NotableCall, worktree: string | null): Pick<Failure, 'action' | 'name'> {
   const { tool, command, text, errorLine, folder } = call;
   if (command !== null) return { action: 'command', name: command };
   const action = findToolAction(tool);
@@ -69,37 +69,37 @@ function nameCall(call: NotableCall, worktree: string | null): Pick<Failure, 'ac
   // A patch lists all of its files, and its error names the one that didn't apply.
   const files = text.split(', ');
   const file = files.find((each) => errorLine?.includes(each)) ?? files[0] ?? text;
-  return { action, name: nameFile(withTilde(resolvePath(file, folder)), worktree) };
+  return { action, name: toWorktreePath(withTilde(resolvePath(file, folder)), worktree) };
 }
 
 /** Returns a path that is the same in every worktree. A session can also reach into another one. */
-function nameFile(path: string, worktree: string | null): string {
+function toWorktreePath(path: string, worktree: string | null): string {
   const nested = guessProject(path);
   return shortenPaths(path, nested.worktree === nested.project ? worktree : nested.worktree);
 }
 
 function viewGroup({ keys, failures, hasOneError }: FailureGroup, report: Report): FailureFinding {
   const isMajority = ({ length }: readonly Failure[]): boolean => length > failures.length / 2;
-  const ofProject = keepMostCommon(failures, 'project');
-  const [typical] = (['pattern', 'name', 'line'] as const).reduce(
+  const projectFailures = keepMostCommon(failures, 'project');
+  const [example] = (['pattern', 'name', 'line'] as const).reduce(
     keepMostCommon,
-    isMajority(ofProject) ? ofProject : failures,
+    isMajority(projectFailures) ? projectFailures : failures,
   );
-  const { action = 'tool', name = null, line = null, project = null } = typical ?? {};
-  const alike = failures.filter(({ pattern }) => pattern === typical?.pattern);
+  const { action = 'tool', name = null, line = null, project = null } = example ?? {};
+  const samePattern = failures.filter(({ pattern }) => pattern === example?.pattern);
   const patterns = failures.map(({ pattern }) => pattern).filter((pattern) => pattern !== '');
-  const latest = failures.toSorted((a, b) => b.time - a.time).slice(0, LISTED_CALLS);
+  const latestFailures = failures.toSorted((a, b) => b.time - a.time).slice(0, LISTED_CALLS);
   return {
     ...report.link('failure', keys, new Set(failures.map(({ sessionId }) => sessionId))),
     action,
     name,
     otherNames: new Set(failures.map((each) => each.name)).size - 1,
-    error: hasOneError || isMajority(alike) ? line : null,
+    error: hasOneError || isMajority(samePattern) ? line : null,
     otherErrors: Math.max(0, new Set(patterns).size - 1),
-    ...report.nameProject(isMajority(ofProject) ? project : null),
+    ...report.nameProject(isMajority(projectFailures) ? project : null),
     failures: failures.length,
-    lastAt: latest[0]?.time ?? 0,
-    calls: latest.map(({ sessionId, turn, call, time, text }) => {
+    lastAt: latestFailures[0]?.time ?? 0,
+    calls: latestFailures.map(({ sessionId, turn, call, time, text }) => {
       const { title: sessionTitle, worktree } = report.sessionInfo(sessionId);
       return {
         sessionId,

@@ -5,7 +5,7 @@ import type { Entry } from '../sessions/catalog.js';
 export const SECTION_LETTERS = { failure: 'f', command: 'c', cost: 'u', cache: 'm', wait: 'w' };
 type Section = keyof typeof SECTION_LETTERS;
 
-export type Place = Pick<Entry, 'project' | 'worktree' | 'title'>;
+export type SessionInfo = Pick<Entry, 'project' | 'worktree' | 'title'>;
 
 /** The context that all sections share. */
 export interface Report {
@@ -27,7 +27,7 @@ export interface Report {
   ): { readonly finding: string; readonly sessions: number };
   /** Whether this report is only being run to list the sessions behind this finding. */
   isTarget(section: Section, key: string): boolean;
-  sessionInfo(sessionId: number): Place;
+  sessionInfo(sessionId: number): SessionInfo;
   nameProject(project: string | null): {
     readonly project: string | null;
     readonly projectName: string | null;

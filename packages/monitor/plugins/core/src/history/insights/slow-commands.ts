@@ -35,16 +35,16 @@ export class SlowCommands {
   }
 
   view(report: Report): Insights['commands'] {
-    const all = Array.from(this.#runs, ([name, { durations, sessionIds }]) => {
+    const commands = Array.from(this.#runs, ([name, { durations, sessionIds }]) => {
       const medianMs = median(durations) ?? 0;
       const runs = durations.length;
       return { name, sessionIds, medianMs, runs, totalMs: runs * medianMs };
     }).filter(({ runs, medianMs }) => runs >= MIN_RUNS && medianMs >= MIN_MEDIAN_MS);
-    all.sort((a, b) => b.totalMs - a.totalMs);
-    const rows = all.slice(0, report.limit).map(({ sessionIds, ...row }) => ({
+    commands.sort((a, b) => b.totalMs - a.totalMs);
+    const rows = commands.slice(0, report.limit).map(({ sessionIds, ...row }) => ({
       ...report.link('command', [row.name], sessionIds),
       ...row,
     }));
-    return { groups: all.length, rows };
+    return { groups: commands.length, rows };
   }
 }

@@ -34,20 +34,20 @@ export function findOpenFiles(activity: SessionActivity, sender: string): OpenFi
 }
 
 /** Returns the live sessions that have open files. */
-export function findWriters<T extends Writer>(all: readonly T[], now: number): T[] {
-  return all.filter(({ openFiles, lastAt }) => openFiles && now - lastAt < QUIET_AFTER_MS);
+export function findWriters<T extends Writer>(sessions: readonly T[], now: number): T[] {
+  return sessions.filter(({ openFiles, lastAt }) => openFiles && now - lastAt < QUIET_AFTER_MS);
 }
 
 /** Returns a file that another live session changed before this one did. */
 export function findConflict(sessionId: number, writers: readonly Writer[]): Session['conflict'] {
   const writer = writers.find((each) => each.sessionId === sessionId);
-  const own = writer?.openFiles;
+  const openFiles = writer?.openFiles;
   for (const other of writers) {
     // Both sides of a handoff are meant to work on the same files.
     if (other.session === writer?.continues || other.continues === writer?.session) continue;
-    if (own === undefined || other.openFiles?.machine !== own.machine) continue;
+    if (openFiles === undefined || other.openFiles?.machine !== openFiles.machine) continue;
     for (const [path, time] of other.openFiles.times) {
-      const isLater = (own.times.get(path) ?? -Infinity) > time;
+      const isLater = (openFiles.times.get(path) ?? -Infinity) > time;
       if (isLater) return { sessionId: other.sessionId, name: other.title, path };
     }
   }

@@ -6,14 +6,14 @@ import { Calendar } from '../days.js';
 import { findingPredicate } from '../insights/index.js';
 import type { People } from '../limited-history.js';
 import type { Prices } from '../prices.js';
-import { type CatalogReader, type Entry, totalCost, findProjectNames } from './catalog.js';
+import { type CatalogReader, type Entry, totalCost, buildProjectNames } from './catalog.js';
 import { matchAll, type Predicates, toPredicates } from './filter.js';
 
 import { QUARTER_MS } from '@aepkit/history/rules';
 
 type Facet = Facets['agent'][number];
 type Group = readonly [value: string, entries: readonly Entry[]];
-type Values = (entry: Entry) => readonly string[] | string | null;
+type ValueGetter = (entry: Entry) => readonly string[] | string | null;
 
 export function facetRoute(
   api: AddRoute,
@@ -26,15 +26,15 @@ export function facetRoute(
       finding: await findingPredicate(history, prices, filter, caller),
       listed: ({ isEmpty }: Entry) => !isEmpty,
     };
-    const findDate = cacheDates(new Calendar(zone));
+    const formatDate = cacheDates(new Calendar(zone));
     const people = readPeople();
-    const all = await history.catalog.entries();
-    const costs = await history.catalog.costs(all);
+    const allEntries = await history.catalog.entries();
+    const costs = await history.catalog.costs(allEntries);
 
     // A filter doesn't narrow its own values, or a person couldn't add a second one.
-    const group = (name: keyof Predicates | 'day', values: Values): Group[] => {
-      const others = Object.entries(predicates).filter(([each]) => each !== name);
-      return [...groupBy(matchAll(all, Object.fromEntries(others)), values)];
+    const group = (name: keyof Predicates | 'day', values: ValueGetter): Group[] => {
+      const otherPredicates = Object.entries(predicates).filter(([each]) => each !== name);
+      return [...groupBy(matchAll(allEntries, Object.fromEntries(otherPredicates)), values)];
     };
     const toFacet = ([value, entries]: Group): Facet => ({
       value,
@@ -43,31 +43,31 @@ export function facetRoute(
       cost: totalCost(entries, costs),
       lastAt: entries.reduce((latest, { lastAt }) => Math.max(latest, lastAt), 0),
     });
-    const count = (name: keyof Predicates, values: Values): Facet[] =>
+    const buildFacets = (name: keyof Predicates, values: ValueGetter): Facet[] =>
       group(name, values).map(toFacet).sort(byCount);
 
-    const names = findProjectNames(all);
+    const names = buildProjectNames(allEntries);
     const projects = group('project', ({ project }) => project).map(([path, entries]) => ({
       ...toFacet([path, entries]),
       name: names.get(path) ?? path,
     }));
-    const days = group('day', ({ lastAt }) => findDate(lastAt)).map(toFacet);
+    const days = group('day', ({ lastAt }) => formatDate(lastAt)).map(toFacet);
     const showsContent = mayReadContent(caller);
     return {
       project: showsContent ? projects.sort(byRecency) : [],
-      branch: showsContent ? count('branch', ({ branches }) => branches).sort(byRecency) : [],
-      agent: count('agent', ({ agent }) => agent),
-      outcome: count('outcome', ({ state }) => state),
-      person: count('person', ({ sender }) => people.get(sender) ?? sender),
+      branch: showsContent ? buildFacets('branch', ({ branches }) => branches).sort(byRecency) : [],
+      agent: buildFacets('agent', ({ agent }) => agent),
+      outcome: buildFacets('outcome', ({ state }) => state),
+      person: buildFacets('person', ({ sender }) => people.get(sender) ?? sender),
       day: days.sort(byRecency),
     };
   });
 }
 
-function groupBy(entries: readonly Entry[], findValues: Values): Map<string, Entry[]> {
+function groupBy(entries: readonly Entry[], getValues: ValueGetter): Map<string, Entry[]> {
   const groups = new Map<string, Entry[]>();
   for (const entry of entries) {
-    const values = findValues(entry) ?? [];
+    const values = getValues(entry) ?? [];
     for (const value of typeof values === 'string' ? [values] : values) {
       getOrCreate(groups, value, () => []).push(entry);
     }

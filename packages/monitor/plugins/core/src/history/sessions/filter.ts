@@ -49,12 +49,12 @@ export function toPredicates(filter: SessionFilter, caller: Principal): Predicat
 
   const predicates: Predicates = toScopePredicates(filter);
   if (project !== undefined) {
-    const isWanted = pathPredicate(
+    const matchesProject = pathPredicate(
       project,
-      (path, wanted) => isSamePath(path, wanted) || isProjectName(path, wanted),
+      (path, pattern) => isSamePath(path, pattern) || isProjectName(path, pattern),
     );
     predicates.project = (entry) =>
-      entry.project === null ? project.includes(NO_PROJECT) : isWanted(entry.project);
+      entry.project === null ? project.includes(NO_PROJECT) : matchesProject(entry.project);
   }
   if (folder !== undefined) {
     // Only where a session began counts. An agent could report that any session has moved here.
@@ -77,8 +77,8 @@ export function toPredicates(filter: SessionFilter, caller: Principal): Predicat
 
 function toScopePredicates({ scope, scopeWorktree, scopeAlone }: SessionFilter): Predicates {
   if (scope === undefined) return {};
-  const shorten = (paths: readonly string[] = []): string[] => [...new Set(paths.map(withTilde))];
-  const project = { scope: shorten(scope), scopeWorktree: shorten(scopeWorktree), scopeAlone };
+  const normalize = (paths: readonly string[] = []): string[] => [...new Set(paths.map(withTilde))];
+  const project = { scope: normalize(scope), scopeWorktree: normalize(scopeWorktree), scopeAlone };
   return { scope: (entry) => isInScope(entry, project, isInFolder) };
 }
 
@@ -89,10 +89,10 @@ function isProjectName(project: string, name: string): boolean {
 
 /** Memoized, since comparing paths is slow and most sessions share theirs. */
 function pathPredicate(
-  given: readonly string[],
+  patterns: readonly string[],
   matches: (path: string, pattern: string) => boolean,
 ): (path: string | null) => boolean {
-  const normalized = given.map(withTilde);
+  const normalized = patterns.map(withTilde);
   const results = new Map<string, boolean>();
   return (path) => {
     if (path === null) return false;

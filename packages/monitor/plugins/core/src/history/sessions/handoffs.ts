@@ -6,14 +6,14 @@ import type { Entry } from './catalog.js';
 type Links = Pick<Session, 'continues' | 'continuedIn'>;
 
 /** Returns the links of each session that has any, by its id. */
-export function linkHandoffs(all: readonly Entry[]): ReadonlyMap<number, Links> {
-  const successors = all
+export function linkHandoffs(entries: readonly Entry[]): ReadonlyMap<number, Links> {
+  const successors = entries
     .filter(({ continues }) => continues !== undefined)
     .sort((a, b) => a.startedAt - b.startedAt);
   const names = new Set(successors.map(({ continues }) => continues));
-  const named = all.filter(({ session }) => names.has(session));
+  const predecessors = entries.filter(({ session }) => names.has(session));
   // Otherwise any sender could add a link to someone else's session.
-  const bySender = new Map(named.map((entry) => [`${entry.sender} ${entry.session}`, entry]));
+  const bySender = new Map(predecessors.map((entry) => [`${entry.sender} ${entry.session}`, entry]));
 
   const links = new Map<number, Links>();
   const link = (from: Entry, name: keyof Links, { sessionId, agent }: Entry): void => {

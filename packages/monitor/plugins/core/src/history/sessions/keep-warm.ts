@@ -9,9 +9,9 @@ const POLL_INTERVAL_MS = 2000;
  * have to read every session. Returns a function that stops it.
  */
 export function keepWarm(history: CatalogReader): () => Promise<void> {
-  const stopping = new AbortController();
+  const controller = new AbortController();
 
-  async function follow(): Promise<void> {
+  async function poll(): Promise<void> {
     let revision = 0;
     do {
       try {
@@ -21,12 +21,12 @@ export function keepWarm(history: CatalogReader): () => Promise<void> {
       } catch {
         // The next request does the same work, and reports the error.
       }
-    } while (await delay(backgroundTimers, POLL_INTERVAL_MS, stopping.signal));
+    } while (await delay(backgroundTimers, POLL_INTERVAL_MS, controller.signal));
   }
 
-  const following = follow();
+  const loop = poll();
   return () => {
-    stopping.abort();
-    return following;
+    controller.abort();
+    return loop;
   };
 }

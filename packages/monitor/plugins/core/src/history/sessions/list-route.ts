@@ -8,8 +8,8 @@ import type { Prices } from '../prices.js';
 import { requireContentAccess, viewSession } from '../views.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { selectSessions } from './filter.js';
-import { after, formatCursor, parseCursor, sortBy } from './order.js';
-import { readRows } from './rows.js';
+import { itemsAfter, formatCursor, parseCursor, sortBy } from './order.js';
+import { loadSessions } from './rows.js';
 import { parseWords } from '../parameters.js';
 
 /** Titles are sorted by this many characters, which keeps cursors short. */
@@ -47,16 +47,16 @@ export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices)
       -entry.sessionId,
     ]);
 
-    const isListed = limitPerProject(perProject ?? Infinity);
-    const listed = sorted.filter(({ item }) => isListed(item));
-    const rest = after(listed, start).slice(skip);
+    const isWithinLimit = limitPerProject(perProject ?? Infinity);
+    const candidates = sorted.filter(({ item }) => isWithinLimit(item));
+    const rest = itemsAfter(candidates, start).slice(skip);
     const page = rest.slice(0, limit).map(({ item }) => item);
     const last = rest.length > limit ? rest[limit - 1] : undefined;
     const projects = new Set(entries.flatMap(({ project }) => project ?? []));
     return {
       now: Date.now(),
       revision,
-      sessions: await readRows(history, page, caller),
+      sessions: await loadSessions(history, page, caller),
       total: { sessions: entries.length, projects: projects.size, cost: totalCost(entries, costs) },
       rebuilding: await countRebuilding(),
       next: last && formatCursor(sort, [last.key]),
@@ -73,21 +73,21 @@ async function findEntries(
   const { sessionId: ids, prefix = '', title } = query;
   if (title !== undefined) requireContentAccess(caller);
   const words = title === undefined ? undefined : parseWords(title);
-  const isCounted = await findingPredicate(history, prices, query, caller);
-  const listsEmpty = query.withEmpty === true || ids !== undefined || prefix !== '';
+  const matchesFinding = await findingPredicate(history, prices, query, caller);
+  const includesEmpty = query.withEmpty === true || ids !== undefined || prefix !== '';
   const entries = (await selectSessions(history, query, caller)).filter(
     (entry) =>
-      (listsEmpty || !entry.isEmpty) &&
+      (includesEmpty || !entry.isEmpty) &&
       entry.session.startsWith(prefix) &&
       ids?.includes(entry.sessionId) !== false &&
-      isCounted(entry) &&
+      matchesFinding(entry) &&
       words?.matches(entry.title) !== false,
   );
-  return query.current === true ? await keepCurrent(history, entries, caller) : entries;
+  return query.current === true ? await filterCurrent(history, entries, caller) : entries;
 }
 
 /** Reads from the store, since the catalog doesn't track which results the user has seen. */
-async function keepCurrent(
+async function filterCurrent(
   history: CatalogReader,
   entries: readonly Entry[],
   caller: Principal,
@@ -96,12 +96,12 @@ async function keepCurrent(
   const sessionIds = entries
     .filter(({ state, lastAt }) => state === 'needs-you' || now - lastAt < UNSEEN_RESULT_MS)
     .map(({ sessionId }) => sessionId);
-  const current = new Set<number>();
+  const currentIds = new Set<number>();
   for (const summary of await history.sessions({ sessionIds, limit: Infinity })) {
     const session = viewSession(summary, now, caller);
-    if (session && findGroup(session, now) !== undefined) current.add(session.sessionId);
+    if (session && findGroup(session, now) !== undefined) currentIds.add(session.sessionId);
   }
-  return entries.filter(({ sessionId }) => current.has(sessionId));
+  return entries.filter(({ sessionId }) => currentIds.has(sessionId));
 }
 
 /** Returns a stateful predicate that accepts the first `max` sessions of each project. */
@@ -116,12 +116,12 @@ function limitPerProject(max: number): (entry: Entry) => boolean {
 
 /** Counts the stored sessions that the catalog lacks. Once it has them all, an upgrade is over. */
 function createRebuildCounter(history: CatalogReader): () => Promise<number | undefined> {
-  let isOver = false;
+  let isRebuilt = false;
   return async () => {
-    if (isOver) return undefined;
+    if (isRebuilt) return undefined;
     const stored = (await history.senders()).reduce((sum, { sessions }) => sum + sessions, 0);
     const missing = stored - (await history.catalog.entries()).length;
-    isOver = missing <= 0;
-    return isOver ? undefined : missing;
+    isRebuilt = missing <= 0;
+    return isRebuilt ? undefined : missing;
   };
 }

@@ -34,7 +34,7 @@ const WEIGHTS: Readonly<Record<Match['place'], number>> = {
  * Searches sessions, given newest first. After `maxHits`, it drops those older than the oldest
  * session with a hit, and finishes the rest. Returns the sessions that it searched.
  */
-export async function scan(
+export async function searchSessions(
   history: HistoryReader,
   sessions: readonly Entry[],
   query: SearchQuery,
@@ -42,24 +42,24 @@ export async function scan(
 ): Promise<{ readonly entries: readonly Entry[]; readonly matches: Matches }> {
   const matches = new Map<number, Match[]>();
   if (query.places?.length === 0) return { entries: sessions, matches };
-  const isOpen = ({ sessionId }: Entry): boolean =>
+  const needsMoreHits = ({ sessionId }: Entry): boolean =>
     (matches.get(sessionId)?.length ?? 0) < MAX_SESSION_HITS;
   let entries = sessions;
-  let hits = 0;
+  let hitCount = 0;
   let before: number | undefined;
-  for (let open = entries; open.length > 0; open = entries.filter(isOpen)) {
-    const firstTime = open.reduce((first, entry) => Math.min(first, entry.firstTime), Infinity);
+  for (let pendingEntries = entries; pendingEntries.length > 0; pendingEntries = entries.filter(needsMoreHits)) {
+    const firstTime = pendingEntries.reduce((first, entry) => Math.min(first, entry.firstTime), Infinity);
     const page = await history.search({
       ...query,
-      sessionIds: open.map(({ sessionId }) => sessionId),
+      sessionIds: pendingEntries.map(({ sessionId }) => sessionId),
       since: Math.max(query.since ?? -Infinity, firstTime),
       before,
       limit: PAGE_HITS,
     });
-    for (const hit of page.hits) hits += Number(addMatch(matches, hit));
+    for (const hit of page.hits) hitCount += Number(addMatch(matches, hit));
     before = page.next;
     if (before === undefined) break;
-    if (hits < maxHits) continue;
+    if (hitCount < maxHits) continue;
     entries = entries.slice(0, entries.findLastIndex((entry) => matches.has(entry.sessionId)) + 1);
   }
   return { entries, matches };
@@ -70,12 +70,12 @@ function addMatch(matches: Map<number, Match[]>, hit: SearchHit): boolean {
   const { sessionId = 0, call } = hit;
   if (OWN_TOOL.test(call?.tool ?? '') || OWN_COMMAND.test(call?.text ?? '')) return false;
   const match = toMatch(hit);
-  const known = matches.get(sessionId) ?? [];
-  if (known.length >= MAX_SESSION_HITS) return false;
+  const sessionMatches = matches.get(sessionId) ?? [];
+  if (sessionMatches.length >= MAX_SESSION_HITS) return false;
   // An agent's last message is also the summary of its turn, and a request repeats its call.
-  if (known.some(({ turn, text }) => turn === match.turn && text === match.text)) return false;
-  known.push(match);
-  matches.set(sessionId, known);
+  if (sessionMatches.some(({ turn, text }) => turn === match.turn && text === match.text)) return false;
+  sessionMatches.push(match);
+  matches.set(sessionId, sessionMatches);
   return true;
 }
 
@@ -99,9 +99,9 @@ export function scoreMatches(matches: Matches, { sessionId }: Entry): number {
 }
 
 /** Picks distinct hits from as many different places as possible, in chronological order. */
-export function pickHits(all: readonly Match[]): Match[] {
-  const distinct = [...new Map(all.map((hit) => [hit.text, hit])).values()];
-  const best = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);
-  const firsts = best.filter((hit) => hit === best.find(({ place }) => place === hit.place));
-  return [...new Set([...firsts, ...best])].slice(0, SHOWN_HITS).sort((a, b) => a.time - b.time);
+export function pickHits(matches: readonly Match[]): Match[] {
+  const distinct = [...new Map(matches.map((hit) => [hit.text, hit])).values()];
+  const rankedHits = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);
+  const bestPerPlace = rankedHits.filter((hit) => hit === rankedHits.find(({ place }) => place === hit.place));
+  return [...new Set([...bestPerPlace, ...rankedHits])].slice(0, SHOWN_HITS).sort((a, b) => a.time - b.time);
 }

@@ -31,7 +31,7 @@ export function sortBy<Item>(
 }
 
 /** Returns the items that come after a key, or all of them if it's empty. */
-export function after<Item>(sorted: readonly Sorted<Item>[], key: SortKey): Sorted<Item>[] {
+export function itemsAfter<Item>(sorted: readonly Sorted<Item>[], key: SortKey): Sorted<Item>[] {
   return sorted.filter((each) => key.length === 0 || compareKeys(each.key, key) > 0);
 }
 

@@ -19,31 +19,31 @@ const PROJECT_COLORS: StateDefinition<Readonly<Record<string, number>>> = {
 };
 
 /** Maps each project's path to its color. */
-export type FindColors = () => Promise<ReadonlyMap<string, number>>;
+export type GetColors = () => Promise<ReadonlyMap<string, number>>;
 
 /** Gives each new project the color that the fewest projects have, and remembers it. */
-export async function openColors(store: StateStore, catalog: Catalog): Promise<FindColors> {
+export async function openColors(store: StateStore, catalog: Catalog): Promise<GetColors> {
   const state = await store.open(PROJECT_COLORS);
   return async () => {
     const entries = (await catalog.entries()).toSorted((a, b) => a.sessionId - b.sessionId);
     const paths = new Set(entries.flatMap(({ project }) => project ?? []));
     const projects = Array.from(paths, (path) => ({ path, key: toKey(path) }));
-    const saved = state.value ?? {};
-    const counts = COLORS.map((color) => projects.filter(({ key }) => saved[key] === color).length);
+    const savedColors = state.value ?? {};
+    const counts = COLORS.map((color) => projects.filter(({ key }) => savedColors[key] === color).length);
 
-    const current: Record<string, number> = {};
+    const colorsByKey: Record<string, number> = {};
     const colors = new Map<string, number>();
     for (const { path, key } of projects) {
-      const color = saved[key] ?? counts.indexOf(Math.min(...counts));
-      if (!(key in saved)) counts[color] = (counts[color] ?? 0) + 1;
-      current[key] = color;
+      const color = savedColors[key] ?? counts.indexOf(Math.min(...counts));
+      if (!(key in savedColors)) counts[color] = (counts[color] ?? 0) + 1;
+      colorsByKey[key] = color;
       colors.set(path, color);
     }
 
-    if (projects.some(({ key }) => !(key in saved))) {
-      const kept = Object.keys(saved).length > MAX_REMEMBERED ? {} : saved;
+    if (projects.some(({ key }) => !(key in savedColors))) {
+      const baseColors = Object.keys(savedColors).length > MAX_REMEMBERED ? {} : savedColors;
       // On a full disk, the colors still last until the collector stops.
-      await state.save({ ...kept, ...current }).catch(() => undefined);
+      await state.save({ ...baseColors, ...colorsByKey }).catch(() => undefined);
     }
     return colors;
   };

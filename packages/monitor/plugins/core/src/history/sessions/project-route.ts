@@ -1,15 +1,15 @@
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, mayReadContent } from '@aepkit/api/server';
 
-import { type CatalogReader, findProjectNames } from './catalog.js';
-import type { FindColors } from './project-colors.js';
+import { type CatalogReader, buildProjectNames } from './catalog.js';
+import type { GetColors } from './project-colors.js';
 
-export function projectRoute(api: AddRoute, history: CatalogReader, findColors: FindColors): void {
+export function projectRoute(api: AddRoute, history: CatalogReader, getColors: GetColors): void {
   api(ROUTES['GET /api/projects'], async (_parameters, caller) => {
     if (!mayReadContent(caller)) return { projects: [] };
     const entries = (await history.catalog.entries()).toSorted((a, b) => b.lastAt - a.lastAt);
-    const colors = await findColors();
-    const names = findProjectNames(entries);
+    const colors = await getColors();
+    const names = buildProjectNames(entries);
     const groups = Map.groupBy(entries, ({ project }) => project);
 
     const projects = Array.from(names, ([path, name]) => {

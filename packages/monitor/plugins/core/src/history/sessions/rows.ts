@@ -1,4 +1,4 @@
-import { findProjectNames, type CatalogReader, type Entry } from './catalog.js';
+import { buildProjectNames, type CatalogReader, type Entry } from './catalog.js';
 import type { Principal } from '@aepkit/access';
 import type { Session } from '@aepkit/api';
 import type { SessionSummary } from '@aepkit/history';
@@ -12,23 +12,23 @@ import { linkHandoffs } from './handoffs.js';
  * Converts summaries to API sessions, adding cost, project name, handoffs and conflicts. Skips
  * sessions that are still being rebuilt after an upgrade.
  */
-export async function viewRows(
+export async function viewSessions(
   { catalog }: CatalogReader,
   summaries: readonly SessionSummary[],
   caller: Principal,
 ): Promise<Session[]> {
   if (summaries.length === 0) return [];
-  const all = await catalog.entries();
+  const allEntries = await catalog.entries();
   const ids = new Set(summaries.map(({ sessionId }) => sessionId));
-  const entries = all.filter(({ sessionId }) => ids.has(sessionId));
+  const entries = allEntries.filter(({ sessionId }) => ids.has(sessionId));
   const costs = await catalog.costs(entries);
-  const names = findProjectNames(all);
+  const names = buildProjectNames(allEntries);
   const projects = new Map(entries.map(({ sessionId, project }) => [sessionId, project]));
 
-  const handoffs = linkHandoffs(all);
+  const handoffs = linkHandoffs(allEntries);
 
   const now = Date.now();
-  const writers = findWriters(all, now);
+  const writers = findWriters(allEntries, now);
   return summaries.flatMap((summary) => {
     const session = viewSession(summary, now, caller);
     if (session === undefined) return [];
@@ -50,15 +50,15 @@ export async function findInConflict({ catalog }: CatalogReader): Promise<number
 }
 
 /** Loads the full API session for each catalog entry, preserving their order. */
-export async function readRows(
+export async function loadSessions(
   history: CatalogReader,
   entries: readonly Entry[],
   caller: Principal,
 ): Promise<Session[]> {
   const sessionIds = entries.map(({ sessionId }) => sessionId);
-  const found = await history.sessions({ sessionIds, limit: Infinity });
-  const byId = new Map(found.map((summary) => [summary.sessionId, summary]));
+  const results = await history.sessions({ sessionIds, limit: Infinity });
+  const byId = new Map(results.map((summary) => [summary.sessionId, summary]));
   const summaries = sessionIds.flatMap((id) => byId.get(id) ?? []);
-  return await viewRows(history, summaries, caller);
+  return await viewSessions(history, summaries, caller);
 }
 
