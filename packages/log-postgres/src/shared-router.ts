@@ -8,7 +8,7 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
 import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 
-import { decodePeer, encodePeer, replicaOf, EXPIRY_CUTOFF, SharedClaims } from './claims.js';
+import { decodePeer, encodePeer, EXPIRY_CUTOFF, replicaOf, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
 import { ReplicaKey } from './replica-key.js';
 import { findSender } from './senders.js';

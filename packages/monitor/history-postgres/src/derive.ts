@@ -212,7 +212,8 @@ class Step {
         edits: (await this.#listFacts(session, 'edits', 'true')) as Edit[],
         calls: (await this.#listFacts(session, 'calls', CHANGES_FILES)) as Call[],
       });
-      const readJson = async (id: string) => (await findEvent(this.#query, activity.source, id))?.json;
+      const readJson = async (id: string) =>
+        (await findEvent(this.#query, activity.source, id))?.json;
       for (const [number, counts] of await readEvents(countSteps, readJson)) {
         const turn = await this.#findFact(session, 'turns', { number });
         if (turn !== undefined) Object.assign(turn.data, counts);
@@ -254,7 +255,8 @@ class Step {
     { event, arrivedAt }: ArrivedEvent,
   ): Promise<void> {
     const run = findForgottenRun(activity, event);
-    const turnFact = run === undefined ? undefined : await this.#findFact(session, 'turns', { run });
+    const turnFact =
+      run === undefined ? undefined : await this.#findFact(session, 'turns', { run });
     if (turnFact !== undefined) recallTurn(activity, turnFact.data as Turn);
 
     for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {

@@ -12,7 +12,9 @@ const UPDATE =
 
 /** The state that collectors share. `StateTable` in `@aepkit/endpoint` has the contract. */
 export interface PluginStates {
-  read(knownVersions: readonly string[]): Promise<{ name: string; version: string; json: string | null }[]>;
+  read(
+    knownVersions: readonly string[],
+  ): Promise<{ name: string; version: string; json: string | null }[]>;
   write(name: string, json: string, version: string | undefined): Promise<boolean>;
 }
 

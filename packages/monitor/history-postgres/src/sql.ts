@@ -18,7 +18,9 @@ export function conditions(parts: Readonly<Record<string, unknown>>): {
   sql: string;
   values: unknown[];
 } {
-  const entries = Object.entries(parts).filter(([, value]) => value !== undefined && value !== null);
+  const entries = Object.entries(parts).filter(
+    ([, value]) => value !== undefined && value !== null,
+  );
   const clauses = entries.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
   return {
     sql: ['true', ...clauses].join(' AND '),

@@ -23,7 +23,13 @@ export function addContent(db: Database, copies: readonly string[]): number {
   const updatedRows: EventRow[] = [];
   for (const json of copies) {
     const copy = parseStored(json);
-    const stored = db.get<EventRow>(SELECT_EVENT, copy.id, copy.source, copy.type, copy.seq ?? null);
+    const stored = db.get<EventRow>(
+      SELECT_EVENT,
+      copy.id,
+      copy.source,
+      copy.type,
+      copy.seq ?? null,
+    );
     if (stored === undefined) continue;
     if (captureRank(captureOf(copy)) <= captureRank(captureOf(parseStored(stored.json)))) continue;
 

@@ -31,7 +31,9 @@ export function findApprover(
   const command = events.find(
     ({ event }) => event.id === report.cause && carriesAnswer(event, request),
   );
-  const storedReport = events.find(({ event }) => event.id === report.id && event.type === report.type);
+  const storedReport = events.find(
+    ({ event }) => event.id === report.id && event.type === report.type,
+  );
   return (command ?? storedReport)?.sender ?? null;
 }
 

@@ -3,8 +3,8 @@ import { backup } from 'node:sqlite';
 
 import { type Database, withDatabase } from './database.js';
 import { damagedError, HistoryError, toHistoryError, withFileErrors } from './errors.js';
-import { ensureFile, hasContent, lockFile, readSchemaVersion } from './prepare-file.js';
 import { createTempFile, fileSize, syncFile, unusedPath, writeAtomically } from './files.js';
+import { ensureFile, hasContent, lockFile, readSchemaVersion } from './prepare-file.js';
 import { openStored } from './read-history.js';
 
 /** Copy all pages in one step, or every commit by another process would restart the backup. */

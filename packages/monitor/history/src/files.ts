@@ -29,10 +29,10 @@ export function createTempFile(path: string): string {
 export function syncFile(path: string): void {
   const file = openSync(path, 'r+');
   try {
- fsyncSync(file);
-} finally {
- closeSync(file);
-}
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Appends a number if the path is taken. */

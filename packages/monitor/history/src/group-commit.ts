@@ -105,7 +105,9 @@ export class GroupCommit {
         resolve(result);
       }
     }
-    const offsets = committed.admissions.map((result) => (result === 'duplicate' ? lastOffset : ++lastOffset));
+    const offsets = committed.admissions.map((result) =>
+      result === 'duplicate' ? lastOffset : ++lastOffset,
+    );
     if (committed.events.length > 0) this.#emitCommit({ ...committed, offsets });
     this.#settled.wake();
   }

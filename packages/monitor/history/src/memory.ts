@@ -50,8 +50,7 @@ export function openMemoryHistory(): MemoryHistory {
     append: (batch, sender) => commits.append(batch, sender),
     onChange: (listener) => addListener(listeners, listener),
     mark: (sessionId, marks) => change(() => setMarks(db, sessionId, marks)),
-    setCheckpoint: (name, value) =>
-      change(() => setCheckpoint(db, name, value)),
+    setCheckpoint: (name, value) => change(() => setCheckpoint(db, name, value)),
     delete: (sessionIds) =>
       change(() => {
         // No file holds the text, so there's none to scrub.

@@ -18,8 +18,8 @@ import { makeFolder } from '@aepkit/utils/files';
 
 import { Database, withDatabase } from './database.js';
 import {
-  damagedError,
   classifyError,
+  damagedError,
   HistoryError,
   olderSchemaError,
   toHistoryError,
@@ -104,7 +104,9 @@ export function prepareFile(
     return undefined;
   }
   const latest = latestVersion(migrations);
-  const version = withDatabase(path, (db) => readSchemaVersion(db, path, latest), { readOnly: true });
+  const version = withDatabase(path, (db) => readSchemaVersion(db, path, latest), {
+    readOnly: true,
+  });
   if (version === latest) return undefined;
   const backup = unusedPath(`${path}.v${version}.bak`);
   writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
@@ -136,7 +138,11 @@ export function hasContent(path: string): boolean {
 }
 
 /** Returns the schema version, or throws `not-a-history`, `newer-schema` or `older-schema`. */
-export function readSchemaVersion(db: Database, path: string, latest: number = SCHEMA_VERSION): number {
+export function readSchemaVersion(
+  db: Database,
+  path: string,
+  latest: number = SCHEMA_VERSION,
+): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistoryError(path);
   const version = db.value('PRAGMA user_version') ?? 0;
   if (version < OLDEST_VERSION) throw tooOldError(path);
@@ -185,8 +191,8 @@ export function listCopies(path: string): readonly string[] {
   const prefix = `${basename(path)}.`;
   return readdirSync(folder)
     .filter(
-      (name) => name.startsWith(prefix) && /^(?:v\d+|replaced)\.bak/.test(name.slice(prefix.length)),
+      (name) =>
+        name.startsWith(prefix) && /^(?:v\d+|replaced)\.bak/.test(name.slice(prefix.length)),
     )
     .map((name) => join(folder, name));
 }
-

@@ -6,12 +6,18 @@ import { pathToFileURL } from 'node:url';
 import { type Database, openReader, openWriter } from './database.js';
 import { type DeriveGoal, deriveSome, isDerived } from './derive.js';
 import { classifyError, HistoryError, withFileErrors } from './errors.js';
-import { findEvent, scanEvents, findGaps } from './event-queries.js';
+import { findEvent, findGaps, scanEvents } from './event-queries.js';
+import { fileSize } from './files.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
-import { ensureFile, hasContent, lockFile, prepareFile, readSchemaVersion } from './prepare-file.js';
-import { fileSize } from './files.js';
+import {
+  ensureFile,
+  hasContent,
+  lockFile,
+  prepareFile,
+  readSchemaVersion,
+} from './prepare-file.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
 import { search } from './search-queries.js';
@@ -59,7 +65,11 @@ export function readHistory(path: string): ReadOnlyHistory {
 }
 
 /** Finishes any indexing or rebuilds that the writer left undone, say because it was killed. */
-async function derive(path: string, goal: DeriveGoal, shouldContinue: () => boolean): Promise<void> {
+async function derive(
+  path: string,
+  goal: DeriveGoal,
+  shouldContinue: () => boolean,
+): Promise<void> {
   const db = withFileErrors(path, () => openWriter({ path }));
   try {
     while (shouldContinue() && !withFileErrors(path, () => deriveSome(db, goal, STEP_MS))) {

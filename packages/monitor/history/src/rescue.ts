@@ -104,7 +104,10 @@ function copyReadable(
   }
 
   // Offsets are assigned without gaps.
-  const lost = Math.max(0, lastOffset - events - readNumber('SELECT deletedEvents FROM damaged.state'));
+  const lost = Math.max(
+    0,
+    lastOffset - events - readNumber('SELECT deletedEvents FROM damaged.state'),
+  );
   // Carry over any unfinished deletion (`erase`), and `revision`, which readers resume from.
   tryCopy(
     db,

@@ -83,7 +83,10 @@ export class SearchWords {
     return {
       text: `${ellipsis}${part}${to < text.length ? '…' : ''}`,
       // Search only `part`, since `…` folds to three dots that a word could match.
-      matches: this.locate(part).map(([first, end]) => [first + ellipsis.length, end + ellipsis.length]),
+      matches: this.locate(part).map(([first, end]) => [
+        first + ellipsis.length,
+        end + ellipsis.length,
+      ]),
     };
   }
 }

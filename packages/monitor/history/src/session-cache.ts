@@ -114,7 +114,15 @@ export class SessionCache {
     const { bySource, deletedAt } = group;
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
     const isStartKnown = isStart && deletedAt === undefined;
-    const id = this.#db.value(INSERT_SESSION, name, source, agent, offset, Number(isStartKnown), sender);
+    const id = this.#db.value(
+      INSERT_SESSION,
+      name,
+      source,
+      agent,
+      offset,
+      Number(isStartKnown),
+      sender,
+    );
     if (source !== NO_SOURCE) group.sender = sender;
     const session = { id: Number(id), events: 0, maxPosition: undefined, lateBelow: undefined };
     bySource.set(source, session);
@@ -126,7 +134,8 @@ export class SessionCache {
   findAnchor(name: string): Session | undefined {
     let best: Session | undefined;
     for (const session of this.group(name).bySource.values()) {
-      if (comparePositions(session.maxPosition ?? START, best?.maxPosition ?? START) > 0) best = session;
+      if (comparePositions(session.maxPosition ?? START, best?.maxPosition ?? START) > 0)
+        best = session;
     }
     return best;
   }

@@ -162,6 +162,7 @@ function* withSession<Row extends SessionOfPeriod>(
   session: SessionOfPeriod,
   rows: readonly Row[],
 ): Read<Row> {
-  for (const row of rows) yield Object.assign(row, session, { branch: row.branch ?? session.branch });
+  for (const row of rows)
+    yield Object.assign(row, session, { branch: row.branch ?? session.branch });
   yield;
 }

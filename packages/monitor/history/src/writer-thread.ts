@@ -141,7 +141,9 @@ function openTasks(): WriterTasks {
     do {
       const batch = rest.splice(0, STEP_UNITS);
       writer.clearCache();
-      const step = applyChange(() => db.transaction('write', () => startDeletion(db, batch, reason)));
+      const step = applyChange(() =>
+        db.transaction('write', () => startDeletion(db, batch, reason)),
+      );
       total.sessions += step.sessions;
       total.events += step.events;
       await yieldToCalls();

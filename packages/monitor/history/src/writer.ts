@@ -203,7 +203,7 @@ export class Writer {
         );
   }
 
-  /** Stores an Event that has a position of its own. `existing` is its session, unless that is new. */
+  /** Stores an Event that has a position of its own. `existing` is its session, if any. */
   #addSequenced(
     row: EventRow,
     { source, name, existing }: { source: number; name: string; existing: Session | undefined },

@@ -19,9 +19,9 @@ export function tokenFile(folder: string): string {
 
 /** Returns the path itself if it exists, or else its closest ancestor that does. */
 export function nearestExisting(path: string): string {
-let current = resolve(path);
-while (!existsSync(current) && current !== dirname(current)) current = dirname(current);
-return current;
+  let current = resolve(path);
+  while (!existsSync(current) && current !== dirname(current)) current = dirname(current);
+  return current;
 }
 
 const DATA_FILE =

@@ -161,7 +161,8 @@ export class Forwarder {
 
   #recordSuccess(): void {
     const { log, destination } = this.#deps;
-    if (this.#error !== null) log.info({ url: destination.url }, `${destination.name} has recovered`);
+    if (this.#error !== null)
+      log.info({ url: destination.url }, `${destination.name} has recovered`);
     this.#error = null;
     this.#failures = 0;
   }

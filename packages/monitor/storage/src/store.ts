@@ -54,7 +54,9 @@ export const historyStore = defineStore({
   },
   doctor: (values, context) => checkStorage(values, context),
   async open(values, log) {
-    const { id, history, notices, states } = await withFolderErrors(values, () => openStore(values, log));
+    const { id, history, notices, states } = await withFolderErrors(values, () =>
+      openStore(values, log),
+    );
     if (history.backup !== undefined) {
       log.info(
         { copy: history.backup },

@@ -123,7 +123,11 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
   const { url = '', token, mapError = (error: ApiError): Error => error } = options;
   const fetch = (options.fetch ?? globalThis.fetch) as Fetch<R>;
 
-  async function send(name: string, input: object = {}, requestOptions: RequestOptions = {}): Promise<R> {
+  async function send(
+    name: string,
+    input: object = {},
+    requestOptions: RequestOptions = {},
+  ): Promise<R> {
     const { body, ...parameters } = input as Readonly<Record<string, unknown>>;
     const [method = '', template = ''] = name.split(' ');
     const headers = { ...requestOptions.headers, ...bearer(token) };
@@ -138,7 +142,11 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
     throw mapError(toApiError(response.status, await readJson(response)));
   }
 
-  async function call(name: string, input?: object, requestOptions?: RequestOptions): Promise<object> {
+  async function call(
+    name: string,
+    input?: object,
+    requestOptions?: RequestOptions,
+  ): Promise<object> {
     const data = await readJson(await send(name, input, requestOptions));
     if (isObject(data)) return data;
     throw mapError(new ApiError('invalid-response', 'the response is not a JSON object'));

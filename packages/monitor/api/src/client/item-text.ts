@@ -133,7 +133,9 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
   };
   const tests = describeTests(call);
   const line =
-    tests === undefined ? lines[call.outcome] : `${label} · ${tests}${times && `,${times}`}${error}`;
+    tests === undefined
+      ? lines[call.outcome]
+      : `${label} · ${tests}${times && `,${times}`}${error}`;
   return line + describeDecision(request);
 }
 

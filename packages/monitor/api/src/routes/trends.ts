@@ -10,7 +10,7 @@ import {
   prefiltered,
   withDefault,
 } from '../schema.js';
-import { type ParameterValues, integer, limit, SESSION_FILTER, ZONE } from './parameters.js';
+import { integer, limit, type ParameterValues, SESSION_FILTER, ZONE } from './parameters.js';
 import { COST, TOKENS } from './rows.js';
 import { SESSION_NAME } from './sessions.js';
 

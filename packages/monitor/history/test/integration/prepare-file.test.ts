@@ -151,13 +151,13 @@ describe('another schema', () => {
   });
 
   it('a new file gets all of the given migrations, and then needs no upgrade', async () => {
-await using store = await testStore();
-const path = `${store.path}.other`;
-writeFileSync(path, '');
-prepareFile(path, [...MIGRATIONS, nextVersion]);
-expect(readVersion(path)).toBe(SCHEMA_VERSION + 1);
-expect(prepareFile(path, [...MIGRATIONS, nextVersion])).toBeUndefined();
-});
+    await using store = await testStore();
+    const path = `${store.path}.other`;
+    writeFileSync(path, '');
+    prepareFile(path, [...MIGRATIONS, nextVersion]);
+    expect(readVersion(path)).toBe(SCHEMA_VERSION + 1);
+    expect(prepareFile(path, [...MIGRATIONS, nextVersion])).toBeUndefined();
+  });
 
   it('an upgrade never overwrites an existing copy', async () => {
     await using store = await testStore();

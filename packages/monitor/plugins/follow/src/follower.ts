@@ -70,7 +70,11 @@ export class Follower {
       onRejected: (error) => {
         this.skipped += 1;
         const reason = `rejected: ${errorCode(error) ?? 'internal-error'}`;
-        this.#recordIgnored({ unit: 'Event', reason, remedy: "The collector's log has the details." });
+        this.#recordIgnored({
+          unit: 'Event',
+          reason,
+          remedy: "The collector's log has the details.",
+        });
         this.#warn('skipped a logged Event that was rejected', errorCode(error), {
           err: error,
         });

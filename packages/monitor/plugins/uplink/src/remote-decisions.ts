@@ -108,7 +108,9 @@ export class RemoteDecisions {
         this.#openRequests.delete(toKey(session, subject));
       }
     }
-    this.#claim(events.filter(({ event }) => this.#openRequests.has(toKey(event.session, event.id))));
+    this.#claim(
+      events.filter(({ event }) => this.#openRequests.has(toKey(event.session, event.id))),
+    );
   }
 
   close(): Promise<void> {

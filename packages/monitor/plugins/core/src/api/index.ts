@@ -58,7 +58,10 @@ export const apiPlugin = definePlugin({
       };
       const queuedHandler: typeof handler = (input, caller, c) =>
         reads.run(caller, async () => await handler(input, caller, c));
-      const handle = createRouteHandler(contract, contract.method === 'GET' ? queuedHandler : notifyingHandler);
+      const handle = createRouteHandler(
+        contract,
+        contract.method === 'GET' ? queuedHandler : notifyingHandler,
+      );
       host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };

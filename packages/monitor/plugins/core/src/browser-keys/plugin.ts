@@ -54,12 +54,15 @@ export const browserKeysPlugin = definePlugin({
     }
     access.addTokens(
       (token) => resolvePrincipal(browserKeys.find(token)),
-      (name) => resolvePrincipal(browserKeys.list().find(({ id }) => name === `${BROWSER_PREFIX}${id}`)),
+      (name) =>
+        resolvePrincipal(browserKeys.list().find(({ id }) => name === `${BROWSER_PREFIX}${id}`)),
     );
 
     function getOwnerBrowser(id: string | undefined): BrowserKeyInfo | undefined {
       const browserKey = browserKeys.get(id);
-      return browserKey?.token === null && origins.has(browserKey.origin) ? viewBrowserKey(browserKey) : undefined;
+      return browserKey?.token === null && origins.has(browserKey.origin)
+        ? viewBrowserKey(browserKey)
+        : undefined;
     }
     const listeners: RemovalListener[] = [];
     host.provide(OWNER_BROWSERS, {
@@ -143,7 +146,12 @@ class PageOrigins {
  * site that is later served on that port could sign with it while the collector runs.
  */
 function tunnelAdvice(requestUrl: URL | null, listenUrl: URL): string | undefined {
-  if (!requestUrl?.port || requestUrl.port === listenUrl.port || !isLoopbackHost(requestUrl.hostname)) return undefined;
+  if (
+    !requestUrl?.port ||
+    requestUrl.port === listenUrl.port ||
+    !isLoopbackHost(requestUrl.hostname)
+  )
+    return undefined;
   const tunnel = (port: string): string => `ssh -L ${port}:${listenUrl.hostname}:${port} HOST`;
   return (
     `pairing needs the same port on both ends. Connect with "${tunnel(listenUrl.port)}" and open the link unchanged. ` +
@@ -216,7 +224,11 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
   api(ROUTES['POST /api/browser-keys'], async ({ body }, _caller, c) => {
     const origin = origins.check(c);
     const name = body.name.slice(0, MAX_NAME_CHARS);
-    const browserKey = await browserKeys.add(body.code, { name, origin, publicKey: body.publicKey });
+    const browserKey = await browserKeys.add(body.code, {
+      name,
+      origin,
+      publicKey: body.publicKey,
+    });
     if (browserKey !== undefined) return { id: browserKey.id };
 
     throw new RouteError(

@@ -74,9 +74,14 @@ export class Secrets {
   }
 }
 
-function findSecret(entries: readonly StoredSecret[] | undefined, secret: string): StoredSecret | undefined {
+function findSecret(
+  entries: readonly StoredSecret[] | undefined,
+  secret: string,
+): StoredSecret | undefined {
   const secretDigest = hash('sha256', secret);
-  return entries?.find(({ digest, expiresAt }) => digest === secretDigest && Date.now() < expiresAt);
+  return entries?.find(
+    ({ digest, expiresAt }) => digest === secretDigest && Date.now() < expiresAt,
+  );
 }
 
 function unexpired<T extends { readonly expiresAt: number }>(entries: readonly T[] = []): T[] {
@@ -127,8 +132,13 @@ export class Nonces {
   }
 
   async create(): Promise<string> {
-    const next = { prefix: createSecret(NONCE_PART_BYTES), expiresAt: Date.now() + NONCE_TTL_MS, used: [] };
-    const isFresh = ({ expiresAt }: Round): boolean => next.expiresAt - expiresAt < NONCE_TTL_MS / 2;
+    const next = {
+      prefix: createSecret(NONCE_PART_BYTES),
+      expiresAt: Date.now() + NONCE_TTL_MS,
+      used: [],
+    };
+    const isFresh = ({ expiresAt }: Round): boolean =>
+      next.expiresAt - expiresAt < NONCE_TTL_MS / 2;
     const before = await this.#state.update((entries = []) =>
       entries.some(isFresh) ? entries : [...unexpired(entries), next],
     );

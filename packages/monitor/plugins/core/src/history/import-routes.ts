@@ -63,7 +63,12 @@ export function importRoutes(
 
       const from = toImportPrincipal(principal, request?.isKeyless === true);
       const leftOut = range === undefined ? undefined : request?.leftOut;
-      const receipt = await ingestBatch(host.hub, events, { principal: from, via: 'link' }, leftOut);
+      const receipt = await ingestBatch(
+        host.hub,
+        events,
+        { principal: from, via: 'link' },
+        leftOut,
+      );
       // Store the offset after the Events, so that no backup has the offset without them.
       if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
 

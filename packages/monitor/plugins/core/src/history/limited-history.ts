@@ -88,7 +88,10 @@ export function addLimitedRoutes<H extends CatalogReader>(
     let handlers = handlerCache.touch(key);
     if (handlers === undefined) {
       const newHandlers = new Map<Contract, unknown>();
-      addRoutes((route, handler) => newHandlers.set(route, handler), limitHistory(history, senders));
+      addRoutes(
+        (route, handler) => newHandlers.set(route, handler),
+        limitHistory(history, senders),
+      );
       handlerCache.set(key, newHandlers);
       handlers = newHandlers;
     }

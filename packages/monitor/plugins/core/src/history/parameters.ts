@@ -1,9 +1,9 @@
-import { invalidParameter } from '@aepkit/api/server';
-import { SearchWords } from '@aepkit/history';
 import { homedir } from 'node:os';
 
+import { invalidParameter } from '@aepkit/api/server';
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import { isInFolder, withTilde } from '@aepkit/config/folders';
+import { SearchWords } from '@aepkit/history';
 import { RouteError } from '@aepkit/utils/http';
 
 /**

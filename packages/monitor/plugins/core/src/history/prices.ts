@@ -2,7 +2,7 @@ import { BoundedMap } from '@aepkit/utils';
 import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
 import { DAY_MS } from './days.js';
-import { findRelative, listSpellings, findTierInName, VENDORS } from './model-names.js';
+import { findRelative, findTierInName, listSpellings, VENDORS } from './model-names.js';
 import { findCustomPrice, parseCustomPrice } from './own-prices.js';
 
 /** Token usage for one model. Compatible with `Usage` from `@aepkit/activity`. */
@@ -120,7 +120,8 @@ class PriceList {
   /** Returns the standard prices of a model at a time. */
   findPrices(model: string, time: number): ModelPrice | undefined {
     const calculation = this.#findInPeriod(model, time, DAY_MS);
-    if (calculation === null || !dependsOnTimeOfDay(calculation.model)) return calculation?.model_price;
+    if (calculation === null || !dependsOnTimeOfDay(calculation.model))
+      return calculation?.model_price;
     return this.#findInPeriod(model, time, HALF_HOUR_MS)?.model_price;
   }
 
@@ -159,7 +160,10 @@ class PriceList {
     if (name.length > MAX_NAME_CHARS) return null;
     const request = { timestamp: new Date(time), priceContext: { service_tier: tier } };
     for (const { model, ...provider } of listSpellings(name)) {
-      const calculation = this.#calcPrice({ input_tokens: 1000 }, model, { ...request, ...provider });
+      const calculation = this.#calcPrice({ input_tokens: 1000 }, model, {
+        ...request,
+        ...provider,
+      });
       if (calculation !== null) return calculation;
     }
     return null;

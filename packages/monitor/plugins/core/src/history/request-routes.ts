@@ -106,7 +106,7 @@ function decideOnce(
 ): Promise<CommandOutcome> {
   const { principal, sessionId, event, decision } = input;
   const identity = JSON.stringify([idempotencyKey, principal.name, sessionId, event, decision]);
-const digest = hash('sha256', identity);
+  const digest = hash('sha256', identity);
 
   const outcome = outcomes.get(digest) ?? decideRequest(input);
   outcomes.set(digest, outcome);

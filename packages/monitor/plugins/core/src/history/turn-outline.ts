@@ -61,7 +61,11 @@ export async function readOutline(
 
   const newCalls = await readAll(history, 'calls', { ...query, after: last?.number });
   linkRepeated(newCalls, firsts);
-  return { calls: settledCalls.concat(newCalls), firsts, firstOpen: findFirstOpen(summary.activity, turn) };
+  return {
+    calls: settledCalls.concat(newCalls),
+    firsts,
+    firstOpen: findFirstOpen(summary.activity, turn),
+  };
 }
 
 function findFirstOpen(activity: SessionActivity, turn: number): number {

@@ -89,7 +89,9 @@ export function buildRows(
 ): readonly TurnRow[] {
   if (only === undefined) return foldRows(calls, markers, new Set(open));
 
-  const callRows = calls.filter((call) => only.some((filter) => FILTERS[filter](call))).map(toCallRow);
+  const callRows = calls
+    .filter((call) => only.some((filter) => FILTERS[filter](call)))
+    .map(toCallRow);
   if (!only.includes('asks')) return callRows;
   const requests = markers.filter(({ kind }) => kind === 'request');
   return [...requests, ...callRows].sort(byTime);
@@ -150,11 +152,7 @@ function takeUntil(rows: GapOrRequest[], time: number): GapOrRequest[] {
 }
 
 /** Adds the rows for a run of similar calls: a fold, the calls themselves, or both. */
-function pushRun(
-  rows: TurnRow[],
-  run: readonly CallOutline[],
-  open: ReadonlySet<number>,
-): void {
+function pushRun(rows: TurnRow[], run: readonly CallOutline[], open: ReadonlySet<number>): void {
   const [first] = run;
   if (first === undefined) return;
 

@@ -5,10 +5,10 @@ import type { HistoryReader, PeriodQuery, TurnUsage } from '@aepkit/history';
 
 import { type Calendar, type Day, findDayIndex, MAX_LISTED_MS } from './days.js';
 import { abbreviateHome } from './parameters.js';
-import { findFirstTime, filterByBranch, resolvePeriod } from './period.js';
+import { filterByBranch, findFirstTime, resolvePeriod } from './period.js';
 import type { Prices } from './prices.js';
-import { type CatalogReader, buildProjectNames } from './sessions/catalog.js';
-import { byCost, UsageAccumulator, type UsageGroup, buildUsageTable } from './usage-table.js';
+import { buildProjectNames, type CatalogReader } from './sessions/catalog.js';
+import { buildUsageTable, byCost, UsageAccumulator, type UsageGroup } from './usage-table.js';
 import { findSession, requireContentAccess } from './views.js';
 
 /** A `since` of 0 means all time, whose days begin with the first session. */

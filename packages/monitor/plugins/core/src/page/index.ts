@@ -116,7 +116,8 @@ export function serveDemo(c: Context, folder: string): Promise<Response> {
  */
 function redirectToAddress(c: Context, listenUrl: URL | undefined): Response | undefined {
   const url = new URL(c.req.url);
-  if (listenUrl?.protocol !== 'http:' || url.host !== `localhost:${listenUrl.port}`) return undefined;
+  if (listenUrl?.protocol !== 'http:' || url.host !== `localhost:${listenUrl.port}`)
+    return undefined;
   url.hostname = listenUrl.hostname;
   return new Response(null, { status: 302, headers: { location: url.href } });
 }
@@ -141,7 +142,8 @@ async function serveFile(
   // Larger files are precompressed by the build.
   const acceptedEncodings = c.req.header('accept-encoding')?.split(/, */) ?? [];
   const encoding = ['br', 'gzip'].find(
-    (each) => command === 'aep' && acceptedEncodings.includes(each) && existsSync(`${path}.${each}`),
+    (each) =>
+      command === 'aep' && acceptedEncodings.includes(each) && existsSync(`${path}.${each}`),
   );
   const contents = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
   const bytes = command === 'aep' ? contents : withCommand(contents, command);

@@ -8,7 +8,7 @@ import { serial } from '@aepkit/utils';
 import { API } from '../api/index.js';
 import { DAY_MS } from '../history/days.js';
 import { forgetDeleted } from '../history/deletion-routes.js';
-import { readLastUse, readClock } from './clock.js';
+import { readClock, readLastUse } from './clock.js';
 
 const MB = 1024 ** 2;
 const INTERVAL_MS = 3_600_000;

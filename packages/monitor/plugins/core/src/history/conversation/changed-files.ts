@@ -57,7 +57,9 @@ export function viewDiffs(diffs: readonly DiffText[], maxLines: number): Diff[] 
 }
 
 export function viewDiff(diff: DiffText, maxLines: number): Diff {
-  const allHunks = diff.hunks.map((hunk) => (diff.form.startsWith('replace') ? trimEnd(hunk) : hunk));
+  const allHunks = diff.hunks.map((hunk) =>
+    diff.form.startsWith('replace') ? trimEnd(hunk) : hunk,
+  );
   const lines = allHunks.flatMap((hunk) => hunk.lines);
   const noDiff = noDiffReason(diff.form, lines);
   if (noDiff !== null) return { hunks: [], lines: 0, noDiff, caveat: null, isRedacted: false };

@@ -101,7 +101,11 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
   };
 }
 
-export function editRoutes(api: AddRoute, openSession: SessionOpener, readChanges: ChangesReader): void {
+export function editRoutes(
+  api: AddRoute,
+  openSession: SessionOpener,
+  readChanges: ChangesReader,
+): void {
   api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
     if (input.path !== undefined) requireContentAccess(caller);
     return readChanges(await openSession(input.sessionId, caller), input);

@@ -58,7 +58,9 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
     editing: new Set(Array.from(rows.edits.values(), ({ call }) => call)),
     commits: Map.groupBy(rows.commits.values(), ({ call }) => call),
   };
-  const byTurn = Map.groupBy(listTimedRows(rows, info), (timedRow) => findTurn(rows.turns, timedRow));
+  const byTurn = Map.groupBy(listTimedRows(rows, info), (timedRow) =>
+    findTurn(rows.turns, timedRow),
+  );
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const builder = new TurnBuilder(turn, info);
@@ -80,13 +82,19 @@ function listTimedRows({ messages, calls, requests }: SessionRows, info: CallInf
     (message) => message.kind !== 'delegation' && !isInSubagent(message),
   );
   // A request that has a call is shown with that call.
-  const standaloneRequests = requests.filter(({ call, answer }) => call === null && answer !== null);
+  const standaloneRequests = requests.filter(
+    ({ call, answer }) => call === null && answer !== null,
+  );
   return [
     ...mainMessages.map((message) => ({ time: message.time, turn: message.turn, message })),
     ...[...calls.values()]
       .filter((call) => !isInSubagent(call))
       .map((call) => ({ time: requestedAt(call), turn: call.turn, call })),
-    ...standaloneRequests.map((request) => ({ time: request.askedAt, turn: request.turn, request })),
+    ...standaloneRequests.map((request) => ({
+      time: request.askedAt,
+      turn: request.turn,
+      request,
+    })),
   ];
 }
 
@@ -127,7 +135,11 @@ class TurnBuilder {
     else if ('message' in timedRow) this.#addMessage(timedRow.message);
     else {
       const { request: row, time } = timedRow;
-      this.#entries.push({ kind: 'request', row, ...this.#createBase('request', row.number, time) });
+      this.#entries.push({
+        kind: 'request',
+        row,
+        ...this.#createBase('request', row.number, time),
+      });
     }
   }
 
@@ -143,7 +155,11 @@ class TurnBuilder {
     if (row.kind === 'text' && row.fingerprint === this.#lastText) return;
     if (row.kind === 'text') this.#lastText = row.fingerprint;
     if (row.kind === 'prompt') this.#lastText = null;
-    this.#entries.push({ kind: 'message', row, ...this.#createBase('message', row.number, row.time) });
+    this.#entries.push({
+      kind: 'message',
+      row,
+      ...this.#createBase('message', row.number, row.time),
+    });
   }
 
   #addCall(call: CallRow): void {
@@ -156,7 +172,11 @@ class TurnBuilder {
     this.#addToEntry(kind, call, request);
     if (kind === 'call' && this.#hasEdited(call)) this.#addToEntry('edits', call, undefined);
     for (const row of this.#info.commits.get(call.number) ?? []) {
-      this.#entries.push({ kind: 'commit', row, ...this.#createBase('commit', row.number, row.time) });
+      this.#entries.push({
+        kind: 'commit',
+        row,
+        ...this.#createBase('commit', row.number, row.time),
+      });
     }
   }
 

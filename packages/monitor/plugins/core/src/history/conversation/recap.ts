@@ -64,7 +64,8 @@ export async function readRecap(
   const laterEntries = entries.slice(entries.findIndex(({ id }) => id === request?.id) + 1);
   const turns = [...new Set(laterEntries.map(({ turn }) => turn))].slice(-MAX_TURNS);
   const recentEntries = laterEntries.filter(
-    (entry, index) => turns.includes(entry.turn) && !(isText(entry) && isText(laterEntries[index + 1])),
+    (entry, index) =>
+      turns.includes(entry.turn) && !(isText(entry) && isText(laterEntries[index + 1])),
   );
   return {
     activity,

@@ -36,7 +36,7 @@ export interface SessionRows {
 
 type Session = Pick<SessionRows, 'sessionId' | 'activity'>;
 
-/** Reads a session's rows, reusing those in `earlier` that can't have changed. */
+/** Reads a session's rows, reusing those in `previous` that can't have changed. */
 export async function readSessionRows(
   history: HistoryReader,
   { sessionId, activity }: Session,
@@ -104,10 +104,16 @@ async function readIncrementally<Table extends GrowingTable, Column extends keyo
   const rows = new Map(cached);
   let lastClosed = rows.size;
   while (openNumbers.includes(lastClosed)) lastClosed -= 1;
-  const freshRows = await readNumbered(history, table, query, rows.size === 0 ? [] : [lastClosed, ...openNumbers]);
+  const freshRows = await readNumbered(
+    history,
+    table,
+    query,
+    rows.size === 0 ? [] : [lastClosed, ...openNumbers],
+  );
 
   // An out-of-order Event renumbers the rows, which shows up as a change to a closed row.
-  if (JSON.stringify(freshRows.get(lastClosed)) !== JSON.stringify(rows.get(lastClosed))) rows.clear();
+  if (JSON.stringify(freshRows.get(lastClosed)) !== JSON.stringify(rows.get(lastClosed)))
+    rows.clear();
   for (const [number, row] of freshRows) {
     if (rows.has(number)) rows.set(number, row);
   }

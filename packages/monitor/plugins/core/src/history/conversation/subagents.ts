@@ -29,7 +29,8 @@ export function linkSubagents({ calls, messages }: SessionRows): Subagents {
   const byId = new Map<string, SubagentWork>();
   const unassignedWork: SubagentWork[] = [];
   for (const call of calls.values()) {
-    const owner = call.subagent === null ? undefined : (byId.get(call.subagent) ?? unassignedWork.pop());
+    const owner =
+      call.subagent === null ? undefined : (byId.get(call.subagent) ?? unassignedWork.pop());
     if (owner !== undefined && call.subagent !== null) byId.set(call.subagent, owner);
     owner?.calls.push(call);
     if (!startsSubagent(call)) continue;

@@ -65,7 +65,10 @@ export class Costs {
       ...report.link('cost', ['all'], sessionIds),
       total: cost,
       previous: report.previous && previous,
-      days: report.days.map((day, index) => ({ ...day, cost: this.#dailyCosts[index] ?? noCost() })),
+      days: report.days.map((day, index) => ({
+        ...day,
+        cost: this.#dailyCosts[index] ?? noCost(),
+      })),
       byProject: this.#viewTable(hasDimension(this.#projects, 'project') ? this.#projects : []),
       byModel: this.#viewTable(this.#models),
       byBranch: this.#viewTable(hasDimension(this.#branches, 'branch') ? this.#branches : []),

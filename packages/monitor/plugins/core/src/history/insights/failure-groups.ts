@@ -91,7 +91,9 @@ function groupByFile(failures: readonly Failure[]): FailureGroup[] {
       ({ project, name }) => JSON.stringify([fileAction, project, name, 'file']),
     );
     const medianSize = files.length < MANY_FILES ? 0 : (median(files.map(sizeOf)) ?? 0);
-    return files.filter((file) => isRecurring(file) && sizeOf(file) >= medianSize * STANDOUT_FACTOR);
+    return files.filter(
+      (file) => isRecurring(file) && sizeOf(file) >= medianSize * STANDOUT_FACTOR,
+    );
   });
 }
 
@@ -151,7 +153,9 @@ function mergeAcrossNames(groups: readonly FailureGroup[]): FailureGroup[] {
   const byPattern = Map.groupBy(summaries, ({ group: { failures }, value: line }) =>
     JSON.stringify([failures[0]?.action, failures[0]?.pattern, constantLines.has(line) && line]),
   );
-  return Array.from(byPattern.values(), (members) => mergeGroups(members.map(({ group }) => group)));
+  return Array.from(byPattern.values(), (members) =>
+    mergeGroups(members.map(({ group }) => group)),
+  );
 }
 
 function groupBy(failures: readonly Failure[], toKey: (each: Failure) => string): FailureGroup[] {

@@ -6,7 +6,7 @@ import type { NotableCall } from '@aepkit/history';
 import { findMissingProgram, toPattern } from './error-patterns.js';
 import { type Failure, type FailureGroup, groupFailures, mostCommon } from './failure-groups.js';
 import { isOrdinary, isToolMiss } from './ordinary-work.js';
-import type { SessionInfo, Report } from './report.js';
+import type { Report, SessionInfo } from './report.js';
 
 /** A leading log timestamp, which would push the error out of a narrow column. */
 const TIMESTAMP = /^\[?\d[\dTZ:.,/+ -]{6,34}[\dZ]\]? (?=\S)/;
@@ -26,7 +26,9 @@ export class RecurringFailures {
 
   add(call: NotableCall): void {
     const hasFailed = call.outcome === 'failed';
-    const failure = hasFailed ? toFailure(call, this.#report.sessionInfo(call.sessionId)) : undefined;
+    const failure = hasFailed
+      ? toFailure(call, this.#report.sessionInfo(call.sessionId))
+      : undefined;
     if (hasFailed) this.#failedCalls += 1;
     if (failure !== undefined) this.#failures.push(failure);
     if (call.command === null) return;
@@ -48,7 +50,15 @@ export class RecurringFailures {
 function toFailure(call: NotableCall, { project, worktree }: SessionInfo): Failure | undefined {
   const { sessionId, turn, number, startedAt: time, text, errorLine } = call;
   if ((text ?? errorLine) === null) return undefined;
-  const common = { sessionId, turn, call: number, time, text, project, isToolMiss: isToolMiss(call) };
+  const common = {
+    sessionId,
+    turn,
+    call: number,
+    time,
+    text,
+    project,
+    isToolMiss: isToolMiss(call),
+  };
   const missingProgram = errorLine === null ? undefined : findMissingProgram(errorLine);
   if (missingProgram !== undefined) {
     const line = `command not found: ${missingProgram}`;
@@ -59,7 +69,10 @@ function toFailure(call: NotableCall, { project, worktree }: SessionInfo): Failu
   return { ...common, ...identifyTarget(call, worktree), line, pattern: toPattern(line ?? '') };
 }
 
-function identifyTarget(call: NotableCall, worktree: string | null): Pick<Failure, 'action' | 'name'> {
+function identifyTarget(
+  call: NotableCall,
+  worktree: string | null,
+): Pick<Failure, 'action' | 'name'> {
   const { tool, command, text, errorLine, folder } = call;
   if (command !== null) return { action: 'command', name: command };
   const action = findToolAction(tool);

@@ -1,15 +1,14 @@
 import { type Facets, ROUTES } from '@aepkit/api';
 import { type AddRoute, mayReadContent } from '@aepkit/api/server';
+import { QUARTER_MS } from '@aepkit/history/rules';
 
 import { getOrCreate } from '../aggregate.js';
 import { Calendar } from '../days.js';
 import { findingPredicate } from '../insights/index.js';
 import type { People } from '../limited-history.js';
 import type { Prices } from '../prices.js';
-import { type CatalogReader, type Entry, totalCost, buildProjectNames } from './catalog.js';
+import { buildProjectNames, type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { matchAll, type Predicates, toPredicates } from './filter.js';
-
-import { QUARTER_MS } from '@aepkit/history/rules';
 
 type Facet = Facets['agent'][number];
 type Group = readonly [value: string, entries: readonly Entry[]];

@@ -13,7 +13,9 @@ export function linkHandoffs(entries: readonly Entry[]): ReadonlyMap<number, Lin
   const names = new Set(successors.map(({ continues }) => continues));
   const predecessors = entries.filter(({ session }) => names.has(session));
   // Otherwise any sender could add a link to someone else's session.
-  const bySender = new Map(predecessors.map((entry) => [`${entry.sender} ${entry.session}`, entry]));
+  const bySender = new Map(
+    predecessors.map((entry) => [`${entry.sender} ${entry.session}`, entry]),
+  );
 
   const links = new Map<number, Links>();
   const link = (from: Entry, name: keyof Links, { sessionId, agent }: Entry): void => {

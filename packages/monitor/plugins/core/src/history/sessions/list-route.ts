@@ -4,13 +4,13 @@ import { type Cost, ROUTES, type SessionListQuery, type SessionSort } from '@aep
 import type { AddRoute } from '@aepkit/api/server';
 
 import { findingPredicate } from '../insights/index.js';
+import { parseWords } from '../parameters.js';
 import type { Prices } from '../prices.js';
 import { requireContentAccess, viewSession } from '../views.js';
 import { type CatalogReader, type Entry, totalCost } from './catalog.js';
 import { selectSessions } from './filter.js';
-import { itemsAfter, formatCursor, parseCursor, sortBy } from './order.js';
+import { formatCursor, itemsAfter, parseCursor, sortBy } from './order.js';
 import { loadSessions } from './rows.js';
-import { parseWords } from '../parameters.js';
 
 /** Titles are sorted by this many characters, which keeps cursors short. */
 const SORTED_CHARS = 40;

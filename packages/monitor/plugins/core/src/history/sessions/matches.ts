@@ -47,8 +47,15 @@ export async function searchSessions(
   let entries = sessions;
   let hitCount = 0;
   let before: number | undefined;
-  for (let pendingEntries = entries; pendingEntries.length > 0; pendingEntries = entries.filter(needsMoreHits)) {
-    const firstTime = pendingEntries.reduce((first, entry) => Math.min(first, entry.firstTime), Infinity);
+  for (
+    let pendingEntries = entries;
+    pendingEntries.length > 0;
+    pendingEntries = entries.filter(needsMoreHits)
+  ) {
+    const firstTime = pendingEntries.reduce(
+      (first, entry) => Math.min(first, entry.firstTime),
+      Infinity,
+    );
     const page = await history.search({
       ...query,
       sessionIds: pendingEntries.map(({ sessionId }) => sessionId),
@@ -73,7 +80,8 @@ function addMatch(matches: Map<number, Match[]>, hit: SearchHit): boolean {
   const sessionMatches = matches.get(sessionId) ?? [];
   if (sessionMatches.length >= MAX_SESSION_HITS) return false;
   // An agent's last message is also the summary of its turn, and a request repeats its call.
-  if (sessionMatches.some(({ turn, text }) => turn === match.turn && text === match.text)) return false;
+  if (sessionMatches.some(({ turn, text }) => turn === match.turn && text === match.text))
+    return false;
   sessionMatches.push(match);
   matches.set(sessionId, sessionMatches);
   return true;
@@ -101,7 +109,13 @@ export function scoreMatches(matches: Matches, { sessionId }: Entry): number {
 /** Picks distinct hits from as many different places as possible, in chronological order. */
 export function pickHits(matches: readonly Match[]): Match[] {
   const distinct = [...new Map(matches.map((hit) => [hit.text, hit])).values()];
-  const rankedHits = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);
-  const bestPerPlace = rankedHits.filter((hit) => hit === rankedHits.find(({ place }) => place === hit.place));
-  return [...new Set([...bestPerPlace, ...rankedHits])].slice(0, SHOWN_HITS).sort((a, b) => a.time - b.time);
+  const rankedHits = distinct.toSorted(
+    (a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time,
+  );
+  const bestPerPlace = rankedHits.filter(
+    (hit) => hit === rankedHits.find(({ place }) => place === hit.place),
+  );
+  return [...new Set([...bestPerPlace, ...rankedHits])]
+    .slice(0, SHOWN_HITS)
+    .sort((a, b) => a.time - b.time);
 }

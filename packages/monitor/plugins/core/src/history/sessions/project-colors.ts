@@ -29,7 +29,9 @@ export async function openColors(store: StateStore, catalog: Catalog): Promise<G
     const paths = new Set(entries.flatMap(({ project }) => project ?? []));
     const projects = Array.from(paths, (path) => ({ path, key: toKey(path) }));
     const savedColors = state.value ?? {};
-    const counts = COLORS.map((color) => projects.filter(({ key }) => savedColors[key] === color).length);
+    const counts = COLORS.map(
+      (color) => projects.filter(({ key }) => savedColors[key] === color).length,
+    );
 
     const colorsByKey: Record<string, number> = {};
     const colors = new Map<string, number>();

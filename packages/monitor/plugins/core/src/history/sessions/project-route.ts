@@ -1,7 +1,7 @@
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, mayReadContent } from '@aepkit/api/server';
 
-import { type CatalogReader, buildProjectNames } from './catalog.js';
+import { buildProjectNames, type CatalogReader } from './catalog.js';
 import type { GetColors } from './project-colors.js';
 
 export function projectRoute(api: AddRoute, history: CatalogReader, getColors: GetColors): void {

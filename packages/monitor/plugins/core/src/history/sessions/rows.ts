@@ -1,12 +1,11 @@
-import { buildProjectNames, type CatalogReader, type Entry } from './catalog.js';
 import type { Principal } from '@aepkit/access';
 import type { Session } from '@aepkit/api';
 import type { SessionSummary } from '@aepkit/history';
 
 import { viewSession } from '../views.js';
+import { buildProjectNames, type CatalogReader, type Entry } from './catalog.js';
 import { findConflict, findWriters } from './conflicts.js';
 import { linkHandoffs } from './handoffs.js';
-
 
 /**
  * Converts summaries to API sessions, adding cost, project name, handoffs and conflicts. Skips
@@ -61,4 +60,3 @@ export async function loadSessions(
   const summaries = sessionIds.flatMap((id) => byId.get(id) ?? []);
   return await viewSessions(history, summaries, caller);
 }
-
