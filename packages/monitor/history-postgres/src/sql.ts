@@ -18,12 +18,10 @@ export function conditions(parts: Readonly<Record<string, unknown>>): {
   sql: string;
   values: unknown[];
 } {
-  const entries = Object.entries(parts).filter(
-    ([, value]) => value !== undefined && value !== null,
-  );
-  const clauses = entries.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
+  const pairs = Object.entries(parts).filter(([, value]) => value !== undefined && value !== null);
+  const clauses = pairs.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
   return {
     sql: ['true', ...clauses].join(' AND '),
-    values: entries.map(([, value]) => (typeof value === 'number' ? sqlInteger(value) : value)),
+    values: pairs.map(([, value]) => (typeof value === 'number' ? sqlInteger(value) : value)),
   };
 }

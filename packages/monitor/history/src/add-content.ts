@@ -7,7 +7,7 @@ import { SEQUENCED } from '@aepkit/hub/durable';
 import type { Database } from './database.js';
 import { rederive } from './derive.js';
 
-const SELECT_EVENT = `SELECT offset, recency, session, json FROM events
+const SELECT = `SELECT offset, recency, session, json FROM events
   WHERE id = ? AND source = (SELECT source FROM sources WHERE uri = ?) AND kind = ${SEQUENCED}
     AND type = ? AND seq = ? AND session NOT IN (SELECT session FROM deleted)`;
 
@@ -23,13 +23,7 @@ export function addContent(db: Database, copies: readonly string[]): number {
   const updatedRows: EventRow[] = [];
   for (const json of copies) {
     const copy = parseStored(json);
-    const stored = db.get<EventRow>(
-      SELECT_EVENT,
-      copy.id,
-      copy.source,
-      copy.type,
-      copy.seq ?? null,
-    );
+    const stored = db.get<EventRow>(SELECT, copy.id, copy.source, copy.type, copy.seq ?? null);
     if (stored === undefined) continue;
     if (captureRank(captureOf(copy)) <= captureRank(captureOf(parseStored(stored.json)))) continue;
 

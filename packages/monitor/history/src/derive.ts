@@ -188,7 +188,7 @@ class Step {
       this.#sessions.set(session, stored);
       if (!isNext(stored.activity, event)) stored.behind = NEEDS_REBUILD;
       else if (stored.behind === CURRENT)
-        this.#applyEvent(session, stored.activity, { event, arrivedAt });
+        this.#apply(session, stored.activity, { event, arrivedAt });
     }
     // Readers of the log follow the revision too, and some Events belong to no session.
     if (this.#sessions.size === 0) this.#state.revision += 1;
@@ -236,7 +236,7 @@ class Step {
       // SQLite and JavaScript sort some ids differently, so `isNext` may reject the second of two
       // Events at the same position. Skip it, but advance `last` so the next page starts after it.
       if (isNext(stored.activity, event))
-        this.#applyEvent(session, stored.activity, { event, arrivedAt });
+        this.#apply(session, stored.activity, { event, arrivedAt });
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
     this.#sessions.set(session, {
@@ -314,11 +314,7 @@ class Step {
     return { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
   }
 
-  #applyEvent(
-    session: number,
-    activity: SessionActivity,
-    { event, arrivedAt }: ArrivedEvent,
-  ): void {
+  #apply(session: number, activity: SessionActivity, { event, arrivedAt }: ArrivedEvent): void {
     this.#recallTurn(session, activity, event);
     for (const change of addEvent(activity, event, arrivedAt ?? undefined)) {
       if (change.kind === 'request' && reportsAnswer(event)) {

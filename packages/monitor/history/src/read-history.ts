@@ -65,14 +65,10 @@ export function readHistory(path: string): ReadOnlyHistory {
 }
 
 /** Finishes any indexing or rebuilds that the writer left undone, say because it was killed. */
-async function derive(
-  path: string,
-  goal: DeriveGoal,
-  shouldContinue: () => boolean,
-): Promise<void> {
+async function derive(path: string, goal: DeriveGoal, isOpen: () => boolean): Promise<void> {
   const db = withFileErrors(path, () => openWriter({ path }));
   try {
-    while (shouldContinue() && !withFileErrors(path, () => deriveSome(db, goal, STEP_MS))) {
+    while (isOpen() && !withFileErrors(path, () => deriveSome(db, goal, STEP_MS))) {
       await sleep(PAUSE_MS);
     }
   } finally {

@@ -79,14 +79,11 @@ export class SearchWords {
     const to = from + EXCERPT_CHARS;
     // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
-    const ellipsis = from > 0 ? '…' : '';
+    const lead = from > 0 ? '…' : '';
     return {
-      text: `${ellipsis}${part}${to < text.length ? '…' : ''}`,
+      text: `${lead}${part}${to < text.length ? '…' : ''}`,
       // Search only `part`, since `…` folds to three dots that a word could match.
-      matches: this.locate(part).map(([first, end]) => [
-        first + ellipsis.length,
-        end + ellipsis.length,
-      ]),
+      matches: this.locate(part).map(([first, end]) => [first + lead.length, end + lead.length]),
     };
   }
 }

@@ -41,7 +41,7 @@ interface FirstEvent {
 }
 
 /** Never reuses a deleted session's id, since its Events may still be waiting to be erased. */
-const INSERT_SESSION = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
+const INSERT = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?, ?) RETURNING session`;
 
 /**
@@ -114,15 +114,7 @@ export class SessionCache {
     const { bySource, deletedAt } = group;
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
     const isStartKnown = isStart && deletedAt === undefined;
-    const id = this.#db.value(
-      INSERT_SESSION,
-      name,
-      source,
-      agent,
-      offset,
-      Number(isStartKnown),
-      sender,
-    );
+    const id = this.#db.value(INSERT, name, source, agent, offset, Number(isStartKnown), sender);
     if (source !== NO_SOURCE) group.sender = sender;
     const session = { id: Number(id), events: 0, maxPosition: undefined, lateBelow: undefined };
     bySource.set(source, session);

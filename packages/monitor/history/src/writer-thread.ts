@@ -105,7 +105,7 @@ function openTasks(): WriterTasks {
    * Runs `work`, and sends a notice if the revision increased. A reader in another process can also
    * increase it by deriving.
    */
-  function applyChange<T>(work: () => T): T {
+  function mutate<T>(work: () => T): T {
     const result = work();
     const before = revision;
     revision = readState(db).revision;
@@ -117,7 +117,7 @@ function openTasks(): WriterTasks {
   /** Returns whether the goal is reached. */
   async function deriveStep(goal: DeriveGoal, ms: number): Promise<boolean> {
     await yieldToCalls();
-    return applyChange(() => deriveSome(db, goal, ms));
+    return mutate(() => deriveSome(db, goal, ms));
   }
 
   async function deriveInBackground(): Promise<void> {
@@ -141,9 +141,7 @@ function openTasks(): WriterTasks {
     do {
       const batch = rest.splice(0, STEP_UNITS);
       writer.clearCache();
-      const step = applyChange(() =>
-        db.transaction('write', () => startDeletion(db, batch, reason)),
-      );
+      const step = mutate(() => db.transaction('write', () => startDeletion(db, batch, reason)));
       total.sessions += step.sessions;
       total.events += step.events;
       await yieldToCalls();
@@ -197,11 +195,11 @@ function openTasks(): WriterTasks {
     offset: () => writer.offset,
     commit(group) {
       committed.wake();
-      return applyChange(() => writer.commit(group));
+      return mutate(() => writer.commit(group));
     },
     addContent(copies) {
       committed.wake();
-      return applyChange(() => db.transaction('write', () => addContent(db, copies)));
+      return mutate(() => db.transaction('write', () => addContent(db, copies)));
     },
     async caughtUp({ part, upTo }) {
       const step = (target: DeriveGoal['part']) =>
@@ -221,10 +219,10 @@ function openTasks(): WriterTasks {
     },
     move(move) {
       writer.clearCache();
-      return applyChange(() => db.transaction('write', () => moveSessions(db, move)));
+      return mutate(() => db.transaction('write', () => moveSessions(db, move)));
     },
     mark: (session, marks) =>
-      applyChange(() => db.transaction('write', () => setMarks(db, session, marks))),
+      mutate(() => db.transaction('write', () => setMarks(db, session, marks))),
     setCheckpoint: (name, value) => setCheckpoint(db, name, value),
     close: () => db.close(),
   };

@@ -123,18 +123,14 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
   const { url = '', token, mapError = (error: ApiError): Error => error } = options;
   const fetch = (options.fetch ?? globalThis.fetch) as Fetch<R>;
 
-  async function send(
-    name: string,
-    input: object = {},
-    requestOptions: RequestOptions = {},
-  ): Promise<R> {
+  async function send(name: string, input: object = {}, extra: RequestOptions = {}): Promise<R> {
     const { body, ...parameters } = input as Readonly<Record<string, unknown>>;
     const [method = '', template = ''] = name.split(' ');
-    const headers = { ...requestOptions.headers, ...bearer(token) };
+    const headers = { ...extra.headers, ...bearer(token) };
     if (body !== undefined) headers['content-type'] = 'application/json';
 
     const address = url.replace(/\/$/, '') + fillPath(template, parameters);
-    const init = { ...requestOptions, method, headers, body: JSON.stringify(body) };
+    const init = { ...extra, method, headers, body: JSON.stringify(body) };
     const response = await fetch(address, init).catch((cause: unknown) => {
       throw mapError(new ApiError('unreachable', 'the server cannot be reached', { cause }));
     });
@@ -142,12 +138,8 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
     throw mapError(toApiError(response.status, await readJson(response)));
   }
 
-  async function call(
-    name: string,
-    input?: object,
-    requestOptions?: RequestOptions,
-  ): Promise<object> {
-    const data = await readJson(await send(name, input, requestOptions));
+  async function call(name: string, input?: object, extra?: RequestOptions): Promise<object> {
+    const data = await readJson(await send(name, input, extra));
     if (isObject(data)) return data;
     throw mapError(new ApiError('invalid-response', 'the response is not a JSON object'));
   }

@@ -70,14 +70,8 @@ export class Follower {
       onRejected: (error) => {
         this.skipped += 1;
         const reason = `rejected: ${errorCode(error) ?? 'internal-error'}`;
-        this.#recordIgnored({
-          unit: 'Event',
-          reason,
-          remedy: "The collector's log has the details.",
-        });
-        this.#warn('skipped a logged Event that was rejected', errorCode(error), {
-          err: error,
-        });
+        this.#ignore({ unit: 'Event', reason, remedy: "The collector's log has the details." });
+        this.#warn('skipped a logged Event that was rejected', errorCode(error), { err: error });
       },
       signal: this.#controller.signal,
     });
@@ -129,7 +123,7 @@ export class Follower {
     if (note.type === 'bad' || note.type === 'tail' || note.type === 'skipped-version') {
       const code = note.type === 'bad' ? note.code : note.type;
       this.skipped += 1;
-      this.#recordIgnored({
+      this.#ignore({
         unit: 'line',
         reason: `skipped: not an Event (${code})`,
         example: `${example}:${note.line}`,
@@ -141,19 +135,19 @@ export class Follower {
       });
     } else if (note.type === 'lost' || note.type === 'truncated') {
       const remedy = 'Events may be missing. Rotate logs by renaming them.';
-      this.#recordIgnored({ unit: 'log', reason: 'cut or replaced', example, remedy });
+      this.#ignore({ unit: 'log', reason: 'cut or replaced', example, remedy });
       this.#warn('a log was cut or replaced, so Events may be missing', note.type, { path });
     } else if (note.type === 'unreadable') {
       const reason = `skipped: unreadable (${note.error.errno ?? note.error.code})`;
-      this.#recordIgnored({ unit: 'path', reason, example, remedy: 'Let your user read it.' });
+      this.#ignore({ unit: 'path', reason, example, remedy: 'Let your user read it.' });
       this.#warn('cannot read a log', note.error.errno, { path });
     } else if (note.type === 'left-out') {
       const reason = 'skipped: not a .jsonl file, a broken link, or a link to a parent folder';
-      this.#recordIgnored({ unit: 'path', reason, example });
+      this.#ignore({ unit: 'path', reason, example });
     }
   }
 
-  #recordIgnored(input: Omit<IgnoredInput, 'sender'>): void {
+  #ignore(input: Omit<IgnoredInput, 'sender'>): void {
     const { ignored, folder } = this.#options;
     ignored.add({ sender: senderOf(LOG_FILES), origin: folder, ...input });
   }

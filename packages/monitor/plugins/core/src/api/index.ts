@@ -51,17 +51,14 @@ export const apiPlugin = definePlugin({
     // History queries run on the main thread and hold up other requests, so share it fairly.
     const reads = new FairQueue();
     const api: AddRoute = (contract, handler, options) => {
-      const notifyingHandler: typeof handler = async (input, caller, c) => {
+      const onWrite: typeof handler = async (input, caller, c) => {
         const result = await handler(input, caller, c);
         for (const listener of listeners) await listener({ contract, input, result, caller });
         return result;
       };
-      const queuedHandler: typeof handler = (input, caller, c) =>
+      const onRead: typeof handler = (input, caller, c) =>
         reads.run(caller, async () => await handler(input, caller, c));
-      const handle = createRouteHandler(
-        contract,
-        contract.method === 'GET' ? queuedHandler : notifyingHandler,
-      );
+      const handle = createRouteHandler(contract, contract.method === 'GET' ? onRead : onWrite);
       host.route(routePattern(contract), [contract.method], contract.scope, handle, options);
       contracts.push(contract);
     };

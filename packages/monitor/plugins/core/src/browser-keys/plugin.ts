@@ -59,10 +59,8 @@ export const browserKeysPlugin = definePlugin({
     );
 
     function getOwnerBrowser(id: string | undefined): BrowserKeyInfo | undefined {
-      const browserKey = browserKeys.get(id);
-      return browserKey?.token === null && origins.has(browserKey.origin)
-        ? viewBrowserKey(browserKey)
-        : undefined;
+      const key = browserKeys.get(id);
+      return key?.token === null && origins.has(key.origin) ? viewBrowserKey(key) : undefined;
     }
     const listeners: RemovalListener[] = [];
     host.provide(OWNER_BROWSERS, {
@@ -145,17 +143,12 @@ class PageOrigins {
  * A loopback origin with another port is usually an SSH tunnel. It can't get a key, because any
  * site that is later served on that port could sign with it while the collector runs.
  */
-function tunnelAdvice(requestUrl: URL | null, listenUrl: URL): string | undefined {
-  if (
-    !requestUrl?.port ||
-    requestUrl.port === listenUrl.port ||
-    !isLoopbackHost(requestUrl.hostname)
-  )
-    return undefined;
-  const tunnel = (port: string): string => `ssh -L ${port}:${listenUrl.hostname}:${port} HOST`;
+function tunnelAdvice(url: URL | null, server: URL): string | undefined {
+  if (!url?.port || url.port === server.port || !isLoopbackHost(url.hostname)) return undefined;
+  const tunnel = (port: string): string => `ssh -L ${port}:${server.hostname}:${port} HOST`;
   return (
-    `pairing needs the same port on both ends. Connect with "${tunnel(listenUrl.port)}" and open the link unchanged. ` +
-    `If that port is taken, start aepkit with AEP_PORT=${requestUrl.port} and use "${tunnel(requestUrl.port)}"`
+    `pairing needs the same port on both ends. Connect with "${tunnel(server.port)}" and open the link unchanged. ` +
+    `If that port is taken, start aepkit with AEP_PORT=${url.port} and use "${tunnel(url.port)}"`
   );
 }
 
@@ -224,12 +217,8 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
   api(ROUTES['POST /api/browser-keys'], async ({ body }, _caller, c) => {
     const origin = origins.check(c);
     const name = body.name.slice(0, MAX_NAME_CHARS);
-    const browserKey = await browserKeys.add(body.code, {
-      name,
-      origin,
-      publicKey: body.publicKey,
-    });
-    if (browserKey !== undefined) return { id: browserKey.id };
+    const key = await browserKeys.add(body.code, { name, origin, publicKey: body.publicKey });
+    if (key !== undefined) return { id: key.id };
 
     throw new RouteError(
       403,

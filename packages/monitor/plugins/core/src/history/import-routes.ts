@@ -63,12 +63,7 @@ export function importRoutes(
 
       const from = toImportPrincipal(principal, request?.isKeyless === true);
       const leftOut = range === undefined ? undefined : request?.leftOut;
-      const receipt = await ingestBatch(
-        host.hub,
-        events,
-        { principal: from, via: 'link' },
-        leftOut,
-      );
+      const receipt = await store(host.hub, events, { principal: from, via: 'link' }, leftOut);
       // Store the offset after the Events, so that no backup has the offset without them.
       if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
 
@@ -111,7 +106,7 @@ export function importRoutes(
  * Stores a batch. If `leftOut` is given, Events for other senders' sessions are skipped instead of
  * failing the batch, and their indexes are added to it.
  */
-async function ingestBatch(
+async function store(
   hub: Hub,
   events: readonly WireEvent[],
   from: Ingress,

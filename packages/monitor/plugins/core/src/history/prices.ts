@@ -119,9 +119,8 @@ class PriceList {
 
   /** Returns the standard prices of a model at a time. */
   findPrices(model: string, time: number): ModelPrice | undefined {
-    const calculation = this.#findInPeriod(model, time, DAY_MS);
-    if (calculation === null || !dependsOnTimeOfDay(calculation.model))
-      return calculation?.model_price;
+    const price = this.#findInPeriod(model, time, DAY_MS);
+    if (price === null || !dependsOnTimeOfDay(price.model)) return price?.model_price;
     return this.#findInPeriod(model, time, HALF_HOUR_MS)?.model_price;
   }
 
@@ -147,12 +146,12 @@ class PriceList {
   #findInPeriod(model: string, time: number, periodMs: number): PriceCalculation | null {
     const period = Math.floor(time / periodMs);
     const key = `${periodMs} ${period} ${model}`;
-    let calculation = this.#prices.get(key);
-    if (calculation === undefined) {
-      calculation = this.#lookUp(model, period * periodMs);
-      this.#prices.set(key, calculation);
+    let price = this.#prices.get(key);
+    if (price === undefined) {
+      price = this.#lookUp(model, period * periodMs);
+      this.#prices.set(key, price);
     }
-    return calculation;
+    return price;
   }
 
   /** Returns the prices of a model, and the cost of a short request. */
@@ -160,11 +159,8 @@ class PriceList {
     if (name.length > MAX_NAME_CHARS) return null;
     const request = { timestamp: new Date(time), priceContext: { service_tier: tier } };
     for (const { model, ...provider } of listSpellings(name)) {
-      const calculation = this.#calcPrice({ input_tokens: 1000 }, model, {
-        ...request,
-        ...provider,
-      });
-      if (calculation !== null) return calculation;
+      const price = this.#calcPrice({ input_tokens: 1000 }, model, { ...request, ...provider });
+      if (price !== null) return price;
     }
     return null;
   }

@@ -48,8 +48,8 @@ export async function readOutline(
   if (summary?.activity === undefined) return { calls: [], firsts: new Map(), firstOpen: 0 };
 
   const query = { sessionId: summary.sessionId, turn, columns: COLUMNS };
-  const settledCalls = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
-  const last = settledCalls.at(-1);
+  const head = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
+  const last = head.at(-1);
   let firsts = new Map<string, CallOutline>();
   if (earlier !== undefined && last !== undefined) {
     // A late Event can change earlier calls, so reread the last one and start over if it differs.
@@ -59,13 +59,9 @@ export async function readOutline(
     firsts = earlier.firsts;
   }
 
-  const newCalls = await readAll(history, 'calls', { ...query, after: last?.number });
-  linkRepeated(newCalls, firsts);
-  return {
-    calls: settledCalls.concat(newCalls),
-    firsts,
-    firstOpen: findFirstOpen(summary.activity, turn),
-  };
+  const tail = await readAll(history, 'calls', { ...query, after: last?.number });
+  linkRepeated(tail, firsts);
+  return { calls: head.concat(tail), firsts, firstOpen: findFirstOpen(summary.activity, turn) };
 }
 
 function findFirstOpen(activity: SessionActivity, turn: number): number {

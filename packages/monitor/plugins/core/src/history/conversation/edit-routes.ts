@@ -101,19 +101,15 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
   };
 }
 
-export function editRoutes(
-  api: AddRoute,
-  openSession: SessionOpener,
-  readChanges: ChangesReader,
-): void {
+export function editRoutes(api: AddRoute, open: SessionOpener, readChanges: ChangesReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/files'], async (input, caller) => {
     if (input.path !== undefined) requireContentAccess(caller);
-    return readChanges(await openSession(input.sessionId, caller), input);
+    return readChanges(await open(input.sessionId, caller), input);
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/edits'], async (input, caller) => {
     const { sessionId, call, from, count } = input;
-    const session = await openSession(sessionId, caller);
+    const session = await open(sessionId, caller);
     // A move is one edit here, though it has a row for each of its paths.
     const allEdits = listCompletedEdits(session.rows).filter(
       (edit, index, list) =>

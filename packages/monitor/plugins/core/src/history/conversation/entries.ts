@@ -58,16 +58,14 @@ export function buildEntries(rows: SessionRows): readonly Entry[] {
     editing: new Set(Array.from(rows.edits.values(), ({ call }) => call)),
     commits: Map.groupBy(rows.commits.values(), ({ call }) => call),
   };
-  const byTurn = Map.groupBy(listTimedRows(rows, info), (timedRow) =>
-    findTurn(rows.turns, timedRow),
-  );
+  const byTurn = Map.groupBy(listTimedRows(rows, info), (item) => findTurn(rows.turns, item));
 
   return [undefined, ...rows.turns].flatMap((turn) => {
     const builder = new TurnBuilder(turn, info);
     if (turn && isRewound(rows.activity, turn.startedAt)) builder.markRewound(turn);
     // The sort is stable, so a message stays ahead of a call with the same timestamp.
     const timedRows = byTurn.get(turn?.number ?? null)?.sort((a, b) => a.time - b.time) ?? [];
-    for (const timedRow of timedRows) builder.add(timedRow);
+    for (const item of timedRows) builder.add(item);
     return builder.finish();
   });
 }
@@ -82,19 +80,13 @@ function listTimedRows({ messages, calls, requests }: SessionRows, info: CallInf
     (message) => message.kind !== 'delegation' && !isInSubagent(message),
   );
   // A request that has a call is shown with that call.
-  const standaloneRequests = requests.filter(
-    ({ call, answer }) => call === null && answer !== null,
-  );
+  const orphans = requests.filter(({ call, answer }) => call === null && answer !== null);
   return [
     ...mainMessages.map((message) => ({ time: message.time, turn: message.turn, message })),
     ...[...calls.values()]
       .filter((call) => !isInSubagent(call))
       .map((call) => ({ time: requestedAt(call), turn: call.turn, call })),
-    ...standaloneRequests.map((request) => ({
-      time: request.askedAt,
-      turn: request.turn,
-      request,
-    })),
+    ...orphans.map((request) => ({ time: request.askedAt, turn: request.turn, request })),
   ];
 }
 
@@ -121,25 +113,21 @@ class TurnBuilder {
     this.#entries.push({
       kind: 'start',
       row: turn,
-      ...this.#createBase('turn', turn.number, turn.startedAt),
+      ...this.#base('turn', turn.number, turn.startedAt),
     });
   }
 
   markRewound(row: TurnRow): void {
     const kind = 'taken-back';
-    this.#entries.push({ kind, row, ...this.#createBase(kind, row.number, row.startedAt) });
+    this.#entries.push({ kind, row, ...this.#base(kind, row.number, row.startedAt) });
   }
 
-  add(timedRow: TimedRow): void {
-    if ('call' in timedRow) this.#addCall(timedRow.call);
-    else if ('message' in timedRow) this.#addMessage(timedRow.message);
+  add(item: TimedRow): void {
+    if ('call' in item) this.#addCall(item.call);
+    else if ('message' in item) this.#addMessage(item.message);
     else {
-      const { request: row, time } = timedRow;
-      this.#entries.push({
-        kind: 'request',
-        row,
-        ...this.#createBase('request', row.number, time),
-      });
+      const { request: row, time } = item;
+      this.#entries.push({ kind: 'request', row, ...this.#base('request', row.number, time) });
     }
   }
 
@@ -155,11 +143,7 @@ class TurnBuilder {
     if (row.kind === 'text' && row.fingerprint === this.#lastText) return;
     if (row.kind === 'text') this.#lastText = row.fingerprint;
     if (row.kind === 'prompt') this.#lastText = null;
-    this.#entries.push({
-      kind: 'message',
-      row,
-      ...this.#createBase('message', row.number, row.time),
-    });
+    this.#entries.push({ kind: 'message', row, ...this.#base('message', row.number, row.time) });
   }
 
   #addCall(call: CallRow): void {
@@ -172,11 +156,7 @@ class TurnBuilder {
     this.#addToEntry(kind, call, request);
     if (kind === 'call' && this.#hasEdited(call)) this.#addToEntry('edits', call, undefined);
     for (const row of this.#info.commits.get(call.number) ?? []) {
-      this.#entries.push({
-        kind: 'commit',
-        row,
-        ...this.#createBase('commit', row.number, row.time),
-      });
+      this.#entries.push({ kind: 'commit', row, ...this.#base('commit', row.number, row.time) });
     }
   }
 
@@ -200,11 +180,11 @@ class TurnBuilder {
       return;
     }
     const work = this.#info.subagents.byCall.get(call.number);
-    const base = this.#createBase(kind, call.number, call.startedAt);
+    const base = this.#base(kind, call.number, call.startedAt);
     this.#entries.push({ kind, calls: [call], request, work, ...base });
   }
 
-  #createBase(name: string, number: number, time: number): EntryBase {
+  #base(name: string, number: number, time: number): EntryBase {
     return { id: `${name}-${number}`, time, turn: this.#turn?.number ?? null };
   }
 }

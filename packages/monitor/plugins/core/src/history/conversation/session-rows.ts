@@ -102,18 +102,17 @@ async function readIncrementally<Table extends GrowingTable, Column extends keyo
   { query, cached, openNumbers, last }: IncrementalQuery<Table, Column>,
 ): Promise<ReadonlyMap<number, Row<Table, Column>>> {
   const rows = new Map(cached);
-  let lastClosed = rows.size;
-  while (openNumbers.includes(lastClosed)) lastClosed -= 1;
+  let probe = rows.size;
+  while (openNumbers.includes(probe)) probe -= 1;
   const freshRows = await readNumbered(
     history,
     table,
     query,
-    rows.size === 0 ? [] : [lastClosed, ...openNumbers],
+    rows.size === 0 ? [] : [probe, ...openNumbers],
   );
 
   // An out-of-order Event renumbers the rows, which shows up as a change to a closed row.
-  if (JSON.stringify(freshRows.get(lastClosed)) !== JSON.stringify(rows.get(lastClosed)))
-    rows.clear();
+  if (JSON.stringify(freshRows.get(probe)) !== JSON.stringify(rows.get(probe))) rows.clear();
   for (const [number, row] of freshRows) {
     if (rows.has(number)) rows.set(number, row);
   }

@@ -30,10 +30,7 @@ export class CacheMisses {
   }
 
   view(report: Report): Insights['cacheMisses'] {
-    const byProject = Map.groupBy(
-      this.#misses,
-      (miss) => report.sessionInfo(miss.sessionId).project,
-    );
+    const byProject = Map.groupBy(this.#misses, (miss) => report.session(miss.sessionId).project);
     const hasProjects = report.mayRead && [...byProject.keys()].some((key) => key !== null);
     const rows = Array.from(hasProjects ? byProject : [], ([project, misses]) => ({
       ...viewMisses(misses, `project ${project}`, report),

@@ -82,7 +82,7 @@ export class Costs {
   }
 
   #getTallies({ sessionId, branch, model }: TurnUsage): Tally[] {
-    const project = this.#report.sessionInfo(sessionId).project;
+    const project = this.#report.session(sessionId).project;
     return [
       this.#total,
       getOrCreate(this.#projects, `project ${project}`, () => this.#createTally({ project })),

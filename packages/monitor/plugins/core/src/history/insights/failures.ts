@@ -26,9 +26,7 @@ export class RecurringFailures {
 
   add(call: NotableCall): void {
     const hasFailed = call.outcome === 'failed';
-    const failure = hasFailed
-      ? toFailure(call, this.#report.sessionInfo(call.sessionId))
-      : undefined;
+    const failure = hasFailed ? toFailure(call, this.#report.session(call.sessionId)) : undefined;
     if (hasFailed) this.#failedCalls += 1;
     if (failure !== undefined) this.#failures.push(failure);
     if (call.command === null) return;
@@ -66,13 +64,10 @@ function toFailure(call: NotableCall, { project, worktree }: SessionInfo): Failu
   }
   if (isOrdinary(call)) return undefined;
   const line = errorLine === null ? null : shortenPaths(errorLine.replace(TIMESTAMP, ''), worktree);
-  return { ...common, ...identifyTarget(call, worktree), line, pattern: toPattern(line ?? '') };
+  return { ...common, ...targetOf(call, worktree), line, pattern: toPattern(line ?? '') };
 }
 
-function identifyTarget(
-  call: NotableCall,
-  worktree: string | null,
-): Pick<Failure, 'action' | 'name'> {
+function targetOf(call: NotableCall, worktree: string | null): Pick<Failure, 'action' | 'name'> {
   const { tool, command, text, errorLine, folder } = call;
   if (command !== null) return { action: 'command', name: command };
   const action = findToolAction(tool);
@@ -113,7 +108,7 @@ function viewGroup({ keys, failures, hasOneError }: FailureGroup, report: Report
     failures: failures.length,
     lastAt: latestFailures[0]?.time ?? 0,
     calls: latestFailures.map(({ sessionId, turn, call, time, text }) => {
-      const { title: sessionTitle, worktree } = report.sessionInfo(sessionId);
+      const { title: sessionTitle, worktree } = report.session(sessionId);
       return {
         sessionId,
         sessionTitle,

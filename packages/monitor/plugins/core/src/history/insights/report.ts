@@ -27,7 +27,7 @@ export interface Report {
   ): { readonly finding: string; readonly sessions: number };
   /** Whether this report is only being run to list the sessions behind this finding. */
   isTarget(section: Section, key: string): boolean;
-  sessionInfo(sessionId: number): SessionInfo;
+  session(sessionId: number): SessionInfo;
   nameProject(project: string | null): {
     readonly project: string | null;
     readonly projectName: string | null;

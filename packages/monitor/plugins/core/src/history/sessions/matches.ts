@@ -47,18 +47,11 @@ export async function searchSessions(
   let entries = sessions;
   let hitCount = 0;
   let before: number | undefined;
-  for (
-    let pendingEntries = entries;
-    pendingEntries.length > 0;
-    pendingEntries = entries.filter(needsMoreHits)
-  ) {
-    const firstTime = pendingEntries.reduce(
-      (first, entry) => Math.min(first, entry.firstTime),
-      Infinity,
-    );
+  for (let queue = entries; queue.length > 0; queue = entries.filter(needsMoreHits)) {
+    const firstTime = queue.reduce((first, entry) => Math.min(first, entry.firstTime), Infinity);
     const page = await history.search({
       ...query,
-      sessionIds: pendingEntries.map(({ sessionId }) => sessionId),
+      sessionIds: queue.map(({ sessionId }) => sessionId),
       since: Math.max(query.since ?? -Infinity, firstTime),
       before,
       limit: PAGE_HITS,
@@ -109,13 +102,9 @@ export function scoreMatches(matches: Matches, { sessionId }: Entry): number {
 /** Picks distinct hits from as many different places as possible, in chronological order. */
 export function pickHits(matches: readonly Match[]): Match[] {
   const distinct = [...new Map(matches.map((hit) => [hit.text, hit])).values()];
-  const rankedHits = distinct.toSorted(
-    (a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time,
-  );
-  const bestPerPlace = rankedHits.filter(
-    (hit) => hit === rankedHits.find(({ place }) => place === hit.place),
-  );
-  return [...new Set([...bestPerPlace, ...rankedHits])]
+  const hits = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);
+  const bestPerPlace = hits.filter((hit) => hit === hits.find(({ place }) => place === hit.place));
+  return [...new Set([...bestPerPlace, ...hits])]
     .slice(0, SHOWN_HITS)
     .sort((a, b) => a.time - b.time);
 }
