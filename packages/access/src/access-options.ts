@@ -189,7 +189,11 @@ function formatAddress({ kind, name }: ParsedHost, port: number | undefined): st
   return port === undefined ? host : `${host}:${port}`;
 }
 
-/** Validates the options and fills in defaults, or throws an {@link AccessConfigError}. */
+/**
+ * Validates the options and fills in defaults.
+ *
+ * @throws {@link AccessConfigError} if they're invalid or unsafe
+ */
 export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
   if (bound === undefined) {

@@ -16,9 +16,11 @@ export interface FairBudgetOptions {
  * Each caller can use three quarters of what the others leave. The owner has a separate budget of
  * the full limit, so a flood can't lock them out.
  * @example
+ * ```ts
  * const streams = new FairBudget(100);
  * if (!streams.take(caller)) throw new Error('too many streams');
  * response.once('close', () => streams.release(caller));
+ * ```
  */
 export class FairBudget {
   readonly #limit: number;

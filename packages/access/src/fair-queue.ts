@@ -17,7 +17,7 @@ const MAX_PAUSE_MS = 200;
 interface CallerTasks {
   running: number;
   /** Each function starts a task. */
-  readonly waiting: (() => void)[];
+  readonly queue: (() => void)[];
   /** When the current pause ends, on the `performance.now()` clock. */
   notBefore: number;
 }
@@ -28,8 +28,10 @@ interface CallerTasks {
  * The owner's tasks never wait.
  *
  * @example
+ * ```ts
  * const reports = new FairQueue();
  * const report = await reports.run(caller, () => buildReport(query));
+ * ```
  */
 export class FairQueue {
   /** By sender. Idle callers are removed. */
@@ -44,7 +46,7 @@ export class FairQueue {
     const sender = senderOf(caller);
     if (sender === OWNER) return await task();
 
-    const tasks = this.#callers.get(sender) ?? { running: 0, waiting: [], notBefore: 0 };
+    const tasks = this.#callers.get(sender) ?? { running: 0, queue: [], notBefore: 0 };
     this.#callers.set(sender, tasks);
     await acquireSlot(tasks);
 
@@ -63,8 +65,8 @@ export class FairQueue {
 async function acquireSlot(tasks: CallerTasks): Promise<void> {
   if (tasks.running < MAX_RUNNING) {
     tasks.running += 1;
-  } else if (tasks.waiting.length < MAX_WAITING) {
-    await new Promise<void>((start) => tasks.waiting.push(start));
+  } else if (tasks.queue.length < MAX_WAITING) {
+    await new Promise<void>((start) => tasks.queue.push(start));
   } else {
     const detail = 'too many requests from this caller are queued. Send fewer at a time';
     throw new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
@@ -79,7 +81,7 @@ async function acquireSlot(tasks: CallerTasks): Promise<void> {
 }
 
 function releaseSlot(tasks: CallerTasks): void {
-  const start = tasks.waiting.shift();
+  const start = tasks.queue.shift();
   if (start === undefined) tasks.running -= 1;
   else start();
 }

@@ -69,8 +69,10 @@ export function isUnspecified(host: ParsedHost): boolean {
  * `127.0.0.0/8`, `::1` (with or without brackets) or an IPv4-mapped loopback address.
  * `127.attacker.example`, `localhost.`, `a.localhost`, `127.1`, `0.0.0.0` and `::` are not.
  * @example
+ * ```ts
  * isLoopbackHost('127.0.0.1'); // true
  * isLoopbackHost('0.0.0.0');   // false: every interface
+ * ```
  */
 export function isLoopbackHost(host: string): boolean {
   const parsed = parseAddress(host);

@@ -74,11 +74,13 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  * Use the returned `url`, because `localhost` may resolve to a different program. A sandbox can
  * hide the process, so set `isRunning` to skip that check if you have other proof.
  * @example
+ * ```ts
  * const owner = await readOwnerToken(ownerTokenFile(folder), { url: 'http://localhost:8787' });
  * if (owner !== undefined) {
  *   const headers = { authorization: `Bearer ${owner.token}` };
  *   await fetch(new URL('/api/sessions', owner.url), { headers });
  * }
+ * ```
  */
 export async function readOwnerToken(
   file: string,

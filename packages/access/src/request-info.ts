@@ -33,7 +33,9 @@ export interface RequestInfo {
  * HTTP/2) or a `fetch` handler. A `Request` has no address, so add `remoteAddress` to the result.
  * @param queryToken - The decoded `access_token` parameter, for a route that accepts one.
  * @example
+ * ```ts
  * server.on('request', (request) => access.admit(requestInfo(request), 'observe'));
+ * ```
  */
 export function requestInfo(request: NodeRequest | Request, queryToken?: string): RequestInfo {
   if (!('rawHeaders' in request)) {
@@ -83,8 +85,10 @@ export interface ConnectionDetails {
  * for `Host` and `Origin`, so never use it for a transport that a web page can speak.
  *
  * @example
+ * ```ts
  * const { remoteAddress } = socket;
  * access.admit(connectionInfo({ token, remoteAddress, encrypted: false }), 'emit');
+ * ```
  */
 export function connectionInfo({
   token,

@@ -28,7 +28,9 @@ export const NO_TOKENS_LINE = '# no tokens';
  *
  * @throws {@link AccessConfigError} if a line is invalid or a duplicate, or there are too many
  * @example
+ * ```ts
  * parseTokenFile('laptop-hooks emit c3VwZXItc2VjcmV0LTE agent=codex\n');
+ * ```
  */
 export function parseTokenFile(text: string): TokenEntry[] {
   const entries: TokenEntry[] = [];
@@ -73,7 +75,7 @@ function parseLine(content: string, line: number): TokenEntry {
   return checkEntry(entry, location, line);
 }
 
-/** An invalid time or rate becomes NaN, which `checkEntry` rejects. */
+/** An invalid time or rate becomes NaN, which `normalizeEntry` rejects. */
 function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry {
   if (limit === 'expires') {
     return { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };

@@ -51,7 +51,7 @@ export async function addToken(file: string, entry: TokenEntry): Promise<number>
   const line = tokenLine(entry);
   return await changeTokenFile(file, ({ text, entries }) => {
     if (entries.some(({ name }) => name === entry.name)) {
-      throw new TokenStoreError('name-taken', `a token is named ${entry.name} already`);
+      throw new TokenStoreError('name-taken', `a token named ${entry.name} already exists`);
     }
     const others = text.split('\n').filter((other) => other !== NO_TOKENS_LINE);
     return withLine(others, line);

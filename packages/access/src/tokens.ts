@@ -76,7 +76,7 @@ export function singleToken(token: string): TokenEntry {
 const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
 const MAX_RESTRICTED_VALUES = 100;
 const HASHED = /^sha256:([0-9a-f]{64})$/;
-const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and is none of: ${OWNER}, ${ANONYMOUS}, ${UNKNOWN}`;
+const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and not one of: ${OWNER}, ${ANONYMOUS}, ${UNKNOWN}`;
 
 /** Validates a token and returns it as `sha256:<hex>`. */
 function hashToken(token: string, location: string, line?: number): string {
@@ -84,7 +84,7 @@ function hashToken(token: string, location: string, line?: number): string {
   if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) {
     return `sha256:${hash('sha256', token)}`;
   }
-  const rule = `a token has ${MIN_TOKEN_CHARS} to ${MAX_TOKEN_CHARS} characters of A-Z a-z 0-9 . _ ~ + / - and "=" at the end`;
+  const rule = `a token must be ${MIN_TOKEN_CHARS} to ${MAX_TOKEN_CHARS} characters of A-Z a-z 0-9 . _ ~ + / - with optional "=" padding`;
   throw new AccessConfigError('invalid-token', `${location}: ${rule}`, line);
 }
 
@@ -96,8 +96,8 @@ export function checkEntry(entry: TokenEntry, location: string, line?: number): 
   const { name, person = name, token, scopes, only, expiresAt, rate } = entry;
   const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError =>
     new AccessConfigError(code, `${location}: ${rule}`, line);
-  if (!isTokenName(name)) throw invalid('invalid-name', `a name has ${NAME_RULE}`);
-  if (!isTokenName(person)) throw invalid('invalid-name', `a person has ${NAME_RULE}`);
+  if (!isTokenName(name)) throw invalid('invalid-name', `name must be ${NAME_RULE}`);
+  if (!isTokenName(person)) throw invalid('invalid-name', `person must be ${NAME_RULE}`);
   if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) {
     throw invalid('invalid-scope', `scopes must be one or more of ${TOKEN_SCOPES.join(', ')}`);
   }
@@ -105,7 +105,7 @@ export function checkEntry(entry: TokenEntry, location: string, line?: number): 
   if (!Object.values(only ?? {}).every(isValueList)) {
     throw invalid(
       'invalid-limit',
-      `name 1 to ${MAX_RESTRICTED_VALUES} agents or sessions, each in full and without "*"`,
+      `agent and session must each list 1 to ${MAX_RESTRICTED_VALUES} exact names, without "*"`,
     );
   }
   if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) {

@@ -69,11 +69,13 @@ export interface BodyReader {
  *
  * @throws RangeError or TypeError if an option is invalid
  * @example
+ * ```ts
  * const bodies = bodyReader({ maxBodyBytes: 65_536 });
  * app.post('/notes', async (c) => {
  *   const caller = access.admit(honoRequestInfo(c), 'emit');
  *   return c.json(await bodies.take(c, caller, saveNote));
  * });
+ * ```
  */
 export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
   const settings = resolveBodyOptions(options);

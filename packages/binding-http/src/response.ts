@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { setImmediate as nextTick } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 
 import { systemTimers, within } from '@aepkit/utils';
 import type { RouteError } from '@aepkit/utils/http';
@@ -60,7 +60,7 @@ export async function errorResponse(
   const hasBody =
     header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
   // A body that arrived with the headers completes a tick later, and the connection can stay open.
-  if (hasBody && incoming?.complete === false) await nextTick();
+  if (hasBody && incoming?.complete === false) await setImmediate();
   // HTTP/2 can end a request without closing the connection.
   const mustLinger =
     hasBody && incoming?.complete === false && !incoming.destroyed && incoming.httpVersionMajor < 2;

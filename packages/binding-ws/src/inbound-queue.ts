@@ -218,7 +218,10 @@ export class InboundQueue {
     }
   }
 
-  /** Dense Events can't wait: they're already parsed, so many connections could fill the heap. */
+  /**
+   * Events that expand a lot when parsed aren't retried, since many connections holding them could
+   * exhaust the heap.
+   */
   #mayWait({ events }: Batch, since: number): boolean {
     if (performance.now() - since >= this.#host.options.overloadTimeoutMs) return false;
     const held = [

@@ -1,6 +1,6 @@
 import { after, backgroundTimers } from '@aepkit/utils';
 
-import type { ResolvedBindingOptions } from './binding-options.js';
+import { type ResolvedBindingOptions, RESUME_READING_RATIO } from './binding-options.js';
 import type { Wire } from './wire.js';
 
 interface LivenessHost {
@@ -72,9 +72,9 @@ export class Liveness {
     const { wire, options } = this.#host;
     const { idleTimeoutMs, messageTimeoutMs, pingIntervalMs, maxBufferedBytes } = options;
     // Silence proves nothing while we aren't reading, unless we paused because the peer stopped
-    // reading first. That kind of pause lasts until the buffer drops to half of `maxBufferedBytes`:
-    // see `#limitReading` in `server-connection.ts`.
-    if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
+    // reading first.
+    const isPeerReading = wire.buffered < maxBufferedBytes * RESUME_READING_RATIO;
+    if (this.#host.paused() && isPeerReading) this.alive();
 
     const { unfinished } = wire;
     const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;

@@ -24,6 +24,7 @@ const NO_WS =
 const MAX_FRAGMENTS = 4_096;
 /** Bounds the chunks that `ws` buffers: a full-size message must average this much per chunk. */
 const MIN_CHUNK_BYTES = 512;
+const MAX_INT32 = 0x7fff_ffff;
 
 /** Module-level, because several bindings can share a hub, where ids must be unique. */
 let lastId = 0;
@@ -34,8 +35,10 @@ let lastId = 0;
  *
  * @throws RangeError or TypeError if an option is invalid
  * @example
+ * ```ts
  * const binding = webSocketBinding({ hub, access });
  * attachWebSocket(server, binding);
+ * ```
  */
 export function webSocketBinding(options: WebSocketBindingOptions): WebSocketBinding {
   return new WebSocketBinding(resolveBindingOptions(options));
@@ -180,7 +183,7 @@ export class WebSocketBinding {
 
 function toServerOptions({ maxMessageBytes }: ResolvedBindingOptions): ServerOptions {
   // `ws` truncates its limits to signed 32-bit integers, so pass 0 (unlimited) for larger ones.
-  const wsLimit = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
+  const wsLimit = (count: number): number => (count > MAX_INT32 ? 0 : count);
   const options = {
     noServer: true,
     clientTracking: false,
@@ -225,7 +228,9 @@ export function upgradeListener(
  * Adds an {@link upgradeListener} to a Node server, and returns a function that removes it.
  *
  * @example
+ * ```ts
  * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
+ * ```
  */
 export function attachWebSocket(
   server: UpgradeSource,

@@ -383,7 +383,7 @@ describe('a flood', () => {
     await until(() => server.binding.connections === 1);
   });
 
-  it('server closes connections that send no hello in time', async () => {
+  it('server closes connections that send timed out waiting for hello', async () => {
     const server = await endpoint({ ws: { helloTimeoutMs: 50, closeGraceMs: 20 } });
     const raws = await Promise.all(Array.from({ length: 20 }, () => server.raw()));
     raws[0]?.write(clientFrame('{"type":"hello"', { fin: false }));

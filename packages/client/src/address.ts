@@ -29,7 +29,10 @@ export function resolveTarget<Target extends object>(
       const { url, token = options.token } = await base();
       return toTarget({ url, token });
     } catch (error) {
-      throw new ClientError('network', error instanceof Error ? error.message : 'no address');
+      throw new ClientError(
+        'network',
+        error instanceof Error ? error.message : 'the address lookup failed',
+      );
     }
   };
 }

@@ -91,10 +91,12 @@ interface Peer {
  * command is delivered only if exactly one connection claims its session.
  *
  * @example
+ * ```ts
  * const router = createRouter({
  *   allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny'),
  * });
  * const hub = createHub({ log, id: 'relay-1', commands: router });
+ * ```
  */
 export function createRouter(options: RouterOptions = {}): Router {
   return new Router(options);

@@ -36,7 +36,7 @@ export function checkShape(value: unknown): Plugin {
     Object.keys(settings as object).every((key) => NAME.test(key)),
     'its setting keys must be lower-case letters, digits and dashes',
   );
-  assertShape(isRecordOf(needs, isService), 'needs must be an object with services');
+  assertShape(isRecordOf(needs, isService), 'needs must be an object of services');
   assertShape(
     Array.isArray(provides) && provides.every(isService),
     'provides must be a list of services',

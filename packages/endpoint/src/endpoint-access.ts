@@ -17,8 +17,8 @@ import { httpError } from './http-statuses.js';
 import { RateLimits, type Watermarks } from './limits.js';
 import type { Owner } from './owner.js';
 
-const ADMITTED = Symbol('admitted');
-const NEEDED = Symbol('needed');
+const ADMITTED = Symbol('principal');
+const NEEDED = Symbol('requiredScope');
 
 /** Stored on the Node request itself, because a WeakMap would slow down garbage collection. */
 interface Incoming {
@@ -142,9 +142,7 @@ export async function readTokenFile(
     throw new EndpointError(
       'token-file-unusable',
       `cannot use the token file: ${errorMessage(error)}`,
-      {
-        cause: error,
-      },
+      { cause: error },
     );
   }
 }

@@ -22,7 +22,9 @@ const GC_INTERVAL_MS = 10_000;
  * may overdraw the bucket, since they could otherwise never succeed.
  */
 export class RateLimits {
-  readonly #buckets = new BoundedMap<{ readonly left: number; readonly at: number }>(MAX_TOKENS);
+  readonly #buckets = new BoundedMap<{ readonly balance: number; readonly updatedAt: number }>(
+    MAX_TOKENS,
+  );
   readonly #readRate: (tokenId: string) => number;
 
   /** @param readRate returns the allowance per second, or 0 for no limit */
@@ -32,7 +34,7 @@ export class RateLimits {
 
   /** @throws RouteError `rate-limited` if the bucket is empty */
   countRequest(principal: Principal): void {
-    const seconds = this.#take(principal, { cost: 1, needed: 1 });
+    const seconds = this.#take(principal, { cost: 1, minBalance: 1 });
     if (seconds > 0) throw rateLimited(seconds);
   }
 
@@ -40,10 +42,10 @@ export class RateLimits {
   countEvents(count: number, { principal, via }: Ingress): void {
     // `countRequest` has already charged for a request's first Event.
     const isRequest = via !== 'connection';
-    // `needed: 0` admits a batch of any size, unless the bucket is already overdrawn.
+    // `minBalance: 0` admits a batch of any size, unless the bucket is already overdrawn.
     const seconds = this.#take(principal, {
       cost: isRequest ? Math.max(0, count - 1) : count,
-      needed: 0,
+      minBalance: 0,
     });
     if (seconds > 0) {
       throw isRequest
@@ -52,19 +54,22 @@ export class RateLimits {
     }
   }
 
-  /** Charges `cost` and returns 0 if at least `needed` is left, or else the seconds to wait. */
+  /** Charges `cost` and returns 0 if at least `minBalance` is left, or else the seconds to wait. */
   #take(
     { tokenId }: Principal,
-    { cost, needed }: { readonly cost: number; readonly needed: number },
+    { cost, minBalance }: { readonly cost: number; readonly minBalance: number },
   ): number {
     if (tokenId === undefined) return 0;
     const rate = this.#readRate(tokenId);
     if (rate === 0) return 0;
-    const at = performance.now();
-    const before = this.#buckets.get(tokenId) ?? { left: Infinity, at };
-    const left = Math.min(rate * BURST_SECONDS, before.left + (rate * (at - before.at)) / 1000);
-    if (left < needed) return Math.ceil((1 - left) / rate);
-    this.#buckets.set(tokenId, { left: left - cost, at });
+    const now = performance.now();
+    const before = this.#buckets.get(tokenId) ?? { balance: Infinity, updatedAt: now };
+    const balance = Math.min(
+      rate * BURST_SECONDS,
+      before.balance + (rate * (now - before.updatedAt)) / 1000,
+    );
+    if (balance < minBalance) return Math.ceil((1 - balance) / rate);
+    this.#buckets.set(tokenId, { balance: balance - cost, updatedAt: now });
     return 0;
   }
 }
@@ -122,8 +127,9 @@ export class Watermarks {
     }
     if (problem === this.problem) return;
     this.problem = problem;
-    if (problem === undefined) this.#log.warn({}, 'accepting Events again');
-    else {
+    if (problem === undefined) {
+      this.#log.warn({}, 'accepting Events again');
+    } else {
       this.#log.error(
         { freeBytes: this.freeBytes, memoryBytes: this.memoryBytes },
         `rejecting new Events: ${problem}`,

@@ -79,19 +79,7 @@ export async function listen({
 }: ListenOptions): Promise<Listening> {
   const respond = getRequestListener(app.fetch, {
     overrideGlobalObjects: ownsProcess,
-    errorHandler: (error) => {
-      if (error instanceof RequestError) {
-        return json(
-          {
-            error: 'invalid-request',
-            detail: 'the request target and Host header do not form a valid URL',
-          },
-          400,
-        );
-      }
-      onError(error);
-      return new Response(null, { status: 500 });
-    },
+    errorHandler: (error) => toErrorResponse(error, onError),
   });
   const options: ServerOptions = {
     maxHeaderSize: MAX_HEAD_BYTES,
@@ -105,8 +93,9 @@ export async function listen({
   const pending = trackResponses(server, onRejected);
   server.on('request', (request, response) => {
     const isWorker = request.headers['service-worker'] === 'script';
-    if (!isWorker || isOwnWorker(request)) void respond(request, response);
-    else {
+    if (!isWorker || isOwnWorker(request)) {
+      void respond(request, response);
+    } else {
       onForeignWorker(request).then(
         () => removeWorker(response),
         () => response.writeHead(403).end(),
@@ -115,15 +104,11 @@ export async function listen({
   });
   rejectBrokenRequests(server, pending, onHttp2);
   const upgraded = handleUpgrades(server, upgrades, onError);
-  const describe = (error: Error): string =>
-    errorCode(error) === 'EADDRINUSE'
-      ? 'the port is in use; choose another with --port'
-      : error.message;
   await wrapErrors(
     'address-unusable',
     `cannot listen on ${host} port ${port}`,
     () => once(server.listen(port, host), 'listening'),
-    describe,
+    listenErrorReason,
   );
   // Survive failures to accept a connection, such as running out of file descriptors.
   server.on('error', onError);
@@ -148,6 +133,21 @@ export async function listen({
       for (const { socket } of upgraded) socket.destroy();
     },
   };
+}
+
+function toErrorResponse(error: unknown, onError: ListenOptions['onError']): Response {
+  if (error instanceof RequestError) {
+    const detail = 'the request target and Host header do not form a valid URL';
+    return json({ error: 'invalid-request', detail }, 400);
+  }
+  onError(error);
+  return new Response(null, { status: 500 });
+}
+
+function listenErrorReason(error: Error): string {
+  return errorCode(error) === 'EADDRINUSE'
+    ? 'the port is in use; choose another with --port'
+    : error.message;
 }
 
 /** Unknown upgrades are treated as plain requests, since `curl --http2` always asks for one. */

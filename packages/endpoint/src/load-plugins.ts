@@ -56,7 +56,7 @@ function readSetting(sources: SettingSources): {
   const items = values.plugins;
   if (origins.plugins === 'flag') return { items, folder: process.cwd() };
   if (origins.plugins === 'file') return { items, folder: dirname(configPath(sources) ?? '') };
-  // An environment variable follows its user from folder to folder, so it can't be relative.
+  // An environment variable applies in every working directory, so its paths must be absolute.
   return { items, folder: undefined };
 }
 

@@ -31,7 +31,7 @@ export class Metrics {
       throw new TypeError(`the metric ${name} has an invalid name or label`);
     }
     if (this.#metrics.some((each) => each.name === name)) {
-      throw new TypeError(`the metric ${name} exists already`);
+      throw new TypeError(`the metric ${name} already exists`);
     }
     this.#metrics.push(metric);
   }

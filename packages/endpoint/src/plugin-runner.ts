@@ -113,7 +113,7 @@ export class PluginRunner {
   async #runEach(plugins: readonly SetUpPlugin[], step: 'ready' | 'stop' | 'close'): Promise<void> {
     for (const { plugin, lifecycle } of plugins) {
       try {
-        await runStep(plugin, `run its step ${step}`, () => lifecycle[step]?.(), SLOW_STEP_MS);
+        await runStep(plugin, `run its ${step} step`, () => lifecycle[step]?.(), SLOW_STEP_MS);
       } catch (error) {
         this.#logFailure(plugin, error);
       }

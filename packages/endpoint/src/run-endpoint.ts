@@ -1,3 +1,4 @@
+import type { Logger } from 'pino';
 import { isatty } from 'node:tty';
 import { isDeepStrictEqual } from 'node:util';
 
@@ -45,15 +46,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     process.stderr.write(`${role} ${text}\n`);
   };
 
-  // Loaded lazily, because programs that only read a history also import this package.
-  const { default: pino } = await import('pino');
-  const writeToTerminal = (line: string): void => {
-    process.stderr.write(formatForTerminal(line, { withStack: log.isLevelEnabled('debug') }));
-  };
-  const log = pino(
-    { level: chooseLevel(configuration), base: null },
-    process.stderr.isTTY ? { write: writeToTerminal } : pino.destination({ dest: 2, sync: true }),
-  );
+  const log = await createLogger(chooseLevel(configuration));
   for (const warning of configuration.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
 
@@ -95,6 +88,19 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     log.error({ err: error }, `the ${role} did not stop cleanly`);
     return 1;
   }
+}
+
+async function createLogger(level: string): Promise<Logger> {
+  // Loaded lazily, because programs that only read a history also import this package.
+  const { default: pino } = await import('pino');
+  const writeToTerminal = (line: string): void => {
+    process.stderr.write(formatForTerminal(line, { withStack: log.isLevelEnabled('debug') }));
+  };
+  const log = pino(
+    { level, base: null },
+    process.stderr.isTTY ? { write: writeToTerminal } : pino.destination({ dest: 2, sync: true }),
+  );
+  return log;
 }
 
 /** Windows has no signal for gracefully stopping a background process. */

@@ -11,16 +11,18 @@ const MAX_BYTES = 64 * 1024 ** 2;
 /** This process's copies of the states in a {@link StateTable}. */
 export class SharedStates {
   readonly table: StateTable;
-  readonly open: Pick<SharedState<unknown>, 'name' | 'version' | 'receive'>[] = [];
+  readonly states: Pick<SharedState<unknown>, 'name' | 'version' | 'receive'>[] = [];
 
   constructor(table: StateTable) {
     this.table = table;
   }
 
-  /** The only writer of the copies. Its reads never overlap, so a copy can't regress. */
+  /**
+   * Refreshes the local copies. Calls never overlap, so a stale read can't overwrite a newer one.
+   */
   readonly sync: () => Promise<void> = coalesced(async () => {
-    const rows = await this.table.read(this.open.flatMap(({ version }) => version ?? []));
-    for (const state of this.open) {
+    const rows = await this.table.read(this.states.flatMap(({ version }) => version ?? []));
+    for (const state of this.states) {
       const row = rows.find(({ name }) => name === state.name);
       if (row?.version !== state.version) await state.receive(row?.json ?? 'null', row?.version);
     }
@@ -32,7 +34,7 @@ export class SharedState<T> implements State<T> {
   value: T | undefined;
   version: string | undefined;
   readonly name: string;
-  readonly listeners: ((session: SessionRef) => void)[] = [];
+  readonly forgetListeners: ((session: SessionRef) => void)[] = [];
   readonly #syncListeners: (() => void)[] = [];
   readonly #all: SharedStates;
   readonly #parse: (json: string) => Promise<T | undefined>;
@@ -42,7 +44,7 @@ export class SharedState<T> implements State<T> {
     this.name = name;
     this.#all = all;
     this.#parse = parse;
-    all.open.push(this);
+    all.states.push(this);
   }
 
   async receive(json: string, version: string | undefined): Promise<void> {
@@ -84,6 +86,6 @@ export class SharedState<T> implements State<T> {
   }
 
   onForget(listener: (session: SessionRef) => void): void {
-    this.listeners.push(listener);
+    this.forgetListeners.push(listener);
   }
 }

@@ -58,7 +58,7 @@ export async function readNotices(data: string): Promise<readonly Notice[]> {
 
 class OpenState<T> implements State<T> {
   value: T | undefined;
-  readonly listeners: ((session: SessionRef) => void)[] = [];
+  readonly forgetListeners: ((session: SessionRef) => void)[] = [];
   readonly #flush: () => Promise<void>;
 
   constructor(write: (value: T | undefined) => Promise<void>, enqueue: ReturnType<typeof serial>) {
@@ -86,7 +86,7 @@ class OpenState<T> implements State<T> {
   }
 
   onForget(listener: (session: SessionRef) => void): void {
-    this.listeners.push(listener);
+    this.forgetListeners.push(listener);
   }
 }
 
@@ -151,7 +151,8 @@ export class EndpointState implements StateStore {
       const deleted = await findDeleted(state.value, exists);
       if (deleted.length === 0) continue;
       const saved = state.update((value) => withoutSessions(value, deleted));
-      for (const session of deleted) for (const listener of state.listeners) listener(session);
+      for (const session of deleted)
+        for (const listener of state.forgetListeners) listener(session);
       await saved;
     }
     if (data === undefined) return;

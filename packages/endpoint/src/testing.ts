@@ -125,8 +125,10 @@ export function createStateStore(data?: string): StateStore {
  *
  * @throws the same errors as `startEndpoint`
  * @example
+ * ```ts
  * await using endpoint = await startPlugins([fakeService(COUNTER, { add() {} }), hello]);
  * const { status } = await endpoint.call('GET /hello', { as: { scopes: ['emit'] } }); // 403
+ * ```
  */
 export async function startPlugins(
   plugins: readonly Plugin[],

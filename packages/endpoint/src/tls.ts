@@ -11,7 +11,7 @@ export interface TlsPair {
 }
 
 /**
- * Reads a certificate and its key. Returns `known` if they haven't changed.
+ * Reads a certificate and its key. Returns `current` if they haven't changed.
  *
  * @throws {@link EndpointError} `tls-unusable` if they're unreadable, invalid or don't match
  */

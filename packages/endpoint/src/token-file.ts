@@ -84,7 +84,9 @@ export function createTokenRecorder(
         text: `The tokens in ${path} are gone. Callers without a token stay locked out.`,
         remedy: `Restore the file, or run: aep access create-token NAME. To run without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`,
       });
-    } else await state.notices.remove(NOTICE_ID);
+    } else {
+      await state.notices.remove(NOTICE_ID);
+    }
 
     const found = hasTokens ? text.length : undefined;
     const remembered = isLost ? (length.value ?? 0) : found;

@@ -7,7 +7,11 @@ import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
 import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js';
 
-/** Returns a batch's weight in bytes, or throws a HubError if it must be rejected. */
+/**
+ * Validates a batch, and returns its estimated memory use in bytes.
+ *
+ * @throws {@link HubError} if it must be rejected
+ */
 export function checkBatch(hub: HubState, events: readonly WireEvent[], from: Ingress): number {
   checkNotRevoked(hub, from.principal);
   checkNotClosing(hub);

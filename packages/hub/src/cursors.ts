@@ -57,7 +57,7 @@ export class Cursors {
     this.#lastTick = this.#ticks + QUIET_TICKS;
   }
 
-  /** Tells all consumers that Events were lost, when it's unknown from which sessions. */
+  /** Invalidates all cursors. Used when Events were lost from unknown sessions. */
   withdraw(): void {
     for (const consumer of this.consumers) consumer.withdrawCursor();
   }

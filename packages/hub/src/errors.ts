@@ -4,30 +4,34 @@ import type { Refused } from './contracts.js';
 
 /** HTTP status for each code (AEP-0003 §3.2, §3.3). */
 const STATUS = {
-  /** A batch entry isn't a `WireEvent`. */
   'invalid-event': 400,
-  /** The principal lacks the scope, or the connection's role forbids the request (AEP-0003 §8). */
   unauthorized: 403,
-  /**
-   * A command was batched with other Events, didn't arrive over a duplex connection, or couldn't be
-   * routed: see `refusal` (AEP-0004 §4.1).
-   */
   'command-refused': 403,
-  /** An Event is for a session that belongs to another sender. */
   'session-taken': 409,
-  /** A subscription's `filter`, `from`, `capture` or `id` is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,
-  /** A limit was reached, and `detail` says which (AEP-0003 §6.5). */
   'limit-exceeded': 400,
-  /** The log didn't confirm the batch, though a shared log may have stored it. Safe to retry. */
   unavailable: 503,
-  /** Too much data is waiting to be committed. Retry later. */
   overloaded: 503,
-  /** The endpoint is shutting down. */
   closing: 503,
 } as const;
 
-/** The closed set of {@link HubError} codes. */
+/**
+ * Why the hub rejected a request.
+ *
+ * - `invalid-event`: a batch entry isn't a `WireEvent`.
+ * - `unauthorized`: the principal lacks the scope, or the connection's role forbids the request
+ *   (AEP-0003 §8).
+ * - `command-refused`: a command was batched with other Events, didn't arrive over a duplex
+ *   connection, or couldn't be routed: see `refusal` (AEP-0004 §4.1).
+ * - `session-taken`: an Event is for a session that belongs to another sender.
+ * - `invalid-filter`: a subscription's `filter`, `from`, `capture` or `id` is invalid (AEP-0003
+ *   §6.5).
+ * - `limit-exceeded`: a limit was reached, and `detail` says which (AEP-0003 §6.5).
+ * - `unavailable`: the log didn't confirm the batch, though a shared log may have stored it. Safe
+ *   to retry.
+ * - `overloaded`: too much data is waiting to be committed. Retry later.
+ * - `closing`: the endpoint is shutting down.
+ */
 export type HubErrorCode = keyof typeof STATUS;
 
 export interface HubErrorContext {
@@ -73,7 +77,16 @@ export class HubError extends CodedError<HubErrorCode> {
   }
 }
 
-/** Only `unavailable` is worth retrying. */
+/**
+ * Why a durable log failed. Only `unavailable` is worth retrying.
+ *
+ * - `unavailable`: the storage can't be reached, read or written right now.
+ * - `replay-evicted`: a replay reached Events that have been deleted.
+ * - `corrupt`: the stored data is damaged.
+ * - `newer-schema`: the database was created or migrated by a newer version.
+ * - `older-schema`: the database has to be migrated first.
+ * - `closed`: the log has been closed.
+ */
 export type LogErrorCode =
   'unavailable' | 'replay-evicted' | 'corrupt' | 'newer-schema' | 'older-schema' | 'closed';
 

@@ -12,6 +12,8 @@ import type { Redaction } from './redaction.js';
 import type { SessionOwners } from './session-owners.js';
 import type { UncommittedBytes } from './uncommitted-bytes.js';
 
+const DEFAULT_CLOSE_TIMEOUT_MS = 2_000;
+
 const DEFAULT_LIMITS = {
   /**
    * Maximum number of connections, counting both emitters and consumers. A single caller can take
@@ -197,7 +199,11 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
   return {
     ...options,
     ...resolveLimits(options, DEFAULT_LIMITS),
-    closeTimeoutMs: checkDuration('closeTimeoutMs', options.closeTimeoutMs ?? 2_000, 0),
+    closeTimeoutMs: checkDuration(
+      'closeTimeoutMs',
+      options.closeTimeoutMs ?? DEFAULT_CLOSE_TIMEOUT_MS,
+      0,
+    ),
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
   };

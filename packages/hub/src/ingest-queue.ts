@@ -15,7 +15,7 @@ const OVERLOAD_WAIT_MS = 50;
 export interface IngestQueueOptions {
   /** Who the Events are attributed to. */
   readonly from: Ingress;
-  /** Called for each Event that the hub rejects permanently. The others are still stored. */
+  /** Called for each Event that the hub rejects permanently. Must not throw. */
   readonly onRejected: (error: unknown, event: WireEvent) => void;
   /** Stops retrying when the hub is overloaded or unavailable. */
   readonly signal?: AbortSignal;

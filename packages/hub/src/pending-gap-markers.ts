@@ -98,7 +98,7 @@ export class PendingGapMarkers {
   }
 }
 
-/** Whether `known` is due no later than `other`. Without a position, a marker is due at once. */
+/** Whether `existing` is due no later than `other`. No position means immediately. */
 function isDueFirst(known: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
   return known === undefined || (other !== undefined && comparePositions(known, other) <= 0);
 }

@@ -16,7 +16,7 @@ export type Segment = LiveSegment | ReplaySegment;
 export interface ReplaySegment {
   readonly type: 'replay' | 'catch-up';
   /** Subscriptions that get the Events. A replay has exactly one. */
-  readonly wanted: readonly LiveSubscription[];
+  readonly subscriptions: readonly LiveSubscription[];
   /** Undefined for an empty replay. */
   readonly from: ReplayFrom | undefined;
   readonly upTo: LogOffset;
@@ -76,7 +76,7 @@ export class LiveSegment {
   }
 
   /**
-   * Drops `debug` and `info`, oldest first, until at most `target` bytes are left. Returns the
+   * Drops `debug` and `info`, oldest first, until at most `targetBytes` bytes are left. Returns the
    * number of dropped Events.
    */
   thin(target: number): number {
@@ -109,7 +109,7 @@ export class LiveSegment {
   }
 }
 
-/** Returns a queued batch with only the Events of `part`, or `undefined` if nothing is left. */
+/** Returns a queued batch with only the Events of `subset`, or `undefined` if nothing is left. */
 function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
   if (part === queued.batch) return queued;
   if (part.deliveries.length === 0) return undefined;
@@ -135,7 +135,9 @@ function withoutSubscription(
 ): QueuedBatch | undefined {
   const { batch, sole, matched } = queued;
   if (sole !== undefined) return sole === subscription ? undefined : queued;
-  const others = matched.map((wanted) => wanted.filter((each) => each !== subscription));
+  const others = matched.map((subscriptions) =>
+    subscriptions.filter((each) => each !== subscription),
+  );
   const deliveries = batch.deliveries.filter((_, i) => others[i]?.length !== 0);
   if (deliveries.length === 0) return undefined;
   const part = deliveries.length === batch.deliveries.length ? batch : new SharedBatch(deliveries);
@@ -154,10 +156,10 @@ export type ReplayStep =
  */
 export async function* readReplay(
   { options, fanout }: Pick<HubState, 'options' | 'fanout'>,
-  { from, upTo, wanted }: ReplaySegment,
+  { from, upTo, subscriptions }: ReplaySegment,
 ): AsyncGenerator<ReplayStep> {
-  if (from === undefined || wanted.every(({ closed }) => closed)) return;
-  const sole = wanted.length === 1 ? wanted[0] : undefined;
+  if (from === undefined || subscriptions.every(({ closed }) => closed)) return;
+  const sole = subscriptions.length === 1 ? subscriptions[0] : undefined;
   // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
@@ -172,9 +174,9 @@ export async function* readReplay(
   });
 
   let scannedChars = 0;
-  const hint = wanted.some(isLimited)
-    ? await limitToSenders(options.log, wanted)
-    : toReplayHint(wanted);
+  const hint = subscriptions.some(isLimited)
+    ? await limitToSenders(options.log, subscriptions)
+    : toReplayHint(subscriptions);
   for await (const chunk of options.log.replay(from, upTo, hint)) {
     for (const step of chunk) {
       if (step.type !== 'event') {
@@ -184,8 +186,8 @@ export async function* readReplay(
         continue;
       }
       const matching = wantsAll
-        ? wanted
-        : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.wire.event));
+        ? subscriptions
+        : subscriptions.filter(({ closed, filter }) => !closed && filter.matches(step.wire.event));
       if (matching.length > 0) {
         deliveries.push(toDelivery(step.wire, widest(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);

@@ -29,7 +29,11 @@ const MATCH_ALL: Filter = compileFilter({});
 /** Valid positions nest two levels deep. Allowing more gives a better error message. */
 const FROM_DEPTH = 8;
 
-/** Validates a subscription request as a whole (AEP-0003 §6.5), or throws a {@link HubError}. */
+/**
+ * Validates and normalizes a subscription request (AEP-0003 §6.5).
+ *
+ * @throws {@link HubError} if any part of it is invalid or not allowed
+ */
 export function checkRequest(
   request: SubscribeRequest,
   options: ResolvedOptions,
@@ -59,7 +63,7 @@ export function checkRequest(
     );
   }
   const live = request.live !== false;
-  // As in the reference relay, a replay without `from` covers the sessions in the filter (O-27).
+  // As in the reference relay, a replay without `from` covers the sessions in the filter.
   const implied = live || wanted.sessions === undefined ? undefined : ({ type: 'all' } as const);
   const from = withinFilter(checkFrom(request.from, options) ?? implied, filter);
   return { id, filter, senders, rank, from, live };
@@ -121,7 +125,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
     if (!options.replayAll) {
       throw new HubError(
         'invalid-filter',
-        'from: "all" is not offered here. Name positions instead',
+        'from: "all" is not offered here. Pass a list of positions instead',
       );
     }
     return { type: 'all' };
@@ -132,7 +136,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   if (value.length > options.maxPositions) {
     throw new HubError(
       'limit-exceeded',
-      `from: ${value.length} positions, at most ${options.maxPositions}. Split them over several subscriptions`,
+      `from: ${value.length} positions exceed the limit of ${options.maxPositions}. Split them over several subscriptions`,
     );
   }
   const lowest = lowestPositions(value.map(checkPosition));
@@ -148,7 +152,7 @@ function unwrapFrom(from: unknown): unknown {
 
 /**
  * Parses `from` in a URL, where `all` must be unquoted. The JSON string `"all"` becomes undefined,
- * which `checkFrom` rejects.
+ * which `parseFrom` rejects.
  */
 function parsePositions(text: string): unknown {
   try {
@@ -173,7 +177,7 @@ function checkPosition(position: unknown, i: number): Position {
   return {
     session,
     epoch: checkCount(position, 'epoch', path),
-    // The reference clients use -1 for the position before seq 0 (O-73).
+    // The reference clients use -1 for the position before seq 0.
     seq: own(position, 'seq') === -1 ? -1 : checkCount(position, 'seq', path),
   };
 }

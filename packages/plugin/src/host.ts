@@ -66,9 +66,11 @@ export interface Host {
   mapErrors(map: (error: unknown) => RouteError | undefined): void;
 
   /**
-   * Adds a member to `endpoints` in the discovery document (AEP-0003 §3.4). It also works in
-   * `start`, once a port is known.
+   * Adds a member to `endpoints` in the discovery document (AEP-0003 §3.4). You can also call it
+   * from `start`, once the port is known.
+   *
    * @param reference a path that starts with `/`, or a full URL
+   * @throws TypeError if the name is taken or the reference is invalid
    */
   advertise(name: string, reference: string): void;
   /**
@@ -79,10 +81,16 @@ export interface Host {
   /**
    * Adds a member to `capabilities.experimental`, in discovery and in `hello` (AEP-0003 §3.4, §4).
    * If `read` throws, the member is left out.
+   *
+   * @throws TypeError if the name is taken
    */
   announce(name: string, read: () => JsonValue): void;
 
-  /** Adds a metric to `GET /metrics`. */
+  /**
+   * Adds a metric to `GET /metrics`.
+   *
+   * @throws TypeError if the name is taken, or the name or label is invalid
+   */
   metric(metric: Metric): void;
   /**
    * Logs a message that your binding rejected, and counts it in `GET /metrics` and
@@ -91,7 +99,9 @@ export interface Host {
    *
    * @param caller who sent it, if known
    * @example
+   * ```ts
    * host.reportRejection('mqtt', toRejection(error).describe(error), caller);
+   * ```
    */
   reportRejection(binding: string, rejection: RejectedRequest, caller?: Principal): void;
 

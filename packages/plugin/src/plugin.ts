@@ -82,12 +82,14 @@ export interface Lifecycle<S extends Settings = Settings> {
  * Returns the plugin unchanged. It lets TypeScript infer the types of `values` and `services`.
  *
  * @example
+ * ```ts
  * export default definePlugin({
  *   name: 'hello',
  *   setup(host) {
  *     host.route('/hello', ['GET'], 'observe', () => json({ text: 'hello' }));
  *   },
  * });
+ * ```
  */
 export function definePlugin<S extends Settings = Empty, N extends Needs = Empty>(
   plugin: Plugin<S, N>,

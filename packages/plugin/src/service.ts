@@ -21,7 +21,9 @@ export type Services<N extends Needs> = {
 /**
  * Creates a {@link Service}. Prefix the name with your package's name to keep it unique.
  * @example
+ * ```ts
  * export const COUNTER = defineService<{ add(): void }>('aep-counter');
+ * ```
  */
 export function defineService<T>(name: string): Service<T> {
   return { name };

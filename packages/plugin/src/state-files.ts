@@ -15,6 +15,7 @@ import {
 import type { StateDefinition } from './state.js';
 
 const MAX_BYTES = 64 * 1024 ** 2;
+const WRITABLE_BY_OTHERS = 0o022;
 const NAME = /^[a-z\d][a-z\d-]{0,63}$/;
 /** These don't mean that the file is damaged, so they must not cause it to be discarded. */
 const TRANSIENT_ERRORS = ['EMFILE', 'ENFILE', 'ENOMEM', 'EBUSY', 'EAGAIN', 'EIO'];
@@ -85,7 +86,8 @@ async function readOwnFile(file: string): Promise<string> {
   try {
     return await readPrivateFile(file, MAX_BYTES);
   } catch (error) {
-    if (errorCode(error) !== 'not-private' || ((await stat(file)).mode & 0o022) !== 0) throw error;
+    if (errorCode(error) !== 'not-private' || ((await stat(file)).mode & WRITABLE_BY_OTHERS) !== 0)
+      throw error;
     await chmod(file, 0o600);
     return await readPrivateFile(file, MAX_BYTES);
   }

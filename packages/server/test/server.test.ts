@@ -167,7 +167,7 @@ describe('without options', () => {
 it.each<[ServerOptions, string]>([
   [{ host: '0.0.0.0' }, 'needs a token'],
   [{ host: '0.0.0.0', token }, 'needs TLS'],
-  [{ token: '' }, 'a token has 16'],
+  [{ token: '' }, 'a token must be 16'],
   [{ basePath: 'aep' }, 'basePath'],
   [{ basePath: '/:tenant' }, 'basePath'],
   [{ basePath: '/a/..' }, 'basePath'],

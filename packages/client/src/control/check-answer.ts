@@ -127,7 +127,7 @@ function fieldIssue(field: FormField, value: JsonValue | undefined): string | un
   if (value === undefined) return field.required ? 'is required' : undefined;
   switch (field.type) {
     case 'string':
-      return typeof value === 'string' ? undefined : 'takes a string';
+      return typeof value === 'string' ? undefined : 'must be a string';
     case 'boolean':
       return typeof value === 'boolean' ? undefined : 'must be true or false';
     case 'number':
@@ -138,7 +138,7 @@ function fieldIssue(field: FormField, value: JsonValue | undefined): string | un
 }
 
 function numberIssue({ min, max }: FormField, value: JsonValue): string | undefined {
-  if (typeof value !== 'number') return 'takes a number';
+  if (typeof value !== 'number') return 'must be a number';
   if (min !== undefined && value < min) return `must be at least ${min}`;
   if (max !== undefined && value > max) return `must be at most ${max}`;
   return undefined;

@@ -52,7 +52,11 @@ export interface CommandAuthor {
   readonly createId?: () => string;
 }
 
-/** Creates a command at the level that its content needs. Throws a {@link ControlError}. */
+/**
+ * Creates a command at the capture level that its content needs.
+ *
+ * @throws {@link ControlError} if the command is invalid
+ */
 export function draftCommand(
   type: string,
   request: CommandRequest,

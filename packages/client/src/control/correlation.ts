@@ -29,8 +29,10 @@ export interface Correlation {
  * to be in the addressed session (AEP-0004 §6).
  *
  * @example
+ * ```ts
  * const correlation = createCorrelation();
  * for await (const event of stream) if (correlation.push(event)?.role === 'outcome') show(event);
+ * ```
  */
 export function createCorrelation(): Correlation {
   const commands = new BoundedMap<Cause>(MAX_COMMANDS, { maxSize: MAX_LENGTH });

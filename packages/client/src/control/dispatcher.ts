@@ -91,10 +91,12 @@ interface TrackedCommand {
  *
  * @throws RangeError if `ackWindowMs` is invalid
  * @example
+ * ```ts
  * const dispatcher = createDispatcher({ source: 'aep://host/agent/desk', agent: 'desk' });
  * const { wire, outcome } = dispatcher.respond(request, { option: 'allow' });
  * socket.send(wire);
  * if ((await outcome).type === 'timeout') socket.send(dispatcher.retry(wire.event.id).wire);
+ * ```
  */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   return new Dispatcher(options);

@@ -135,6 +135,7 @@ type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
  * @throws RangeError if `ackWindowMs` is invalid
  * @throws TypeError if `accepts` contains anything but command types
  * @example
+ * ```ts
  * const inbox = createInbox({
  *   accepts: ['control.cancel'],
  *   owns: (session) => session === mine,
@@ -142,6 +143,7 @@ type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
  *   createAck,
  *   emit,
  * });
+ * ```
  */
 export function createInbox(options: InboxOptions): Inbox {
   return new Inbox(options);

@@ -93,7 +93,7 @@ export async function discover(
       throw new ClientError(toDiscoveryErrorCode(status), describeStatus(status), { status });
     }
     const text = await responseText(response, maxMessageBytes);
-    if (text === undefined) throw invalid('is too large');
+    if (text === undefined) throw invalid('it is too large');
     return readDocument(text, response.url || target);
   }
 
@@ -115,7 +115,7 @@ function toDiscoveryErrorCode(status: number): ClientErrorCode {
 function readDocument(text: string, url: string): Discovery {
   // The size was limited while the response was read.
   const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
-  if (!isObject(document)) throw invalid('is not a JSON object');
+  if (!isObject(document)) throw invalid('it is not a JSON object');
   const { aep, endpoints } = document;
   // Many serializers write an absent member as null.
   const role = document.role ?? undefined;
@@ -124,12 +124,12 @@ function readDocument(text: string, url: string): Discovery {
     !Array.isArray(aep) ||
     !aep.every((version): version is string => typeof version === 'string')
   ) {
-    throw invalid('needs an array of strings as aep');
+    throw invalid('aep must be an array of strings');
   }
-  if (!isObject(endpoints)) throw invalid('needs an object as endpoints');
-  if (role !== undefined && typeof role !== 'string') throw invalid('needs a string as role');
+  if (!isObject(endpoints)) throw invalid('endpoints must be an object');
+  if (role !== undefined && typeof role !== 'string') throw invalid('role must be a string');
   if (capabilities !== undefined && !isObject(capabilities)) {
-    throw invalid('needs an object as capabilities');
+    throw invalid('capabilities must be an object');
   }
 
   const events = resolve(endpoints, 'events', url);
@@ -153,17 +153,17 @@ function resolve(
   const reference = own(endpoints, name);
   if (reference === undefined || reference === null) return undefined;
   if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
-    throw invalid(`needs a URL reference as endpoints.${name}`);
+    throw invalid(`endpoints.${name} must be a URL reference`);
   }
   const { href, protocol } = new URL(withPrefix(reference, endpoints, url), url);
   const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
-  if (!allowed.test(protocol)) throw invalid(`has an endpoints.${name} with another scheme`);
+  if (!allowed.test(protocol)) throw invalid(`endpoints.${name} has an unsupported scheme`);
   return href;
 }
 
 /**
  * Adds a proxy's path prefix if the endpoint is unaware of it, which shows when it advertises
- * `/events` in a document that came from a longer path (O-30).
+ * `/events` in a document that came from a longer path.
  */
 function withPrefix(reference: string, { events }: JsonObject, url: string): string {
   const { pathname } = new URL(url);
@@ -173,7 +173,7 @@ function withPrefix(reference: string, { events }: JsonObject, url: string): str
 }
 
 function invalid(problem: string): ClientError {
-  return new ClientError('invalid-document', `the discovery document ${problem}`, {
+  return new ClientError('invalid-document', `invalid discovery document: ${problem}`, {
     status: 200,
   });
 }

@@ -33,10 +33,12 @@ export class HttpClient extends RequestClient<SseSubscription> {
  *
  * @throws RangeError or TypeError if the URL or an option is invalid
  * @example
+ * ```ts
  * const client = connect('http://127.0.0.1:8787');
  * for await (const event of client.subscribe({ from: 'all', live: false })) {
  *   console.log(event.type);
  * }
+ * ```
  */
 export function connect(
   url: string | URL | AddressLookup,

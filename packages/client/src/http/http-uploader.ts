@@ -5,7 +5,12 @@ import type { AddressLookup } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import { Diagnosis } from '../diagnosis.js';
 import { ClientError } from '../errors.js';
-import { type BatchOptions, BatchUploader, type PostBatch } from '../resume/batch-uploader.js';
+import {
+  type BatchOptions,
+  BatchUploader,
+  type EndpointResponse,
+  type PostBatch,
+} from '../resume/batch-uploader.js';
 import { type HttpTarget, httpTarget } from './http-target.js';
 
 export interface UploadOptions extends BatchOptions {
@@ -28,44 +33,10 @@ export class HttpUploader extends BatchUploader {
 function createPost(options: HttpUploaderOptions): PostBatch {
   const target = httpTarget(options, 'events');
   const diagnosis = new Diagnosis(options.fetch);
-  const post = async (
-    { url, headers }: HttpTarget,
-    lines: readonly string[],
-    signal: AbortSignal,
-  ) => {
-    const { fetch = globalThis.fetch } = options;
-    const isSingle = lines.length === 1;
-    // A redirected POST becomes a GET, and its 200 would look like success.
-    const response = await fetch(url, {
-      method: 'POST',
-      headers: {
-        ...headers,
-        'content-type': isSingle ? 'application/json' : 'application/x-ndjson',
-        'aep-version': AEP_VERSION,
-      },
-      body: lines.join('\n') + (isSingle ? '' : '\n'),
-      signal,
-      redirect: 'manual',
-      credentials: 'omit',
-    });
-    if (response.ok && (await isWebPage(response))) {
-      throw new ClientError(
-        'unexpected-response',
-        `the response is a web page with status ${response.status}, such as a proxy login page. Check the URL, and that the proxy lets requests through`,
-        { status: response.status },
-      );
-    }
-    return {
-      status: response.status,
-      // Read the body of a 202 as well, so that the connection can be reused.
-      body: await responseObject(response),
-      retryAfterMs: parseRetryAfter(response.headers.get('retry-after')),
-    };
-  };
   return async (lines, signal) => {
     const found = typeof target === 'function' ? await target(signal) : target;
     try {
-      const response = await post(found, lines, signal);
+      const response = await post(options, found, lines, signal);
       diagnosis.connected();
       return response;
     } catch (cause) {
@@ -76,5 +47,40 @@ function createPost(options: HttpUploaderOptions): PostBatch {
         reason,
       });
     }
+  };
+}
+
+async function post(
+  { fetch = globalThis.fetch }: UploadOptions,
+  { url, headers }: HttpTarget,
+  lines: readonly string[],
+  signal: AbortSignal,
+): Promise<EndpointResponse> {
+  const isSingle = lines.length === 1;
+  // A redirected POST becomes a GET, and its 200 would look like success.
+  const response = await fetch(url, {
+    method: 'POST',
+    headers: {
+      ...headers,
+      'content-type': isSingle ? 'application/json' : 'application/x-ndjson',
+      'aep-version': AEP_VERSION,
+    },
+    body: lines.join('\n') + (isSingle ? '' : '\n'),
+    signal,
+    redirect: 'manual',
+    credentials: 'omit',
+  });
+  if (response.ok && (await isWebPage(response))) {
+    throw new ClientError(
+      'unexpected-response',
+      `the response is a web page with status ${response.status}, such as a proxy login page. Check the URL, and that the proxy lets requests through`,
+      { status: response.status },
+    );
+  }
+  return {
+    status: response.status,
+    // Read the body of a 202 as well, so that the connection can be reused.
+    body: await responseObject(response),
+    retryAfterMs: parseRetryAfter(response.headers.get('retry-after')),
   };
 }

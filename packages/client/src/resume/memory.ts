@@ -91,12 +91,14 @@ interface SeenEvent {
  * {@link Memory.taken} after it was handled.
  *
  * @example
+ * ```ts
  * const { verdict, missing } = memory.judge(event);
  * if (missing !== undefined) report(missing);
  * if (verdict === 'new' || verdict === 'replaces') {
  *   await handle(event);
  *   memory.taken(event);
  * }
+ * ```
  */
 export class Memory {
   /** The least recently used session is dropped first. */
@@ -114,11 +116,14 @@ export class Memory {
   /** Incremented for each connection. */
   #connection = 0;
   #beganLive = false;
-  /** Whether the connection is replaying from a cursor, which goes by arrival, not by position. */
+  /** Whether the connection is replaying from a cursor, and so in arrival order. */
   #isAtCursor = false;
   /** The key of the last new Event in a session, if it came after the last cursor. */
   #lastKey: string | undefined;
-  /** A replay from that cursor repeats Events up to this one. What follows is new, even if late. */
+  /**
+   * Key of the last Event that a cursor replay will repeat. Later Events are new, even if they're
+   * out of order.
+   */
   #repeatsUntil: string | undefined;
   /** Whether Events were dropped as repeats before the replay reached `#repeatsUntil`. */
   #isInDoubt = false;
@@ -155,7 +160,7 @@ export class Memory {
     this.#given = lowestPositions([...this.#given.values(), ...positions]);
   }
 
-  /** The key of the Event up to which a replay from the last cursor would bring nothing new. */
+  /** Key of the last Event handled since the latest cursor. Save it along with the cursor. */
   get lastKey(): string | undefined {
     return this.#lastKey;
   }

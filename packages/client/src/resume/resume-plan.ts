@@ -49,8 +49,10 @@ export interface ResumeOptions {
  * the wanted sessions are known and each has a position. Otherwise the plan asks for everything,
  * and the client drops duplicates (AEP-0003 §7).
  * @example
+ * ```ts
  * const plan = resumePlan({ resuming: true, positions: [{ session: 'a', epoch: 0, seq: 7 }] });
  * plan.map(({ resume }) => resume); // ['all', 'positions', 'live']
+ * ```
  */
 export function resumePlan(options: ResumeOptions): ResumeRequest[] {
   const { positions, isComplete } = wantedPositions(options);

@@ -55,8 +55,8 @@ export class RetryPolicy {
   }
 
   /**
-   * What's left of the last `Retry-After`, in milliseconds. An uploader in a hurry may cut its
-   * backoff short, but never this.
+   * Time remaining of the last `Retry-After`, in milliseconds. Unlike the backoff, it must not be
+   * skipped.
    */
   get holdMs(): number {
     return Math.max(0, this.#heldUntil - performance.now());

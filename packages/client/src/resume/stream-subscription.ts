@@ -114,7 +114,8 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     const isLate =
       abort.signal.aborted && result.type === 'closed' && result.reason === 'no-response';
     if (!isLate) return result;
-    // Heartbeats are optional, so this may have been an accepted stream with nothing to say.
+    // The endpoint may have accepted the stream and had nothing to send, as heartbeats are
+    // optional.
     this.markStarted();
     return { ...result, detail: 'no answer in time' };
   }

@@ -38,7 +38,7 @@ interface Call {
   readonly once: boolean;
   readonly settle: Resolvers<undefined>;
   /** Number of its Events that are neither confirmed nor rejected. */
-  left: number;
+  unsettledCount: number;
   /** How many connections have ended without settling it, and when the first one did. */
   failures?: { count: number; readonly since: number };
   /** Whether the call has failed, so its Events are not sent again. */
@@ -47,7 +47,7 @@ interface Call {
   rejection?: ClientError;
 }
 
-/** A queued Event. `index` is its place in the call. */
+/** A queued Event. `index` is relative to the call. */
 interface Entry {
   readonly text: string;
   readonly id: string;
@@ -90,7 +90,7 @@ export class SendQueue {
     { resend = true, signal }: SocketSendOptions,
   ): Promise<void> {
     if (events.length === 0) return;
-    const call: Call = { once: !resend, settle: withResolvers(), left: events.length };
+    const call: Call = { once: !resend, settle: withResolvers(), unsettledCount: events.length };
     const entries = events.map((event, index) => this.#entry(event, index, call));
     const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
     if (this.bytes + bytes > this.#settings.maxQueuedBytes) {
@@ -244,7 +244,7 @@ export class SendQueue {
     this.#connection.send({ type: 'ping', t: `kept-${this.#lastPing}` });
   }
 
-  /** One Event may always be in flight, but a suspect must travel alone. */
+  /** One Event may always be in flight, but one that may be too large has to be sent alone. */
   #hasRoomFor(entry: Entry): boolean {
     const [first] = this.#written;
     if (first === undefined) return true;
@@ -264,8 +264,8 @@ export class SendQueue {
       if (rejection !== undefined && index < (call.rejection?.index ?? Infinity)) {
         call.rejection = rejectionError(rejection, index);
       }
-      call.left -= 1;
-      if (call.left > 0) continue;
+      call.unsettledCount -= 1;
+      if (call.unsettledCount > 0) continue;
       if (call.rejection === undefined) call.settle.resolve(undefined);
       else call.settle.reject(call.rejection);
     }

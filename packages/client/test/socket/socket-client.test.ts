@@ -137,7 +137,7 @@ describe('opening of a connection', () => {
     await client.close();
   });
 
-  it('client reconnects if the endpoint sends no hello in time', async () => {
+  it('client reconnects if the endpoint sends timed out waiting for hello', async () => {
     const statuses: SocketStatus[] = [];
     const { client, socket, sockets, clock } = scripted({
       connectTimeoutMs: 1_000,
@@ -146,7 +146,12 @@ describe('opening of a connection', () => {
     socket().accept();
     await clock.advance(1_000);
     expect(statuses).toEqual([
-      { type: 'closed', reason: 'no-response', detail: 'no hello in time', retryInMs: 250 },
+      {
+        type: 'closed',
+        reason: 'no-response',
+        detail: 'timed out waiting for hello',
+        retryInMs: 250,
+      },
     ]);
     await clock.advance(250);
     expect(sockets).toHaveLength(2);

@@ -1,5 +1,5 @@
 import { isAscii, isUtf8 } from 'node:buffer';
-import { setImmediate as nextTick } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
@@ -43,7 +43,10 @@ interface Line {
 const YIELD_BYTES = 131_072;
 /** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
 const MAX_BATCH_VALUES = 1_500_000;
-/** The hub weighs a batch only once it's parsed, so many half-parsed ones could fill the heap. */
+/**
+ * Bodies with many small values expand a lot when parsed, and the hub only counts them afterwards.
+ * Parsing them one at a time keeps concurrent requests from exhausting the heap.
+ */
 const denseBodyQueue = serial();
 const LF = 0x0a;
 const CR = 0x0d;
@@ -88,20 +91,22 @@ async function parseLines(
   for (const next of found) {
     if (next.start - tickStart >= YIELD_BYTES) {
       tickStart = next.start;
-      await nextTick();
+      await setImmediate();
     }
+    let wire: WireEvent;
     try {
-      events.push(parse(next));
+      wire = parse(next);
     } catch (error) {
       throw toRejection(error, { index: events.length, line: next.line });
     }
-    if (isCounted) values += countJsonValues(events.at(-1)?.json ?? '');
+    events.push(wire);
+    if (isCounted) values += countJsonValues(wire.json);
     if (values > MAX_BATCH_VALUES) {
       throw tooLarge(`the batch has more than ${MAX_BATCH_VALUES} JSON values`, {
         code: 'too-many-values',
       });
     }
-    sessions.add(events.at(-1)?.event.session);
+    sessions.add(wire.event.session);
     if (sessions.size > bounds.maxSessions) throw tooManySessions(bounds);
   }
   return events;

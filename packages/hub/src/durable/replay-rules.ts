@@ -96,7 +96,7 @@ export function isExhausted(
   );
 }
 
-/** Returns the highest of the landmarks. A missing one counts as `START`. */
+/** Returns the highest of the given positions. Missing ones sort first. */
 export function highest(...rows: readonly Landmark[]): StoredPosition {
   const sorted = rows.map((row) => row ?? START).sort(compareStored);
   const { epoch, seq, offset } = sorted.at(-1) ?? START;

@@ -50,8 +50,8 @@ export class Pipeline {
     for (const part of splitTasks(events)) {
       // A reader may have skipped the Event that revealed a secret, so pass known ones along.
       const sessions = [...new Set(part.map(({ event }) => event.session ?? ''))];
-      const known = sessions.map((id) => [id, secrets.of(id, stranger).values()] as const);
-      const task = { texts: part.map(({ json }) => json), maxBytes, stranger, known };
+      const knownSecrets = sessions.map((id) => [id, secrets.of(id, stranger).values()] as const);
+      const task = { texts: part.map(({ json }) => json), maxBytes, stranger, knownSecrets };
       const results = await callerQueue(() => this.#threadQueue(() => this.#run(task)));
       for (const json of results) copies.push({ json, event: parseStored(json) });
     }

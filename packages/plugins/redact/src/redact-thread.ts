@@ -17,16 +17,16 @@ export interface RedactTask {
   /** The sender under whose name secrets are remembered: see `SessionSecrets`. */
   readonly stranger: string | undefined;
   /** Secrets that were found elsewhere for these sessions. */
-  readonly known: Parameters<SessionSecrets['addAll']>[0];
+  readonly knownSecrets: Parameters<SessionSecrets['addAll']>[0];
 }
 
 let redactor = createRedactor();
 const secrets = new SessionSecrets();
 
 serveTasks<RedactTasks>(() => ({
-  redact({ texts, maxBytes, stranger, known }, options) {
+  redact({ texts, maxBytes, stranger, knownSecrets }, options) {
     if (options !== undefined) redactor = createRedactor(options);
-    secrets.addAll(known, stranger);
+    secrets.addAll(knownSecrets, stranger);
     return texts.map((json) => {
       const event = parseStored(json);
       const memory = secrets.of(event.session ?? event.source, stranger);

@@ -275,7 +275,7 @@ export class Link {
   }
 
   #countLoss(unit: string, reason: string): void {
-    const remedy = 'The log of this endpoint has the details.';
+    const remedy = 'See the endpoint log for details.';
     this.#options.ignored.add({ sender: senderOf(LINK), origin: this.url, unit, reason, remedy });
   }
 

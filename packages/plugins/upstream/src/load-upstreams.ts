@@ -40,8 +40,9 @@ export async function loadUpstreams(
     }
     const upstream =
       url === undefined ? urls[0] : urls.find((each) => URL.canParse(url) && baseUrl(url) === each);
-    if (upstream === undefined)
+    if (upstream === undefined) {
       throw unusable(`the URL in ${location} is not one of the upstreams`);
+    }
     tokens.set(upstream, token);
   };
 

@@ -58,7 +58,7 @@ function checkChain(url: string, found: Discovery, chain: OwnChain): Chain | und
 function checkVersionAndAddresses(url: string, found: Discovery): void {
   if (!found.versions.some((version) => SUPPORTED_VERSIONS.includes(version))) {
     throw unusable(
-      `it speaks AEP ${found.versions.join(', ')}, and this program AEP ${SUPPORTED_VERSIONS.join(', ')}`,
+      `it speaks AEP ${found.versions.join(', ')}, but this endpoint supports ${SUPPORTED_VERSIONS.join(', ')}`,
     );
   }
 
